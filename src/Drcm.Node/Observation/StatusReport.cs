@@ -145,6 +145,8 @@ internal static class StatusReport
             RunsOriginal = state?.OriginalSince is not null || (state?.Status != NodeStatus.Up && seen.Originals.Contains(node.Id)),
             IsTooOld = heard?.Report.Level < seen.State.Level,
             ShallVote = node.IsVoter,
+            DelaysFailback = state?.DelaysFailback == true,
+            FailbackWaitsUntil = state?.FailbackWaitsUntil,
         };
     }
 

@@ -7,17 +7,21 @@ namespace Drcm.StateMachine.Alerts;
 /// that has read the same log gets the same result. Events that a snapshot has replaced are not counted.</summary>
 public sealed class FlapDetector
 {
-    public const int DeathsMin = 3;
+    public const int DeathsMin = Deaths.CountMax;
 
     /// <summary>Two moves away from home and back.</summary>
     public const int OwnersMin = 4;
 
     private const int KeptMax = 16;
 
-    public static TimeSpan Window { get; } = TimeSpan.FromHours(1);
+    public static TimeSpan Window => Deaths.Window;
 
     private readonly SortedDictionary<string, (bool IsNode, Queue<DateTimeOffset> At)> _counts = new(StringComparer.Ordinal);
     private readonly SortedDictionary<SlotId, NodeId> _owners = [];
+
+    /// <summary>Slots whose home node died with them. Their takeover and their return count for that node, so that a
+    /// host that dies again and again causes one alert, and not one for each of its slots.</summary>
+    private readonly SortedSet<SlotId> _orphans = [];
     private DateTimeOffset? _conflictAt;
 
     public void Apply(EventBatch batch, ImmutableArray<AppliedEvent> events)
@@ -26,10 +30,8 @@ public sealed class FlapDetector
         {
             if (!applied.IsEffective) continue;
             if (applied.Event.Event is QuorumConflict) _conflictAt = batch.At;
-            if (applied.Event.Event is NodeDown down) Count(down.Node.Value, isNode: true, batch.At);
-            if (applied.Event.Event is not SlotAssigned assigned) continue;
-            if (_owners.TryGetValue(assigned.Slot, out var before) && before != assigned.Node) Count(assigned.Slot.ToString(), isNode: false, batch.At);
-            _owners[assigned.Slot] = assigned.Node;
+            if (applied.Event.Event is NodeDown down) Died(down.Node, batch.At);
+            if (applied.Event.Event is SlotAssigned assigned) Assigned(assigned.Slot, assigned.Node, batch.At);
         }
     }
 
@@ -49,6 +51,20 @@ public sealed class FlapDetector
 
     /// <summary>False also for a time stamp far in the future: it comes from a clock that was wrong.</summary>
     private static bool IsRecent(DateTimeOffset wall, DateTimeOffset at) => (wall - at).Duration() <= Window;
+
+    private void Died(NodeId node, DateTimeOffset at)
+    {
+        Count(node.Value, isNode: true, at);
+        _orphans.UnionWith(_owners.Where(o => o.Value == node && o.Key.Home == node).Select(o => o.Key));
+    }
+
+    private void Assigned(SlotId slot, NodeId node, DateTimeOffset at)
+    {
+        var isMoved = _owners.TryGetValue(slot, out var before) && before != node;
+        var isByDeath = node == slot.Home ? _orphans.Remove(slot) : before == slot.Home && _orphans.Contains(slot);
+        if (isMoved && !isByDeath) Count(slot.ToString(), isNode: false, at);
+        _owners[slot] = node;
+    }
 
     private void Count(string subject, bool isNode, DateTimeOffset at)
     {

@@ -18,7 +18,7 @@ public static class Incidents
         var outsiders = facts.Outsiders ?? new Outsiders(state, LeaderView.Blind);
         IEnumerable<Incident> all =
         [
-            .. Nodes(state), .. Databases(state, facts), .. Disks(state, facts), .. Slots(state, facts, outsiders), .. NotUpgraded(state, outsiders), .. MountedTwice(state, outsiders), .. Foreign(state, outsiders), .. Links(state), .. Unfit(state, facts), .. Disturbed(state), .. Fencing(state, facts), .. Flapping(state, facts), .. SpareVoters(state), .. LastHomes.Of(state), .. Solo(state), .. Conflict(state, facts), .. Undelivered(state),
+            .. Nodes(state), .. Databases(state, facts), .. Disks(state, facts), .. Slots(state, facts, outsiders), .. NotUpgraded(state, outsiders), .. MountedTwice(state, outsiders), .. Foreign(state, outsiders), .. Links(state), .. Unfit(state, facts), .. Disturbed(state), .. Fencing(state, facts), .. Unstable(state), .. Flapping(state, facts), .. SpareVoters(state), .. LastHomes.Of(state), .. Solo(state), .. Conflict(state, facts), .. Undelivered(state),
         ];
         return [.. all.DistinctBy(i => i.Key).OrderBy(i => i.Key, StringComparer.Ordinal)];
     }
@@ -202,6 +202,16 @@ public static class Incidents
     private static IEnumerable<Incident> Fencing(ClusterState state, IncidentFacts facts) => facts.FencingFailed.Where(f => f.Value.Failed > 0).Select(f => new Incident(
         IncidentKind.FencingFailed, f.Key.Value, state.Nodes.GetValueOrDefault(f.Key)?.Since ?? default, $"{f.Key} cannot be fenced",
         $"{f.Key} is down and may still run exclusive resources, which no other node takes over until {f.Key} is fenced. {Sentences.Attempts(f.Value.Failed, f.Value.Why)}.", [f.Key.Value]));
+
+    /// <summary>Has the same key as the node's incident in <see cref="Flapping"/>, so that there is one alert.</summary>
+    private static IEnumerable<Incident> Unstable(ClusterState state) =>
+        from node in state.Nodes.Values
+        where node.DelaysFailback && IsMissed(state, node.Id)
+        select new Incident(
+            IncidentKind.Flapping, node.Id.Value, node.Deaths!.At[0], $"{node.Id} comes and goes",
+            $"{node.Id} {Deaths.Often}. Nothing fails back before it {Deaths.Quiet}, or an operator runs "
+            + $"{Deaths.EndingCommand(node.Id.Value)}. It still takes over from nodes that fail.",
+            [node.Id.Value]);
 
     private static IEnumerable<Incident> Flapping(ClusterState state, IncidentFacts facts) => facts.Flapping.Select(f => new Incident(
         IncidentKind.Flapping, f.Subject, f.Since, $"{f.Subject} comes and goes",

@@ -173,6 +173,16 @@ public sealed record NodeState
     /// <summary>What this node cannot serve at present, such as <c>check:haproxy</c>.</summary>
     public ImmutableSortedDictionary<string, Unfitness> Unfit { get; init; } = Unfitness.None;
 
+    /// <summary>Null if the node never died unplanned.</summary>
+    public Deaths? Deaths { get; init; }
+
+    /// <summary>The node died again and again, so running slots do not fail back to it.</summary>
+    public bool DelaysFailback => Deaths is { DelayFailback: true };
+
+    /// <summary>When that ends if the node stays up; null if it is not up, or if failback does not wait.</summary>
+    public DateTimeOffset? FailbackWaitsUntil =>
+        DelaysFailback && Status == NodeStatus.Up ? Since + Deaths.QuietTime : null;
+
     /// <summary>The reason in the event that last set <see cref="Status"/>, <see cref="Standby"/> or <see cref="OriginalSince"/>.</summary>
     public string Reason { get; init; } = "";
 }

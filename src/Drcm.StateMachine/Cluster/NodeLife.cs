@@ -67,6 +67,7 @@ internal static class NodeLife
             Status = NodeStatus.Down,
             Round = context.Index,
             DownAt = context.Index,
+            Deaths = Deaths.After(state, node, context.At),
             Since = context.At,
             Reason = context.Reason,
         };
@@ -128,9 +129,12 @@ internal static class NodeLife
         });
     }
 
+    /// <summary>Ends a standby. For a node without one, it ends the wait for failback.</summary>
     public static Outcome Activated(ClusterState state, EventContext context, NodeActivated e)
     {
         if (!state.Nodes.TryGetValue(e.Node, out var node)) return $"{e.Node} is not a node of this cluster";
+        if (node is { Standby: StandbyKind.None, Deaths: { DelayFailback: true } deaths })
+            return state.With(node with { Deaths = deaths with { DelayFailback = false }, Reason = context.Reason });
         return node.Standby is StandbyKind.Operator or StandbyKind.Trouble
             ? state.With(node with { Standby = StandbyKind.None, StandbyNote = null, Reason = context.Reason })
             : $"{e.Node} does not stand by, or is shutting down";

@@ -76,8 +76,12 @@ internal static class StateFields
             Unfit = f.HasMore(n.Unfit.Count > 0)
                 ? f.Map(n.Unfit, static (ref f, u) => new(f.Name(u.Key), f.Part(u.Value, Unfitness)))
                 : n.Unfit,
+            Deaths = f.HasValue(n.Deaths is not null) ? f.Part(n.Deaths, Died) : null,
         };
     }
+
+    private static Deaths Died(ref StoredFields f, Deaths? d) =>
+        new(f.List<DateTimeOffset>(d?.At, Deaths.CountMax, static (ref f, at) => f.Time(at)), f.Flag(d?.DelayFailback));
 
     private static DiskState Disk(ref StoredFields f, DiskState? d) => new(f.Name(d?.Name))
     {

@@ -229,6 +229,12 @@ public sealed record NodeLine(
 
     /// <summary>True if the configuration makes the node a voter. <see cref="IsVoter"/> follows, one voter at a time.</summary>
     public bool ShallVote { get; init; } = IsVoter;
+
+    /// <summary>True if the node died again and again, so that nothing fails back to it.</summary>
+    public bool DelaysFailback { get; init; }
+
+    /// <summary>When that ends if the node stays up; null if it is not up, or if failback does not wait.</summary>
+    public DateTimeOffset? FailbackWaitsUntil { get; init; }
 }
 
 /// <param name="From">Address of the answering node.</param>

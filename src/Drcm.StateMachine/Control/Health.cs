@@ -144,6 +144,7 @@ public sealed record Health(HealthLevel Level, IReadOnlyList<string> Sentences)
         var lost = status.Recovery?.Missing.Select(m => m.Node).ToHashSet() ?? [];
         var down = active.Where(node => node is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(node.Name)).Select(node => node.Name).ToList();
         if (down.Count > 0) yield return (HealthLevel.Degraded, $"{Count(down.Count, "node")} down: {Names(down)}; start {(down.Count == 1 ? "its host" : "their hosts")} and drcmd there.");
+        foreach (var finding in FailbackFindings.Of(status)) yield return finding;
         var pending = active.Where(node => node.Status == NodeStatus.Pending).Select(node => node.Name).ToList();
         if (pending.Count > 0) yield return (HealthLevel.Degraded, $"{Count(pending.Count, "node")} not yet up: {Names(pending)}; start drcmd there.");
         var troubled = active.Where(node => node is { Status: NodeStatus.Up, Standby: StandbyKind.Trouble }).ToList();

@@ -13,6 +13,7 @@ public static class Decider
         TellOfRecovery.Run,
         Introduce.Run,
         EndWishes.Run,
+        EndFailbackWaits.Run,
         Standbys.AtShutdown,
         CountCrontabReports.Run,
         Standbys.InTrouble,

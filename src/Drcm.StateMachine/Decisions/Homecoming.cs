@@ -12,11 +12,17 @@ namespace Drcm.StateMachine.Decisions;
 internal sealed record Homecoming(
     Cause? Cause, FailbackPolicy? Policy = null, string? Apart = null, string? Copy = null, string? Check = null)
 {
+    /// <summary>The home node died again and again, and has not been up for long enough.</summary>
+    public bool IsHomeUnstable { get; init; }
+
     public static Homecoming Of(ClusterState state, LeaderView view, Board board, Running running)
     {
         var (home, owner) = (running.Home, running.Owner);
         var first = running.Slots[0];
         if (board.ChecksOf(first.Candidates[0], first) is [var bad, ..]) return new Homecoming(null, Check: bad.Name);
+        if (state.Nodes.GetValueOrDefault(home) is { DelaysFailback: true }
+            && running.Slots.All(s => s.Resource.Failback.Kind != FailbackKind.Manual))
+            return new Homecoming(Cause: null) { IsHomeUnstable = true };
         foreach (var slot in running.Slots)
         {
             if (!IsDue(view, slot)) return new Homecoming(null, Policy: slot.Resource.Failback);
@@ -38,6 +44,7 @@ internal sealed record Homecoming(
     /// <summary>What follows "it stays on n2"; empty: nobody has to know, because the configuration says so.</summary>
     public string WhyNot(Running running) => Apart is not null ? $", apart from {Apart}, which is on {running.Home}"
         : Check is not null ? $" until {Check} is good on {running.Home}"
+        : IsHomeUnstable ? $" until {running.Home}, which {Deaths.Often}, {Deaths.Quiet}"
         : Copy is not null ? $" until {running.Home} has a complete copy of {Copy}"
         : "";
 

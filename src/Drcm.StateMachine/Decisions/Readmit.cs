@@ -24,6 +24,7 @@ internal static class Readmit
             var result = Sentences.Unless(
                 plan.State, node.Id,
                 node.Standby == StandbyKind.None ? "it may run resources" : "it is up and stands by");
+            if (node.DelaysFailback) result += $"; it {Deaths.Often}, so failback waits until it {Deaths.Quiet}";
             plan.Emit(
                 new NodeUp(node.Id, node.Incarnation),
                 node.Status == NodeStatus.Pending

@@ -25,15 +25,20 @@ internal static class Standbys
         if (Find(plan, command.Node) is not { } node) return;
         switch (node.Standby)
         {
+            case StandbyKind.None when node.DelaysFailback: AllowFailback(plan, node.Id); break;
             case StandbyKind.None: plan.Refuse(RefusalCode.Unchanged, $"{node.Id} is active already"); break;
             case StandbyKind.Shutdown: plan.Refuse($"{node.Id} is shutting down; it is active again when its daemon starts"); break;
             case StandbyKind.Trouble: plan.Refuse($"{node.Id} has trouble of its own; it is active again some time after that has ended"); break;
             case StandbyKind.Operator:
                 var again = Sentences.Unless(plan.State, node.Id, "it may run resources again");
                 plan.EmitTold(new NodeActivated(node.Id), $"an operator activated {node.Id}: {again}");
+                if (node.DelaysFailback) AllowFailback(plan, node.Id);
                 break;
         }
     }
+
+    private static void AllowFailback(Plan plan, NodeId node) => plan.EmitTold(
+        new NodeActivated(node), $"an operator activated {node}, which {Deaths.Often}: failback to it waits no longer");
 
     /// <summary>A daemon that is shutting down hands its slots over first.</summary>
     public static void AtShutdown(Plan plan, LeaderView view)

@@ -70,6 +70,8 @@ internal sealed class SlotVerdicts(ClusterState state, WhyFacts facts, Board boa
     private (string Rule, string Sentence) Failback(int candidate, NodeId home) => Homecoming.Of(state, board, topology, slot) switch
     {
         { Check: { } check } => ("check", $"{home} could take it; it stays until {check} is good on {home}"),
+        { IsHomeUnstable: true } =>
+            ("failback", $"{home} could take it; {home} {Deaths.Often}, so failback waits until it {Deaths.Quiet}"),
         { Policy.Kind: FailbackKind.Manual } => ("failback", $"{home} could take it; failback is manual: an operator brings it home"),
         { Policy: { } policy } => ("failback", $"{home} could take it; it fails back when {home} has been up for {Words.Seconds(policy.Delay)}"),
         { Apart: { } other } => ("apart", $"{home} could take it; it stays apart from {other}, which is there"),

@@ -92,6 +92,7 @@ internal sealed class WhatWouldMove(
     private static string? WhenHome(Homecoming homecoming, NodeId home) => homecoming switch
     {
         { Policy: { Kind: FailbackKind.Delayed, Delay: var delay } } => $"{home} has been up for {Words.Seconds(delay)}",
+        { IsHomeUnstable: true } => $"{home} {Deaths.Quiet}, or {Deaths.EndingCommand(home.Value)}",
         { Check: { } check } => $"{check} is good on {home}",
         { Apart: { } other } => $"{other} leaves {home}",
         { Copy: { } row } => $"{home} has a complete copy of {row}",
@@ -135,6 +136,7 @@ internal sealed class WhatWouldMove(
         if (wanted is { } target) return $"; it does not fail back: an operator wants it on {target}";
         return homecoming switch
         {
+            { IsHomeUnstable: true } => $"; it fails back when {node} {Deaths.Quiet}",
             { Policy.Kind: FailbackKind.Manual } => "; it stays all the same until an operator moves it (failback = manual)",
             { Policy: { } policy } => $"; it fails back {Words.Seconds(policy.Delay)} later",
             { Apart: { } other } => $"; it stays apart from {other}, which is there",

@@ -31,6 +31,7 @@ internal static class WhyNode
             _ => $"{node.Id} is up",
         };
         if (state.Maintained.ContainsKey(node.Id.Value)) yield return "it is in maintenance: drcm starts, stops and moves nothing there";
+        if (node.DelaysFailback) yield return $"it {Deaths.Often}: failback to it waits, takeovers by it do not";
         if (node.Reason.Length > 0) yield return node.Reason;
         if (defined is { IsWitness: true }) yield return "it is a witness: it votes, and runs no resources";
         else if (state.Voters.Contains(node.Id)) yield return "it votes";
@@ -82,6 +83,11 @@ internal static class WhyNode
         }
         var again = Sentences.Unless(state, node.Id, "it may run resources again");
         if (state.Maintained.ContainsKey(node.Id.Value)) yield return $"drcm maintenance off {ShellWords.Quoted(node.Id)}: it may run resources again";
+        if (node.DelaysFailback)
+        {
+            var at = node.FailbackWaitsUntil is { } until ? $" (at {WishEnd.TimeOf(until)})" : "";
+            yield return $"it {Deaths.Quiet}{at}, or {Deaths.EndingCommand(node.Id.Value)}: failback waits no longer";
+        }
         switch (node.Status, node.Standby)
         {
             case (NodeStatus.Pending, _):

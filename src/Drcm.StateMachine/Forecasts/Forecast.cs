@@ -310,9 +310,13 @@ public sealed class Forecast
     private TimeSpan? NextEndOfWish() => !HasQuorum || _lastEnd is null || _clock is not { } clock ? null
         : Ends().Where(w => w.Until <= _lastEnd).Select(w => w.Until - clock).Where(t => t > _now).Min();
 
-    /// <summary>Wishes that may end by themselves. Silences move nothing.</summary>
-    private IEnumerable<(WishKind Kind, string Subject, DateTimeOffset? Until)> Ends() =>
-        Wishes.Of(State).Where(w => w.Kind != WishKind.Silence).Select(w => (w.Kind, w.Subject, w.Until));
+    /// <summary>Wishes that may end by themselves, and waits for failback, which have no kind. Silences move
+    /// nothing.</summary>
+    private IEnumerable<(WishKind? Kind, string Subject, DateTimeOffset? Until)> Ends() =>
+    [
+        .. Wishes.Of(State).Where(w => w.Kind != WishKind.Silence).Select(w => ((WishKind?)w.Kind, w.Subject, w.Until)),
+        .. State.Nodes.Values.Where(n => n.DelaysFailback).Select(n => ((WishKind?)null, n.Id.Value, n.FailbackWaitsUntil)),
+    ];
 
     /// <summary>Nodes that have to start or stop something, and wait for time.</summary>
     private IEnumerable<TimeSpan> Retries() =>

@@ -12,6 +12,9 @@ internal sealed class ForecastLeader
     private readonly LeaderView _first;
     private readonly LeaderClocks _clocks = new();
 
+    /// <summary>The wall clock at the beginning, for the time stamps of the log.</summary>
+    private readonly DateTimeOffset _began;
+
     /// <summary>Nodes that were up when the forecast began, and have been since. Their time counts from
     /// before.</summary>
     private ImmutableSortedSet<NodeId> _upSinceBefore;
@@ -19,6 +22,7 @@ internal sealed class ForecastLeader
     public ForecastLeader(ClusterState state, LeaderView view)
     {
         (State, _first) = (state, view);
+        _began = ClusterClock.Of(state, view.Reports) ?? DateTimeOffset.UnixEpoch;
         _upSinceBefore = [.. state.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)];
         _clocks.Follow(TimeSpan.Zero, state);
     }
@@ -56,7 +60,7 @@ internal sealed class ForecastLeader
 
     private void Append(TimeSpan now, ImmutableArray<ReasonedEvent> events)
     {
-        var batch = new EventBatch(DateTimeOffset.UnixEpoch + now, $"node:{_first.Self}", events);
+        var batch = new EventBatch(_began + now, $"node:{_first.Self}", events);
         Follow(now, Transition.Apply(State, new LogIndex(State.Version.Value + 1), batch).State);
     }
 

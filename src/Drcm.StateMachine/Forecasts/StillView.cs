@@ -46,10 +46,13 @@ public static class StillView
     {
         Reports = reports.ToImmutableSortedDictionary(r => r.Report.Node, r => r),
         LeadingFor = Long,
-        UpFor = state.Nodes.Keys.ToImmutableSortedDictionary(n => n, _ => Long),
+        UpFor = state.Nodes.Keys.ToImmutableSortedDictionary(n => n, n => UpFor(state.Nodes[n])),
         KnowsSolo = true,
         HasWatched = true,
     };
+
+    /// <summary>If failback waits for a node, the time stamp in the log says for how long.</summary>
+    private static TimeSpan UpFor(NodeState node) => node.DelaysFailback ? TimeSpan.Zero : Long;
 
     private static HeardReport ReportOf(
         ClusterState state, NodeState node, IEnumerable<SlotState> owned, IEnumerable<ResourceId> foreign, DateTimeOffset at) => new(

@@ -136,7 +136,7 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     public Applied Append(ImmutableArray<ReasonedEvent> events, string actor = "node:n1")
     {
         var index = new LogIndex(State.Version.Value + 1 + Hole);
-        var batch = EventCodec.Decode(EventCodec.Encode(new EventBatch(Epoch.AddSeconds(index.Value), actor, events)));
+        var batch = EventCodec.Decode(EventCodec.Encode(new EventBatch(Now.AddSeconds(index.Value), actor, events)));
         var applied = apply(State, index, batch);
         State = applied.State;
         Log.Add((index, batch, applied));

@@ -11,7 +11,8 @@ internal static class StateText
         var standby = node.Standby == StandbyKind.None ? "" : $", standby by {node.Standby.ToString().ToLowerInvariant()}{Until(node.StandbyNote)}";
         var original = node.OriginalSince is null ? "" : ", with the original";
         var links = node.LostLinks.IsEmpty ? "" : $", without {string.Join(' ', node.LostLinks.Keys)}";
-        return $"node {node.Id} {node.Status.ToString().ToLowerInvariant()}{standby}{original}{links}";
+        var waits = node.DelaysFailback ? ", failback waits" : "";
+        return $"node {node.Id} {node.Status.ToString().ToLowerInvariant()}{standby}{original}{links}{waits}";
     }
 
     /// <summary>The state of a pair.</summary>

@@ -104,7 +104,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         if (_newer is not null && truth.Level == FeatureLevel.Newest && !CanonicalText.AreOfSameFile(truth.DefinitionText, _newer)) World.Log.Ask(new Configure(_newer));
         foreach (var node in truth.Nodes.Values)
         {
-            if (node.Standby == StandbyKind.Operator) World.Log.Ask(new Activate(node.Id));
+            if (node.Standby == StandbyKind.Operator || node.DelaysFailback) World.Log.Ask(new Activate(node.Id));
         }
         foreach (var slot in truth.Slots.Values)
         {

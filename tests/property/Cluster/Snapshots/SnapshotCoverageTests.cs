@@ -94,6 +94,7 @@ public sealed class SnapshotCoverageTests
         null when type == typeof(AlertState) => StateSamples.Alerts,
         null when type == typeof(RecoveryState) => StateSamples.Recovery,
         null when type == typeof(WishNote) => StateSamples.Note,
+        null when type == typeof(Deaths) => new Deaths([DateTimeOffset.UnixEpoch], DelayFailback: true),
         null when type == typeof(StopOrder) => new StopOrder(new NodeId("n0")),
         null when type == typeof(NodeId?) => new NodeId("n0"),
         null when type == typeof(DateTimeOffset?) => DateTimeOffset.UnixEpoch,
@@ -104,6 +105,7 @@ public sealed class SnapshotCoverageTests
     {
         null => "",
         string s => s,
+        Deaths deaths => $"{Text(deaths.At)} {deaths.DelayFailback}",
         System.Collections.IEnumerable many => string.Join('\n', many.Cast<object>()),
         _ => value.ToString()!,
     };
