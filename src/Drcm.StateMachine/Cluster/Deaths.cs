@@ -24,7 +24,7 @@ public sealed record Deaths(ImmutableArray<DateTimeOffset> At, bool DelayFailbac
     public bool Equals(Deaths? other) =>
         other is not null && DelayFailback == other.DelayFailback && At.SequenceEqual(other.At);
 
-    public override int GetHashCode() => HashCode.Combine(DelayFailback, At.Length);
+    public override int GetHashCode() => At.Length;
 
     /// <summary>The command with which an operator ends the wait.</summary>
     public static string EndingCommand(string node) => $"drcm node activate {ShellWords.Quoted(node)}";
