@@ -43,6 +43,8 @@ public sealed class HandoverTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var standby = await primary.MakeStandbyAsync();
+        // No handover begins while the primary believes that the standby is far behind.
+        await primary.UntilAsync("select replay_lsn >= pg_current_wal_flush_lsn() from pg_stat_replication", "t");
         var receiver = int.Parse((await standby.AskAsync("select pid from pg_stat_wal_receiver"))!);
         await using var session = await primary.OpenAsync();
         await using var client = await RowClient.OpenAsync(primary);
@@ -51,7 +53,7 @@ public sealed class HandoverTests
 
         var preparing = new PrimaryHandover(session, primary.Server.Running!.Id, "copy").PrepareAsync(end.Token);
 
-        while (await WorksAsync(client, TimeSpan.Zero)) await Task.Yield();
+        while (!preparing.IsCompleted && await WorksAsync(client, TimeSpan.Zero)) await Task.Yield();
         while (true)
         {
             await using var next = await RowClient.OpenAsync(primary);
