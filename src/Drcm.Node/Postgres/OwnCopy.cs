@@ -60,6 +60,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     public bool IsPrimary => _database is { IsTakenOver: false } database && Report is { Role: CopyRole.Primary } report
         && database.Last.Node == _self && report.Used == database.Last.At;
 
+    /// <summary>The log has ordered this primary to hand over, so the end of its server is no failure.</summary>
+    public bool IsHandingOver => _database is { Move: not null } database && database.Last.Node == _self;
+
     /// <param name="database">Its record in the log; null: it has not begun, and its server is left as it is.</param>
     public void Follow(DatabaseState? database)
     {

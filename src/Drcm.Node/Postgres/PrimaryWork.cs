@@ -10,7 +10,7 @@ namespace Drcm.Node.Postgres;
 /// <param name="copies">Null: this program drives no databases.</param>
 internal sealed class PrimaryWork(PostgresDefinition row, OwnCopies? copies) : ResourceWork(row)
 {
-    public override ProbeResult Look() => copies?.Of(row.Id) is { HasRole: true, IsPrimary: true }
+    public override ProbeResult Look() => copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsHandingOver: true })
         ? new ProbeResult(ProbeState.Active, "")
         : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
 

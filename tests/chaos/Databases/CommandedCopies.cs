@@ -31,6 +31,11 @@ public static class CommandedCopies
             var given = await DrcmAsync(cluster, $"{command} --wait", cancellationToken);
             moves.Add(new CommandedMove(command, said, imagined, OwnersIn(await cluster.StatusAsync(cluster.Daemons[1], cancellationToken)), given.ExitCode, given.Output));
         }
+        // The address stays on the backup node with its primary, and nobody has to mend that.
+        await cluster.UntilAllAsync("the cluster is healthy", s => Health.Of(s).Level == HealthLevel.Good, cancellationToken);
+        var events = await ClusterOfHosts.EventsAsync(cluster.Daemons[1], cancellationToken);
+        var failures = string.Join("; ", events.Where(e => e.Event == "resource.failed").Select(e => e.Reason));
+        moves.Add(new CommandedMove("failures that all these have caused", "", "", failures, 0, ""));
         moves.Add(await StopAsync(cluster, cancellationToken));
         return moves.ToImmutable();
     }
