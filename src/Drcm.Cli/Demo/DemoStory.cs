@@ -108,10 +108,11 @@ internal sealed class DemoStory(DemoPlan plan, DemoDirectory directory, DemoClus
     private async Task ReturnAsync(DemoHost victim, ClusterStatus healthy, CancellationToken cancellationToken)
     {
         screen.Say($"the host of {victim.Node} boots again");
-        var policies = plan.Definition.Resources.ToDictionary(resource => resource.Id, resource => resource.Failback.Kind);
+        var slots = Topology.Of(plan.Definition).Slots;
         var home = healthy.Slots
             .Where(slot => slot.Phase == SlotPhase.Started)
-            .Where(slot => SlotId.TryParse(slot.Slot, out var id) && policies.GetValueOrDefault(id.Resource) == FailbackKind.Auto)
+            .Where(slot => SlotId.TryParse(slot.Slot, out var id)
+                && slots[id].Unit.Members.All(m => m.Resource.Failback.Kind == FailbackKind.Auto))
             .ToDictionary(slot => slot.Slot, slot => slot, StringComparer.Ordinal);
         var places = home.Values.Select(slot => (Mark: MarkOf(slot), Node: new NodeId(slot.Owner!))).ToList();
         var started = Stopwatch.GetTimestamp();

@@ -190,7 +190,7 @@ internal static class StatusReport
         {
             Group = group?.Name,
             GroupPlace = group is null ? 0 : group.Members.IndexOf(slot.Id.Resource) + 1,
-            StaysAway = resource?.Failback.Kind == FailbackKind.Manual,
+            StaysAway = Topology.Of(definition).Slots.GetValueOrDefault(slot.Id)?.Unit.StaysAway == true,
         };
     }
 }

@@ -15,6 +15,9 @@ public sealed class Unit(ImmutableArray<SlotTopology> members)
     public ImmutableArray<ResourceId> Databases { get; } =
         [.. members.Where(m => m.Id.Resource.Kind == ResourceKind.Postgres).OrderBy(m => m.Group?.Members.IndexOf(m.Id.Resource)).Select(m => m.Id.Resource)];
 
+    /// <summary>Only an operator brings the unit home, because the failback of a member is manual.</summary>
+    public bool StaysAway => Members.Any(m => m.Resource.Failback.Kind == FailbackKind.Manual);
+
     /// <summary>A resource that stands alone.</summary>
     public bool IsSingle => Members.Length == 1;
 

@@ -41,7 +41,7 @@ internal static class MoveCommand
             plan.EmitTold(new MoveExpired(other.Id), $"the move of {Together(plan.State, other).Name} to {other.MoveTarget} is cancelled, because an operator wants {name} on {target} and all run together");
         if (IsRequested([slot], target, until)) return;
         plan.EmitTold(new MoveRequested(slot.Id, target) { Until = until }, $"an operator wants {name} on {target}{WishEnd.Clause(until)}");
-        if (until is not null && Topology.Of(plan.State.Definition!).Slots[slot.Id].Resource.Failback.Kind == FailbackKind.Manual)
+        if (until is not null && Topology.Of(plan.State.Definition!).Slots[slot.Id].Unit.StaysAway)
             plan.Note($"afterwards it stays on {target}, because its failback is manual");
     }
 
