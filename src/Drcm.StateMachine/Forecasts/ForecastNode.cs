@@ -155,7 +155,9 @@ internal sealed class ForecastNode : IReconcilerEffects
         var isStart = request.Kind == ActionKind.Start;
         var took = _times.Of(request.Resource.Id, isStart ? StepKind.Start : StepKind.Stop);
         var fails = (isStart ? _unstartable : _unstoppable).Contains(request.Resource.Id);
-        _running.Add(new RunningAction(request, now, now + (took ?? RunTimes.Assumed), took, fails));
+        // Actions end when the time advances, so even one that the history has as instant needs some.
+        var ends = now + TimeSpan.FromTicks(Math.Max(1, (took ?? RunTimes.Assumed).Ticks));
+        _running.Add(new RunningAction(request, now, ends, took, fails));
     }
 
     private void Tell(TimeSpan now, ActionRequest request, ActionOutcome outcome) =>
