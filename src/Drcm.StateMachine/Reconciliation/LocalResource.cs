@@ -64,6 +64,9 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The resource had to stop when a lease ended, but another resource had to stop first.</summary>
     public bool IsToRelease { get; set; }
 
+    /// <summary>The log has promoted this node's copy of the database.</summary>
+    public bool IsPromoted { get; set; }
+
     public bool IsKillSent { get; set; }
 
     /// <summary>Something of the resource was already here when the present start began.</summary>

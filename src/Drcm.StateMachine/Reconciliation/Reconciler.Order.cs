@@ -30,10 +30,18 @@ public partial class Reconciler
         foreach (var member in resource.Before)
         {
             var isFaultyCrontab = member.Kind == ResourceKind.Cron && _resources.TryGetValue(member, out var crontab) && crontab.FailuresInRow > 0;
-            if (!isFaultyCrontab && !IsSettled(member, wanted)) return member;
+            if (!isFaultyCrontab && !IsSettled(member, wanted) && !StartsBeside(resource, member)) return member;
         }
         return null;
     }
+
+    /// <summary>The address of a database starts while its standby is promoted, so that clients wait only for the
+    /// slower of the two.</summary>
+    private bool StartsBeside(LocalResource resource, ResourceId member) => resource.Id.Kind == ResourceKind.Ip
+        && _resources.GetValueOrDefault(member) is { IsPromoted: true, Action.Kind: ActionKind.Start, FailuresInRow: 0 };
+
+    private bool IsPromoted(ResourceId id, ClusterState state) => id.Kind == ResourceKind.Postgres
+        && state.Databases.GetValueOrDefault(id.Nickname) is { IsTakenOver: false } database && database.Last.Node == _self;
 
     /// <summary>The resource that keeps this one from starting. If that one waits as well, it is the one at the beginning of the chain.
     /// Null: this one waits for none.</summary>

@@ -100,7 +100,9 @@ public partial class Reconciler
         LetQuickUsersGoOn(input.Now);
         var isBarred = IsBarred(input);
         AskBeforeTakeovers(input);
-        foreach (var resource in _resources.Values) Advance(resource, input, wanted, isBarred, effects);
+        // Databases come first, so that their addresses can start in the same step.
+        foreach (var resource in _resources.Values.Where(r => r.IsPromoted).Concat(_resources.Values.Where(r => !r.IsPromoted)))
+            Advance(resource, input, wanted, isBarred, effects);
         FinishRevoked(input, wanted);
         SaveIfChanged(effects);
         foreach (var action in _begun) effects.Run(action);
@@ -215,6 +217,7 @@ public partial class Reconciler
     {
         var isWanted = wanted.TryGetValue(resource.Id, out var slot);
         resource.Count(slot?.Failures.GetValueOrDefault(_self) ?? 0, input.Now);
+        resource.IsPromoted = isWanted && IsPromoted(resource.Id, input.State);
         if (isWanted) resource.GoesOn = false;
         else _unwanted.Add(resource);
         if (isWanted && !resource.IsOutdated)

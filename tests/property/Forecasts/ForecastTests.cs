@@ -58,6 +58,32 @@ public sealed class ForecastTests
     }
 
     [Fact]
+    public void After_StepThatTookNoTimeInTheHistory_HasTheStepsAfterIt()
+    {
+        var instant = RunTimes.None.Stops.Add(new ResourceId(ResourceKind.Service, "web"), TimeSpan.Zero);
+        var bench = new ForecastBench(Web) { Times = RunTimes.None with { Stops = instant } };
+
+        var result = bench.Begin().After(new WhatIf.Commanded(new SetStandby(N1)));
+
+        Assert.Equal(["stop service:web n1", "stop ip:web n1", "start ip:web n2", "start service:web n2"],
+            ForecastBench.Steps(result));
+    }
+
+    [Fact]
+    public void After_LossOfThePrimary_OnlyItsAddressStartsDuringThePromotion()
+    {
+        var state = StillView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var promotion = RunTimes.None.Starts.Add(new ResourceId(ResourceKind.Postgres, "shop"), TimeSpan.FromSeconds(1));
+        var times = RunTimes.None with { Starts = promotion };
+
+        var steps = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), times)
+            .After(new WhatIf.NodeLost(N1)).Steps;
+
+        Assert.Equal(["ip:web after 0 s", "postgres:shop after 0 s", "service:web after 1 s"],
+            steps.Select(s => $"{s.Slot.Resource} after {(s.At - steps[0].At).Seconds} s").Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public void After_StandbyThatEndsByItself_ShowsTheWayThereAndBack()
     {
         var lasts = TimeSpan.FromDays(2);
