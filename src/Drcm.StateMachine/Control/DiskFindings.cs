@@ -8,6 +8,12 @@ internal static class DiskFindings
         foreach (var line in status.Disks)
         {
             if (line.SplitBrain is { } split) yield return (HealthLevel.Critical, $"{split}.");
+            foreach (var copy in line.Copies.Where(c => c.IsFrozen))
+            {
+                yield return (HealthLevel.Degraded, $"{copy.Node} has frozen writes to {line.Disk} that were never "
+                    + $"acknowledged; reset that host (DRBD 9.1.7: drbdadm secondary --force {line.Disk} there), then "
+                    + $"run drbdadm connect {line.Disk} on the other one.");
+            }
             foreach (var copy in line.Copies.Where(c => c.Synchronised is not null))
                 yield return (HealthLevel.Degraded, $"DRBD copies {line.Disk} to {copy.Node}: {copy.Synchronised} % is there, and {DatabaseFindings.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then.");
         }

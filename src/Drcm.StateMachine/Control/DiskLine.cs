@@ -24,7 +24,13 @@ public sealed record DiskCopyLine(string Node, string? State, string? Connection
 {
     private const int Kilo = 1024;
 
+    /// <summary>True if the node counts as down because it cannot give up writes that DRBD has frozen.</summary>
+    public bool IsFrozen { get; init; }
+
     internal static DiskCopyLine Of(DiskCopy copy) => new(
         copy.Node.Value, copy.Report?.State, copy.Report?.Connection, copy.Report?.IsPrimary == true,
-        copy.Report?.Synchronised, copy.Report?.Synchronised is null ? null : copy.Report.OutOfSync * Kilo, copy.WhyNot);
+        copy.Report?.Synchronised, copy.Report?.Synchronised is null ? null : copy.Report.OutOfSync * Kilo, copy.WhyNot)
+    {
+        IsFrozen = copy.IsFrozen,
+    };
 }

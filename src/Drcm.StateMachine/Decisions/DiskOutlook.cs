@@ -29,6 +29,10 @@ public sealed record DiskOutlook(string Disk, SlotId Slot, NodeId? Owner, Immuta
 /// <param name="WhyNot">Why the node may not take over, as a clause; null: it may, or it is the owner.</param>
 public sealed record DiskCopy(NodeId Node, DiskReport? Report, bool IsOutdated, string? WhyNot)
 {
+    /// <summary>The node was cut off as the owner, and is still primary: its last writes are frozen. It counts as down
+    /// until they are given up.</summary>
+    public bool IsFrozen { get; init; }
+
     /// <summary>What only this copy has, as a clause.</summary>
     internal string Written => string.Create(CultureInfo.InvariantCulture, $"{Node} has written {Report!.OutOfSync} KiB alone, the last before {Report.ChangedAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
 }

@@ -38,9 +38,14 @@ internal static class ReplicatedDisks
         DiskCopy CopyOn(NodeId node, string disk, NodeId? owner, SlotTopology slot)
         {
             var isUp = state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up;
-            var report = isUp ? view.Reports.GetValueOrDefault(node)?.Report.Disks.FirstOrDefault(d => d.Disk == disk) : null;
+            var heard = view.Reports.GetValueOrDefault(node);
+            var report = heard?.Report.Disks.FirstOrDefault(d => d.Disk == disk);
             var isOutdated = state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(node) == true;
-            return new DiskCopy(node, report, isOutdated, node == owner ? null : isUp ? stale.On(node, slot) : $"{node} is down");
+            var whyNot = node == owner ? null : isUp ? stale.On(node, slot) : $"{node} is down";
+            return new DiskCopy(node, isUp ? report : null, isOutdated, whyNot)
+            {
+                IsFrozen = !isUp && isOutdated && heard is { IsFresh: true } && report is { IsPrimary: true },
+            };
         }
     }
 
