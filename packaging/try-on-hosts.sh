@@ -1,35 +1,12 @@
 #!/usr/bin/env bash
 # try-on-hosts.sh PACKAGE.deb: installs the package on three Debian hosts with their own systemd, cron and nginx, does to one of them what happens to hosts, and
-# prints a table. DRCM_HOSTS names a program that makes such hosts and harms them: HOSTS up N | install K DEB | exec K CMD | push K FILE DEST | client CMD |
-# ip K | crash K | start K | freeze K | thaw K | cut K | heal K | down; client runs a command in the network of the hosts.
-# DRCM_KEEP_HOSTS=1: they stay up afterwards. Takes three minutes, on a machine with much other work ten.
+# prints a table. The program that makes the hosts (see trials/common.sh) also knows: install K DEB | pull K FILE DEST | ip K | freeze K | thaw K.
+# Takes three minutes, on a machine with much other work ten.
 set -euo pipefail
 
-hosts=${DRCM_HOSTS:?try-on-hosts.sh: DRCM_HOSTS is to name the program that makes hosts}
 package=$(readlink -f "${1:?try-on-hosts.sh PACKAGE.deb}")
-work=$(mktemp -d)
-failures=0
-pinger=
-
-on() { "$hosts" exec "$@"; }
-say() { printf '%s\n' "$*" >&2; }
-
-finish() {
-    [[ -z $pinger ]] || kill "$pinger" 2>/dev/null || true
-    [[ -n ${DRCM_KEEP_HOSTS-} ]] || "$hosts" down >/dev/null 2>&1 || true
-    rm -rf "$work"
-}
-trap finish EXIT
-
-# until_true SECONDS WHAT COMMAND...: looks five times a second.
-until_true() {
-    local left=$(($1 * 5)) what=$2
-    shift 2
-    until "$@" >/dev/null 2>&1; do
-        ((left-- > 0)) || { say "try-on-hosts.sh: not within its time: $what"; failures=$((failures + 1)); return 0; }
-        sleep 0.2
-    done
-}
+# shellcheck source=packaging/trials/common.sh
+. "$(dirname "$0")/trials/common.sh"
 
 net=$("$hosts" ip 1 2>/dev/null || true)
 if [[ -z $net ]]; then "$hosts" up 3 >&2; else "$hosts" down >&2; "$hosts" up 3 >&2; fi
@@ -76,7 +53,7 @@ healthy() { on 3 drcm status --check; }
 index() { on 3 drcm events tail -n 1 --json | sed 's/.*"index": *\([0-9]*\).*/\1/'; }
 moves() { on 3 drcm events tail --after "$1" --type slot.assigned --json 2>/dev/null | grep -c . || true; }
 daemon_of() { on "$1" systemctl show --property=MainPID --value drcm; }
-watch_client() { "$hosts" client ping -D -O -i 0.02 "$floating" >"$work/ping" 2>&1 & pinger=$!; }
+watch_client() { "$hosts" client ping -D -O -i 0.02 "$floating" >"$work/ping" 2>&1 & background+=($!); }
 
 # The longest time between two answers since the moment $1, in ms.
 silence() {
@@ -109,7 +86,7 @@ row() {
     who=$(answerers)
     first=$(silence "$start")
     [[ -z $forecast || $(owner) = "$goes" ]] ||
-        { say "try-on-hosts.sh: $name: the forecast wants the address on ${goes:-no node}"; failures=$((failures + 1)); }
+        fail "$name: the forecast wants the address on ${goes:-no node}"
     start=$EPOCHREALTIME
     eval "$undo" >&2 || say "try-on-hosts.sh: failed: $undo"
     until_true 60 "health after: $name" healthy
@@ -166,7 +143,7 @@ sed -i 's/^Version: .*/Version: 99/' "$work/next/DEBIAN/control"
 dpkg-deb --root-owner-group -Znone --build "$work/next" "$work/next.deb" >/dev/null
 before=$(daemon_of 1)
 row "upgrade of the package" 3 "'$hosts' install 1 '$work/next.deb' >'$work/apt' 2>&1 || cat '$work/apt' >&2" true
-[[ $(daemon_of 1) != "$before" ]] || { say "try-on-hosts.sh: the upgrade left the old daemon"; failures=$((failures + 1)); }
+[[ $(daemon_of 1) != "$before" ]] || fail "the upgrade left the old daemon"
 for k in 2 3; do "$hosts" install "$k" "$work/next.deb" >/dev/null 2>&1; done
 until_true 60 "all of them upgraded" healthy
 
@@ -185,7 +162,7 @@ row "\`apt-get remove\`" 4 "on 1 apt-get -qq remove drcm >/dev/null 2>&1" "true;
 on 1 systemctl stop drcm
 on 1 apt-get -qq purge drcm >/dev/null 2>&1
 left=$(on 1 sh -c 'ls -d /etc/drcm/.auth /etc/drcm/cm.cfg /var/spool/drcm /var/log/drcm /usr/lib/drcm /etc/cron.d/jobs 2>/dev/null; ip -o addr show to '"$floating"'; true')
-[[ -z $left ]] || { say "try-on-hosts.sh: purge left: $left"; failures=$((failures + 1)); }
+[[ -z $left ]] || fail "purge left: $left"
 
 # One line for each run of the job, each in a minute of its own: nobody ran it twice.
 twice=$(for k in 1 2 3; do on "$k" sh -c 'cat /var/log/jobs.ran 2>/dev/null; true'; done | awk '{ print int($1 / 60) }' | sort | uniq -d | wc -l)

@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# What the trials on real hosts have in common. DRCM_HOSTS names a program that makes such hosts and harms them:
+#   HOSTS up N | exec K CMD | push K FILE DEST | client CMD | crash K | start K | cut K | heal K | down
+# client runs a command of this machine in the network of the hosts. DRCM_KEEP_HOSTS=1: they stay up afterwards.
+
+trial=$(basename "$0")
+hosts=${DRCM_HOSTS:?$trial: DRCM_HOSTS is to name the program that makes hosts}
+work=$(mktemp -d)
+failures=0
+# Processes that end with the trial.
+background=()
+
+on() { "$hosts" exec "$@"; }
+say() { printf '%s\n' "$*" >&2; }
+
+fail() {
+    say "$trial: $*"
+    failures=$((failures + 1))
+}
+
+finish() {
+    ((${#background[@]} == 0)) || kill "${background[@]}" 2>/dev/null || true
+    [[ -n ${DRCM_KEEP_HOSTS-} ]] || "$hosts" down >/dev/null 2>&1 || true
+    rm -rf "$work"
+}
+trap finish EXIT
+
+# until_true SECONDS WHAT COMMAND...: looks five times a second.
+until_true() {
+    local end=$((SECONDS + $1)) what=$2
+    shift 2
+    until "$@" >/dev/null 2>&1; do
+        ((SECONDS < end)) || { fail "not within its time: $what"; return 0; }
+        sleep 0.2
+    done
+}
+
+# prints PATTERN COMMAND...: whether the command prints that, whatever its exit code is.
+prints() {
+    local pattern=$1
+    shift
+    [[ $("$@" 2>&1) =~ $pattern ]]
+}

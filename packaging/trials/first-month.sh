@@ -1,0 +1,212 @@
+#!/usr/bin/env bash
+# first-month.sh PACKAGE.deb: the jobs of a site's first month, with the cm.cfg of README and the commands of README and
+# docs/howto.md as they stand there. It prints each command with its answer, and fails if one has not the effect that
+# the manual describes. The four hosts (see common.sh) have nginx and PostgreSQL.
+# Their program also knows: ip K | install K DEB | reboot K | start K --wipe.
+set -euo pipefail
+package=$(readlink -f "${1:?first-month.sh PACKAGE.deb}")
+root=$(readlink -f "$(dirname "$0")/../..")
+# shellcheck source=packaging/trials/common.sh
+. "$root/packaging/trials/common.sh"
+
+patience=90
+
+job() { printf '\n## %s\n' "$*"; }
+
+# typed K LINE [PATTERN] [CODES]: root types the line on host K. Its answer matches PATTERN, its exit code one of CODES.
+typed() {
+    local answer code=0
+    printf '\nn%s$ %s\n' "$1" "$2"
+    answer=$(on "$1" bash -c "cd /root; $2" 2>&1 </dev/null) || code=$?
+    [[ -z $answer ]] || printf '%s\n' "$answer"
+    [[ $code = ["${4:-0}"] ]] || fail "exit code $code: $2"
+    [[ $answer =~ ${3:-.*} ]] || fail "the answer lacks '$3': $2"
+}
+
+# copy FROM TO FILE...: what scp -rp does with these files of /etc/drcm.
+copy() { on "$1" tar -C /etc/drcm -c "${@:3}" | on "$2" tar -C /etc/drcm -x; }
+# edit K FILE EXPRESSION...: what an editor does.
+edit() { on "$1" sed -i -E "$(printf '%s\n' "${@:3}")" "$2"; }
+
+is_on() { prints "\"slot\":\"$1@[^\"]*\",[^}]*\"owner\":\"$2\",\"phase\":\"started\"" on 3 drcm status --json; }
+until_on() { until_true $patience "$1 runs on $2" is_on "$@"; }
+until_healthy() { until_true $patience "health" on 3 drcm status --check; }
+until_up() { until_true $patience "$1 is up" prints "$1 +[^ ]+ +[^ ]+ +up " on 3 drcm status; }
+until_served_by() { until_true $patience "clients reach $1" prints "^$1\$" "$hosts" client curl -fsm 1 "http://$net.50/"; }
+sql() { "$hosts" client psql "host=$net.52 user=shop password=shop dbname=postgres connect_timeout=2" -Atc "$1"; }
+
+install_on() {
+    "$hosts" push "$1" "$package" /root/drcm_2.0.0_amd64.deb
+    typed "$1" 'apt-get install ./drcm_2.0.0_amd64.deb >/dev/null'
+    on "$1" sh -c "echo n$1 >/var/www/html/index.html"
+}
+
+# Begins a change as the manual does: with a copy of the file.
+change() {
+    typed 1 'cp /etc/drcm/cm.cfg /root/new.cfg'
+    edit 1 /root/new.cfg "$@"
+    typed 1 'drcm config check --config /root/new.cfg' '' 02
+    typed 1 'drcm config apply /root/new.cfg --dry-run' 'Nothing has changed'
+    typed 1 'drcm config apply /root/new.cfg' 'in force'
+}
+
+"$hosts" up 4 >&2
+net=$("$hosts" ip 1)
+net=${net%.*}
+version=$(on 1 ls /usr/lib/postgresql)
+
+job Install
+sed -n '/^\[CM_SERVER\]/,/^```/p' "$root/README.md" | sed "/^\`\`\`/d; s/192\.168\.10\./$net./
+    s/alpha.example.com/$(on 1 uname -n)/; s/beta.example.com/$(on 2 uname -n)/; s/gamma.example.com/$(on 3 uname -n)/" >"$work/cm.cfg"
+for k in 1 2 3; do
+    install_on $k
+    "$hosts" push $k "$work/cm.cfg" /etc/drcm/cm.cfg
+done
+typed 1 'drcm auth init'
+copy 1 2 .auth
+copy 1 3 .auth
+typed 1 'drcm config check' 'survives' 02
+for k in 1 2; do typed $k 'systemctl disable --now nginx'; done
+for k in 1 2 3; do typed $k 'systemctl enable --now drcm'; done
+until_healthy
+until_served_by n1
+
+job Every day
+typed 1 'drcm status' HEALTHY
+typed 1 'timeout 2 drcm status --watch | tail -n 5' 'service:web'
+typed 2 'drcm why ip:web' 'home'
+typed 2 'drcm simulate --each' 'if n1 is lost: everything runs again'
+typed 3 'drcm audit --since 24h' 'service:web'
+typed 3 'drcm node standby n1'
+until_served_by n2
+typed 3 'drcm node activate n1'
+until_served_by n1
+
+job Move and stop
+typed 1 'drcm resource move ip:web n2'
+until_served_by n2
+typed 1 'drcm resource move ip:web'
+until_served_by n1
+until_healthy
+typed 1 'drcm resource stop service:web'
+until_true $patience "nginx is stopped" prints '^inactive' on 1 systemctl is-active nginx
+typed 1 'drcm resource start service:web'
+until_healthy
+typed 1 'drcm resource restart service:web'
+until_healthy
+
+job A service that is broken for good
+on 1 sh -c 'echo broken >/etc/nginx/conf.d/broken.conf; systemctl kill -s KILL nginx'
+until_served_by n2
+typed 3 'drcm why service:web' 'n1.*fail'
+on 1 rm /etc/nginx/conf.d/broken.conf
+typed 3 'drcm resource clear service:web'
+until_served_by n1
+until_healthy
+
+job Patch day
+typed 3 'drcm node standby n1 --dry-run' 'start +service:web +n2'
+typed 3 'drcm node standby n1 --wait'
+until_served_by n2
+"$hosts" reboot 1 >&2
+until_true $patience "n1 is back, and stands by" prints 'n1 +[^ ]*standby|n1 stands by' on 1 drcm status
+typed 3 'drcm node activate n1'
+until_served_by n1
+until_healthy
+typed 1 '/usr/lib/drcm/renew'
+until_healthy
+
+job Change cm.cfg, work on a service by hand, and go back
+on 1 systemctl disable --now --quiet postgresql
+change "/^\[CM_SERVICES\]/a db, postgresql@$version-main, /etc/drcm/resources/service.sh" \
+    '/^node_groups/a node_services = db'
+until_on service:db n1
+typed 1 'drcm maintenance on service:db'
+typed 1 'systemctl restart postgresql'
+typed 1 'drcm maintenance off service:db'
+until_healthy
+typed 2 'drcm config history' 'service:db'
+typed 2 'drcm config rollback --yes' 'stop +service:db'
+until_true $patience "PostgreSQL is stopped" prints '^inactive' on 1 systemctl is-active "postgresql@$version-main"
+
+job A wrong file on one node
+edit 2 /etc/drcm/cm.cfg 's/, 24, eth0/, 16, eth0/'
+until_true 60 "the edit is noticed" prints 'drcm config restore' on 3 drcm status
+typed 3 'drcm status' 'n2' 012
+typed 2 'drcm config diff' 'ip:web' 01
+typed 2 'drcm config restore'
+until_healthy
+
+job A database
+on 1 systemctl start postgresql
+on 1 su - postgres -c "psql -qc \"create role shop login password 'shop'; create table t (i int); grant all on t to shop\""
+for k in 1 2; do edit $k "/etc/postgresql/$version/main/pg_hba.conf" "\$a host all shop $net.0/24 scram-sha-256"; done
+change "/^\[CM_IPADDRS\]/i [CM_POSTGRES]\nshop, $version/main" \
+    "/^\[CM_IPADDRS\]/a shop, $net.52, 24, eth0, /etc/drcm/resources/ipv4addr.sh" \
+    '/^\[CM_GROUPS\]/a shop, postgres:shop, ip:shop' 's/^node_groups = web/&, shop/; s/= n1:web/&, n1:shop/'
+typed 1 'drcm postgres init shop --yes'
+until_healthy
+sql 'insert into t values (42)' || fail "the database takes no row"
+typed 2 'drcm postgres status' 'n2'
+
+job Rehearse
+typed 1 'drcm demo --config /etc/drcm/cm.cfg' 'takeover after'
+typed 3 'drcm simulate --fail n1' 'start +service:web +n2'
+until_healthy
+
+job A night with a power cut
+"$hosts" crash 1
+until_served_by n2
+until_true $patience "the row is on n2" prints '^42$' sql 'select i from t'
+"$hosts" start 1 >&2
+until_served_by n1
+until_healthy
+typed 3 'drcm audit --since 12h --outages' 'service:web@n1 .* death +n2'
+typed 3 'drcm resource move group:shop n1 --wait'
+
+job Add a node
+install_on 4
+copy 1 4 .auth
+change "\$a [CM_NODE]\nnodename = n4\nhostname = $(on 4 uname -n)\nkeep_alive_ip = $net.14\nnode_backup_groups = n1:web"
+copy 1 4 cm.cfg
+typed 4 'systemctl enable --now drcm'
+until_up n4
+until_healthy
+
+job Replace a dead machine
+"$hosts" crash 2
+"$hosts" start 2 --wipe >&2
+install_on 2
+copy 1 2 .
+edit 2 "/etc/postgresql/$version/main/pg_hba.conf" "\$a host all shop $net.0/24 scram-sha-256"
+typed 2 'systemctl enable --now drcm'
+until_healthy
+typed 3 'drcm node standby n1 --wait'
+until_served_by n2
+until_true $patience "the row is on the new n2" prints '^42$' sql 'select i from t'
+typed 3 'drcm node activate n1 --wait'
+
+job "Change a node's address"
+on 4 ip address add "$net.24/24" dev eth0
+for k in 1 2 3 4; do edit $k /etc/drcm/cm.cfg "s/= $net.14\$/= $net.24/"; done
+for k in 1 2 3 4; do typed $k '/usr/lib/drcm/renew'; done
+until_true $patience "n4 is reached at its new address" prints " $net.24 +up " on 3 drcm status
+until_healthy
+
+job Remove a node
+change '/^witness = 1/q'
+until_true $patience "n4 has left" on 3 sh -c '! drcm status | grep -q "^n4 "'
+typed 4 'systemctl disable --now drcm'
+until_healthy
+
+job Stop automatic failback
+change '/^\[CM_SERVER\]/a failback = manual'
+"$hosts" reboot 1 >&2
+until_served_by n2
+until_up n1
+typed 3 'drcm why service:web' 'manual'
+typed 3 'drcm resource move group:web n1'
+until_served_by n1
+
+printf '\nChecks that failed: %s.\n' "$failures"
+((failures == 0))
