@@ -62,7 +62,8 @@ internal sealed class DiskFiles : IStoreFiles
     /// <summary>Direct system calls: the base library ignores fsync errors for some descriptors, and has no fdatasync.</summary>
     private static class Posix
     {
-        private const int ReadOnlyDirectory = 0x10000 | 0x80000;
+        /// <summary>O_RDONLY and O_CLOEXEC. Not O_DIRECTORY: its number on x64 is that of O_DIRECT on arm64.</summary>
+        private const int ReadOnlyDirectory = 0x80000;
 
         public static SafeFileHandle OpenDirectory(string path)
         {

@@ -28,8 +28,8 @@ internal static partial class DurableFile
     public static void FlushDirectory(string directory)
     {
         const int readOnly = 0;
-        const int directoryOnly = 0x10000;
-        using var opened = Posix.Open(directory, readOnly | directoryOnly | Posix.CloseOnExec, 0);
+        // Without O_DIRECTORY: its number on x64 is that of O_DIRECT on arm64.
+        using var opened = Posix.Open(directory, readOnly | Posix.CloseOnExec, 0);
         if (opened.IsInvalid || FSync(opened) != 0)
             throw new IOException($"cannot flush the directory {directory}: errno {Marshal.GetLastPInvokeError()}");
     }
