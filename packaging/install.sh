@@ -13,6 +13,8 @@ zsh=${DRCM_ZSH:-/usr/share/zsh/site-functions}
 doc=${DRCM_DOC:-/usr/share/doc/drcm}
 init=${DRCM_INIT:-/etc/init.d}
 beside=0
+# shellcheck source-path=SCRIPTDIR source=target.sh
+. "$root/packaging/target.sh"
 
 for program in drcmd drcm libe_sqlite3.so; do
     [[ -e $programs/$program ]] || { echo "install.sh: $programs/$program is missing; run make first" >&2; exit 1; }
@@ -58,6 +60,7 @@ put 755 "$programs/drcmd" /usr/lib/drcm/drcmd
 put 755 "$programs/drcm" /usr/lib/drcm/drcm
 put 644 "$programs/libe_sqlite3.so" /usr/lib/drcm/libe_sqlite3.so
 put 644 "$root/packaging/service.sh" /usr/lib/drcm/service.sh
+put 644 "$root/packaging/confinement.sh" /usr/lib/drcm/confinement.sh
 put 755 "$root/packaging/renew" /usr/lib/drcm/renew
 link ../lib/drcm/drcmd /usr/sbin/drcmd
 link ../lib/drcm/drcm /usr/sbin/drcm_server
@@ -71,6 +74,7 @@ link drcm.service "$units/drcmd.service"
 link drcm-guard.service "$units/drcmd-guard.service"
 link drcm-witness@.service "$units/drcmd-witness@.service"
 put 644 "$root/packaging/tmpfiles.conf" /usr/lib/tmpfiles.d/drcm.conf
+for file in apparmor/drcm selinux/drcm.cil; do put 644 "$root/packaging/$file" "/usr/share/drcm/$file"; done
 
 keep 755 "$root/packaging/sysv/drcm" "$init/drcm"
 put 755 "$root/packaging/sysv/drcm_server" "$init/drcm_server"
@@ -88,10 +92,10 @@ install -d -m 700 "$dest/etc/drcm/.auth"
 # Yours to fill: settings of the utilities, which the backup user writes, and templates of crontabs.
 for folder in my_cluster_conf crontabs; do [[ -d $dest/etc/drcm/$folder ]] || install -d -m 755 "$dest/etc/drcm/$folder"; done
 
-generate /usr/share/bash-completion/completions/drcm "$programs/drcm" completion bash
-generate "$zsh/_drcm" "$programs/drcm" completion zsh
-generate /usr/share/man/man1/drcm.1.gz "$programs/drcm" manual drcm
-generate /usr/share/man/man5/cm.cfg.5.gz "$programs/drcm" manual cm.cfg
+generate /usr/share/bash-completion/completions/drcm on_target "$programs/drcm" completion bash
+generate "$zsh/_drcm" on_target "$programs/drcm" completion zsh
+generate /usr/share/man/man1/drcm.1.gz on_target "$programs/drcm" manual drcm
+generate /usr/share/man/man5/cm.cfg.5.gz on_target "$programs/drcm" manual cm.cfg
 for page in "$root"/docs/man/*.8; do generate "/usr/share/man/man8/$(basename "$page").gz" cat "$page"; done
 
 put 644 "$root/README.md" "$doc/README.md"

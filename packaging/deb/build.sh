@@ -7,7 +7,8 @@ programs=$1
 folder=$2
 here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 version=$("$here/../version.sh" "$programs")
-architecture=$(dpkg --print-architecture)
+# shellcheck source-path=SCRIPTDIR source=../target.sh
+. "$here/../target.sh"
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 
@@ -18,16 +19,23 @@ install -m 644 "$here/configuration.sh" "$stage/root/usr/lib/drcm/configuration.
 
 # The C library that the programs were linked with, or a newer one.
 touch "$stage/debian/control"
-# SQLite uses libm without naming it, which drcm does: no warnings about that.
-needs=$(cd "$stage" && dpkg-shlibdeps --warnings=0 -O root/usr/lib/drcm/drcmd root/usr/lib/drcm/drcm root/usr/lib/drcm/libe_sqlite3.so | sed -n 's/^shlibs:Depends=//p')
+files=("$stage"/root/usr/lib/drcm/{drcmd,drcm,libe_sqlite3.so})
+if [[ -z $CROSS ]]; then
+    # SQLite uses libm without naming it, which drcm does: no warnings about that.
+    needs=$(cd "$stage" && dpkg-shlibdeps --warnings=0 -O "${files[@]}" | sed -n 's/^shlibs:Depends=//p')
+else
+    # dpkg has no list of symbols for the C library of a cross compiler.
+    newest=$("${CROSS}readelf" --version-info "${files[@]}" | grep -oE 'GLIBC_[0-9.]+' | sort -V | tail -n 1)
+    needs="libc6 (>= ${newest#GLIBC_})"
+fi
 # In KiB, whatever the blocks of the file system here.
 size=$(find "$stage/root" -path "$stage/root/DEBIAN" -prune -o -type f -printf '%s\n' | awk '{ sum += int(($1 + 1023) / 1024) } END { print sum }')
-sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@NEEDS@/$needs/" -e "s/@SIZE@/$size/" "$here/control" >"$stage/root/DEBIAN/control"
+sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$ARCH/" -e "s/@NEEDS@/$needs/" -e "s/@SIZE@/$size/" "$here/control" >"$stage/root/DEBIAN/control"
 for script in preinst postinst prerm postrm; do
     [[ ! -e $here/$script ]] || install -m 755 "$here/$script" "$stage/root/DEBIAN/$script"
 done
 
 mkdir -p "$folder"
-package=$folder/drcm_${version}_$architecture.deb
-dpkg-deb --root-owner-group -Zxz --build "$stage/root" "$package" >/dev/null
+package=$folder/drcm_${version}_$ARCH.deb
+dpkg-deb --root-owner-group -Z"${DPKG_DEB_COMPRESSOR_TYPE:-xz}" --build "$stage/root" "$package" >/dev/null
 echo "$package"

@@ -7,6 +7,8 @@ programs=$1
 folder=$2
 here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 version=$("$here/../version.sh" "$programs")
+# shellcheck source-path=SCRIPTDIR source=../target.sh
+. "$here/../target.sh"
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 
@@ -17,9 +19,10 @@ DRCM_INIT=/etc/rc.d/init.d "$here/../install.sh" "$programs" "$stage/root" >"$st
     echo '%dir /etc/drcm'
     find "$stage/root/etc/drcm" -mindepth 1 -type d -not -empty -printf '%%dir /etc/drcm/%P\n'
     echo '%dir /usr/lib/drcm'
+    find "$stage/root/usr/share/drcm" -type d -printf '%%dir /usr/share/drcm/%P\n'
 } >"$stage/files"
 
-rpmbuild -bb --quiet --buildroot "$stage/build" \
+rpmbuild -bb --quiet --target "$MACHINE-linux" --buildroot "$stage/build" \
     --define "_topdir $stage/top" --define "_rpmdir $stage/rpms" --define "stage $stage/root" --define "list $stage/files" --define "drcm_version $version" \
     "$here/drcm.spec"
 mkdir -p "$folder"

@@ -17,6 +17,8 @@ License:        Apache-2.0
 # OpenSSL is found when it is needed.
 Requires:       openssl-libs, iproute
 Recommends:     libnftables.so.1()(64bit), cronie
+# If both are installed together, the policy of SELinux has to be there first.
+OrderWithRequires: selinux-policy-targeted, policycoreutils
 # The DataReel Cluster Manager, whose place this takes.
 Obsoletes:      drcm_server < 2
 Provides:       drcm_server = %{version}
@@ -46,6 +48,8 @@ if [ "$1" = 1 ] && [ -f /usr/sbin/drcm_server ] && [ ! -L /usr/sbin/drcm_server 
 fi
 
 %post
+. /usr/lib/drcm/confinement.sh
+drcm_confine
 . /usr/lib/drcm/service.sh
 # 1: it is new here; more: an upgrade, which stops no resource.
 if [ "$1" -gt 1 ]; then drcm_installed upgrade; elif [ ! -d %{before} ]; then drcm_installed; fi
@@ -57,7 +61,7 @@ mkdir -p /etc/drcm/my_cluster_conf /etc/drcm/crontabs
 
 %preun
 # 0: it is removed; an upgrade stops nothing.
-[ "$1" -gt 0 ] || { . /usr/lib/drcm/service.sh; drcm_removing; }
+[ "$1" -gt 0 ] || { . /usr/lib/drcm/service.sh; drcm_removing; . /usr/lib/drcm/confinement.sh; drcm_unconfine; }
 
 %postun
 [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
