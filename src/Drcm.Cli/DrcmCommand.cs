@@ -6,6 +6,7 @@ using Drcm.Cli.Completion;
 using Drcm.Cli.Configuration;
 using Drcm.Cli.Demo;
 using Drcm.Cli.Drbd;
+using Drcm.Cli.Drills;
 using Drcm.Cli.Events;
 using Drcm.Cli.Explanations;
 using Drcm.Cli.Import;
@@ -17,6 +18,7 @@ using Drcm.Cli.Postgres;
 using Drcm.Cli.Release;
 using Drcm.Cli.Simulation;
 using Drcm.Cli.Status;
+using Drcm.Cli.Support;
 using Drcm.Cli.Sync;
 
 namespace Drcm.Cli;
@@ -40,12 +42,14 @@ internal static class DrcmCommand
     {
         try
         {
-            return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = CleanUpTimeout, EnableDefaultExceptionHandler = false });
+            // A drill handles signals itself, because its way back may take minutes.
+            TimeSpan? cleanUp = parsed.CommandResult.Command.Name == DrillCommand.Name ? null : CleanUpTimeout;
+            return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = cleanUp, EnableDefaultExceptionHandler = false });
         }
         catch (IOException e)
         {
             // Commands handle the errors of their own files and sockets. What remains is an error of the output, such as a full disk.
-            Console.Error.WriteLine($"drcm: the output cannot be written: {e.Message}");
+            Output.ErrorOutput.Say($"drcm: the output cannot be written: {e.Message}");
             return ExitCodes.Failed;
         }
     }
@@ -58,8 +62,10 @@ internal static class DrcmCommand
             StatusCommand.Create(),
             WhyCommand.Create(),
             SimulateCommand.Create(),
+            DrillCommand.Create(),
             EventsCommand.Create(),
             LogCommand.CreateAudit(),
+            ReportCommand.Create(),
             NodeCommand.Create(),
             CommandAction.Family("cluster", "continue when most hosts are lost for good", RecoverCommand.Create()),
             ResourceCommand.Create(),

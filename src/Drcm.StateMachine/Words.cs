@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine;
 
 /// <summary>Words for people, in reasons and refusals.</summary>
-internal static class Words
+public static class Words
 {
     private const int Kilo = 1024;
 

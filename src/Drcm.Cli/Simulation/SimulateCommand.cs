@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.Cli.Configuration;
 using Drcm.Cli.Forecasts;
+using Drcm.Node.Archive;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Forecasts;
@@ -34,7 +35,7 @@ internal static class SimulateCommand
         };
         var state = new Option<string?>("--state")
         {
-            Description = "the cluster whose drcm status --state wrote this file",
+            Description = "the cluster whose drcm report or drcm status --state wrote this file",
             HelpName = "FILE",
         };
         var each = new Option<bool>("--each") { Description = "for every node: what its loss would do" };
@@ -139,7 +140,8 @@ internal static class SimulateCommand
     {
         try
         {
-            using var stream = File.OpenRead(path);
+            using var file = File.OpenRead(path);
+            using var stream = ReportArchive.IsOne(file) ? StateIn(file) : file;
             return Of(JsonSerializer.Deserialize(stream, ControlJson.Default.StateFile) ?? throw new JsonException());
         }
         catch (JsonException)
@@ -151,6 +153,15 @@ internal static class SimulateCommand
         {
             throw new ControlException($"{path} cannot be read: {e.Message}", "", ExitCodes.Failed);
         }
+    }
+
+    private static Stream StateIn(FileStream archive)
+    {
+        var state = new MemoryStream();
+        _ = ReportArchive.Copy(archive, ReportArchive.State, state)
+            ?? throw new IOException("it has no state of a cluster; the README.txt of a report says why");
+        state.Position = 0;
+        return state;
     }
 
     private static Imagined Of(StateFile file)

@@ -24,7 +24,12 @@ public sealed class PeerAsking : IAsyncDisposable
 
     /// <exception cref="PeerUnreachableException">There was no answer; the message contains the reason.</exception>
     public ValueTask<ReadOnlyMemory<byte>> AskAsync(string node, byte kind, CancellationToken cancellationToken) =>
-        _requests.AskAsync(node, kind, ReadOnlyMemory<byte>.Empty, cancellationToken);
+        AskAsync(node, kind, ReadOnlyMemory<byte>.Empty, cancellationToken);
+
+    /// <inheritdoc cref="IPeerRequests.AskAsync"/>
+    public ValueTask<ReadOnlyMemory<byte>> AskAsync(
+        string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
+        _requests.AskAsync(member, kind, request, cancellationToken);
 
     public ValueTask DisposeAsync() => _requests.DisposeAsync();
 }

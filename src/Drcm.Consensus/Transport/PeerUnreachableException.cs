@@ -5,4 +5,7 @@ namespace Drcm.Consensus.Transport;
 public sealed class PeerUnreachableException(string message, bool mayHaveArrived, Exception? inner = null) : Exception(message, inner)
 {
     public bool MayHaveArrived { get; } = mayHaveArrived;
+
+    /// <summary>True if the node has answered that it has no handler for the request, as an older release does.</summary>
+    public bool IsUnknownRequest { get; init; }
 }

@@ -54,7 +54,10 @@ internal sealed class RequestHandlers
     public static ReadOnlyMemory<byte> Open(string member, byte kind, RequestStatus status, ReadOnlyMemory<byte> body) => status switch
     {
         RequestStatus.Answered => body,
-        RequestStatus.Unknown => throw new PeerUnreachableException($"{member} does not answer requests of kind {kind} now", mayHaveArrived: false),
+        RequestStatus.Unknown => throw new PeerUnreachableException($"{member} does not answer requests of kind {kind} now", mayHaveArrived: false)
+        {
+            IsUnknownRequest = true,
+        },
         RequestStatus.Busy => throw new PeerUnreachableException($"{member} is busy with other requests", mayHaveArrived: false),
         RequestStatus.Failed => throw new PeerUnreachableException($"{member}: {Encoding.UTF8.GetString(body.Span)}", mayHaveArrived: true),
         _ => throw new PeerUnreachableException($"{member} answered something that this release does not know", mayHaveArrived: true),

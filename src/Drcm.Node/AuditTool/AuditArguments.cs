@@ -49,12 +49,15 @@ internal sealed record AuditArguments
 
     public string? Spool { get; private init; }
 
+    /// <summary>An audit.db, or an archive of <c>drcm report</c>; null: the history of this node.</summary>
+    public string? Db { get; private init; }
+
     public string? Config { get; private init; }
 
     public string? RunDir { get; private init; }
 
     /// <summary>Whether an option selects the location of the history.</summary>
-    public bool HasPlace => Spool is not null || Config is not null || RunDir is not null;
+    public bool HasPlace => Spool is not null || Db is not null || Config is not null || RunDir is not null;
 
     /// <summary>The arguments without the location of the history, for a daemon that knows its own.</summary>
     public string[] Question =>
@@ -69,8 +72,9 @@ internal sealed record AuditArguments
         $"--format={Format.ToString().ToLowerInvariant()}",
     ];
 
+    /// <param name="isNowKnown">True: <paramref name="now"/> is the end of the history that <c>--db</c> names.</param>
     /// <exception cref="UsageException">An unknown word, or an option without its value.</exception>
-    public static AuditArguments Parse(string[] words, DateTimeOffset now)
+    public static AuditArguments Parse(string[] words, DateTimeOffset now, bool isNowKnown = false)
     {
         var arguments = new AuditArguments { Now = now, Since = now - DefaultSince };
         if (words.Any(w => w is "--help" or "-h" or "-?")) return arguments with { WantsHelp = true };
@@ -93,12 +97,15 @@ internal sealed record AuditArguments
                 "--format" => arguments with { Format = FormatOf(options.Value()) },
                 "--json" => arguments with { Format = AuditFormat.Json },
                 "--spool" or "--spool-dir" => arguments with { Spool = Path.GetFullPath(options.Value()) },
+                "--db" => arguments with { Db = options.Value() },
                 "--config" or "--config-file" or "-c" => arguments with { Config = Path.GetFullPath(options.Value()) },
                 "--run-dir" => arguments with { RunDir = Path.GetFullPath(options.Value()) },
                 _ => throw new UsageException(Unknown(options.Word, options.IsFirst)),
             };
         }
-        if (arguments.Until < arguments.Since) throw new UsageException("--until is before --since (24 h ago unless given)");
+        // The default of --since counts from the time of an archive, which is not known yet.
+        if (arguments.Until < arguments.Since && (arguments.Db is null || isNowKnown))
+            throw new UsageException("--until is before --since (24 h ago unless given)");
         if (((bool[])[arguments.At is not null, arguments.Outages, arguments.Owners]).Count(asked => asked) > 1)
             throw new UsageException("--at, --outages and --owners exclude each other");
         return arguments;

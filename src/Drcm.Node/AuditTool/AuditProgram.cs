@@ -24,6 +24,12 @@ internal static class AuditProgram
                 await Console.Out.WriteLineAsync(AuditHelp.Text);
                 return Done;
             }
+            if (arguments.Db is { } named)
+            {
+                await using var output = Output();
+                NamedHistory.Print(named, words, arguments, output);
+                return Done;
+            }
             arguments = GroupMembers.AddTo(arguments, arguments.Config);
             var place = AuditPlace.Find(arguments);
             var (isKept, whyNot) = Look(place);
@@ -50,11 +56,14 @@ internal static class AuditProgram
     /// <param name="isKept">This account may not read the spool, so the daemon makes the report. Its control socket is also open to the cluster group.</param>
     private static int Report(AuditArguments arguments, AuditPlace place, bool isKept)
     {
-        using var output = new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), BufferBytes);
+        using var output = Output();
         if (isKept) DaemonAsk.Report(place.RunDir, arguments.Question, output);
         else AuditReports.Print(place.Path, arguments, output);
         return Done;
     }
+
+    private static StreamWriter Output() =>
+        new(Console.OpenStandardOutput(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), BufferBytes);
 
     private static async Task<int> MaintainAsync(AuditArguments arguments, AuditPlace place)
     {

@@ -65,7 +65,7 @@ internal sealed class ForecastHandler
     {
         var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
         return await Task.Run(
-            () => StateFile.Of(state, Times(state), ProductVersion.Short, TimeProvider.System.GetUtcNow()), cancellationToken);
+            () => StateFile.Of(state, Times(_history, state), ProductVersion.Short, TimeProvider.System.GetUtcNow()), cancellationToken);
     }
 
     private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
@@ -92,14 +92,16 @@ internal sealed class ForecastHandler
     }
 
     private ForecastResult Make(ClusterState state, LeaderView view, Command command) =>
-        new Forecast(state, view, Times(state)).After(new WhatIf.Commanded(command));
+        new Forecast(state, view, Times(_history, state)).After(new WhatIf.Commanded(command));
 
-    private RunTimes Times(ClusterState state)
+    /// <summary>How long starts and stops have taken.</summary>
+    /// <param name="path">Path of audit.db.</param>
+    public static RunTimes Times(string path, ClusterState state)
     {
         if (state.Definition is null) return RunTimes.None;
         try
         {
-            using var history = AuditQueries.Open(_history);
+            using var history = AuditQueries.Open(path);
             var past = new PastTimes(Topology.Of(state.Definition));
             var upTo = history.Applied;
             var span = new AuditSpan(Math.Max(0, upTo - EntriesMax), upTo, upTo, DateTimeOffset.MinValue,

@@ -196,6 +196,7 @@ internal static class DaemonAssembly
             new DrbdInit.DiskInitHandler(log.Requests, new DrbdInit.DiskInit(identity.Self, drbd, disks)));
         PeerStatusHandler.Open(log.Requests, handler);
         LeaderWhy.Open(log.Requests, handler);
+        Support.PartHandler.Open(log.Requests, new Support.ReportPlace(identity.ConfigFile, local), handler);
         var control = new ControlServer(
             new ControlOptions(Path.Combine(local.RunDir, ControlProtocol.SocketName), local.ClusterGroup),
             handler,

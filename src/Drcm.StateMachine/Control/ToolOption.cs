@@ -22,6 +22,7 @@ public sealed record ToolOption(string Name, string Value, string Meaning)
         new("--resource", "R", "kind:nickname, nickname, kind:nickname@home, or group:nickname"),
         new("--node", "N", "only what is about this node"),
         new("--format", "F", "table, json (one object) or csv"),
+        new("--db", "FILE", "an archive of drcm report, or an audit.db, instead of this node's history"),
         .. AuditPlace,
     ];
 

@@ -23,6 +23,7 @@ public static class CommandedCopies
     {
         await using var cluster = await CopiesRun.StartAsync(cancellationToken);
         var moves = ImmutableArray.CreateBuilder<CommandedMove>();
+        moves.Add(await DrillAsync(cluster, cancellationToken));
         foreach (var (command, simulated) in Commands)
         {
             await ReadyAsync(cluster, cancellationToken);
@@ -38,6 +39,16 @@ public static class CommandedCopies
         moves.Add(new CommandedMove("failures that all these have caused", "", "", failures, 0, ""));
         moves.Add(await StopAsync(cluster, cancellationToken));
         return moves.ToImmutable();
+    }
+
+    /// <summary>A drill moves the primary away and back. The old primary has to catch up before it can take over again.</summary>
+    private static async Task<CommandedMove> DrillAsync(ClusterOfHosts cluster, CancellationToken cancellationToken)
+    {
+        const string Drill = "drill node1 --yes --force --hold 0";
+        var before = OwnersIn(await ReadyAsync(cluster, cancellationToken));
+        var drill = await DrcmAsync(cluster, Drill, cancellationToken);
+        var after = OwnersIn(await cluster.StatusAsync(cluster.Daemons[1], cancellationToken));
+        return new CommandedMove(Drill, before, before, after, drill.ExitCode, drill.Output);
     }
 
     /// <summary>The daemon beside the primary is stopped (<c>systemctl stop drcm</c>). When it has ended, another node serves.</summary>

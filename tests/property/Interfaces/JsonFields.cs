@@ -6,6 +6,7 @@ using Drcm.Cli.Agents;
 using Drcm.Cli.Auth;
 using Drcm.Cli.Configuration;
 using Drcm.Cli.Demo;
+using Drcm.Cli.Drills;
 using Drcm.Cli.Import;
 using Drcm.Cli.Release;
 using Drcm.Node.AuditTool;
@@ -13,6 +14,7 @@ using Drcm.Node.Http;
 using Drcm.Node.LogTool;
 using Drcm.Node.Replication;
 using Drcm.Node.Rotation;
+using Drcm.Node.Support;
 using Drcm.StateMachine.Control;
 
 namespace Drcm.Property.Tests.Interfaces;
@@ -54,6 +56,7 @@ internal static class JsonFields
         ("drcm config history", ConfigJson.Default.VersionList),
         ("drcm demo", DemoJson.Default.DemoResult),
         ("drcm drbd accept-loss", ControlJson.Default.CommandAnswer),
+        ("drcm drill", DrillJson.Default.DrillReport),
         ("drcm events tail", ControlJson.Default.EventLine),
         ("drcm import drcm", ImportJson.Default.ExistingReport),
         ("drcm import drbd-reactor", ImportJson.Default.ImportReport),
@@ -75,6 +78,7 @@ internal static class JsonFields
         ("drcm node standby: --wait", ControlJson.Default.WaitedAnswer),
         ("drcm ping", ControlJson.Default.PingAnswer),
         ("drcm postgres status", ControlJson.Default.DatabaseLine),
+        ("drcm report", ReportJson.Default.ReportIndex),
         ("drcm resource clear", ControlJson.Default.CommandAnswer),
         ("drcm resource move", ControlJson.Default.CommandAnswer),
         ("drcm resource stop", ControlJson.Default.CommandAnswer),

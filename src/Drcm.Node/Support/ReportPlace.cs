@@ -1,0 +1,13 @@
+using Drcm.Node.Storage;
+using Drcm.StateMachine.Configuration;
+
+namespace Drcm.Node.Support;
+
+/// <summary>Where a host has the files for its part of a report.</summary>
+internal sealed record ReportPlace(string ConfigFile, LocalSettings Local)
+{
+    /// <summary>The configuration in force, as far as the spool has it; else that of cm.cfg; null: neither can be
+    /// read.</summary>
+    public ClusterDefinition? Definition() => AppliedConfiguration.Read(Local.SpoolDir)?.Places
+        ?? CmConfigReader.Read(BestEffort.Read(() => File.ReadAllText(ConfigFile), "")).Definition;
+}

@@ -1,0 +1,77 @@
+using System.Text.Json;
+using Drcm.Integration.Tests.Scripts;
+using Drcm.Node.Support;
+using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Forecasts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Support;
+
+/// <summary>What a report hides, and what it must leave readable.</summary>
+public sealed class SecretsTests : IDisposable
+{
+    private readonly TemporaryDirectory _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Theory]
+    [InlineData(
+        "fence = a, ip=h, password=two words, lanplus=1", "fence = a, ip=h, password=***, lanplus=1", "two words")]
+    [InlineData("fence = a, password = Sesame77 # the board", "fence = a, password = ***", "Sesame77")]
+    [InlineData("fence = a, \"passwd=a,b \"\"c\"\" #d\", ip=h", "fence = a, \"passwd=***\", ip=h", "a,b \"c\" #d")]
+    [InlineData("fence = a, community=x\\#yz1", "fence = a, community=***", "x#yz1")]
+    [InlineData("# fence = a, password=FormerOne1", "# fence = a, password=***", "FormerOne1")]
+    [InlineData(
+        "webhook, url=https://h.example/hook/T0k3n9, name=x", "webhook, url=https://h.example/***, name=x", "T0k3n9")]
+    [InlineData(
+        "webhook,url=https://bot:Pw1234@h/?k=Qu3ry77,name=x", "webhook,url=https://bot:***@h/***,name=x", "Qu3ry77")]
+    [InlineData("db, m, ocf:heartbeat:mysql test_passwd=Ocf5ecret port=1",
+        "db, m, ocf:heartbeat:mysql test_passwd=*** port=1", "Ocf5ecret")]
+    [InlineData("s, \"mount -o user=u,password=Cif5,ro=1\"", "s, \"mount -o user=u,password=***,ro=1\"", "Cif5")]
+    [InlineData("a, u:g, PGPASSWORD='it is' psql, b", "a, u:g, PGPASSWORD='***' psql, b", "it is")]
+    [InlineData("a, u:g, run --api-token Tok123 -v", "a, u:g, run --api-token *** -v", "Tok123")]
+    [InlineData("a, u:g, mysqladmin -u root -pMy5ql ping", "a, u:g, mysqladmin -u root -p*** ping", "My5ql")]
+    [InlineData("a, curl -H 'Authorization: Bearer B3arer' x", "a, curl -H 'Authorization: Bearer ***' x", "B3arer")]
+    [InlineData(
+        "a, curl https://h/ping/0f1e2d3c4b5a69788796a5b4", "a, curl https://h/ping/***", "0f1e2d3c4b5a69788796a5b4")]
+    public void Hide_SecretInTheConfiguration_IsHiddenThereAndWhereverItIsQuoted(
+        string line, string shown, string secret)
+    {
+        var secrets = Of(line);
+
+        Assert.Equal(shown, secrets.Hide(line));
+        Assert.Equal("it said <***>", secrets.Hide($"it said <{secret}>"));
+    }
+
+    [Theory]
+    [InlineData("service:web start token 17: exit code 0")]
+    [InlineData("webhook, secret_file=/etc/drcm/.auth/webhook, name=alerts")]
+    [InlineData("check, url=http://localhost:8080/health, value, true")]
+    public void Hide_OrdinaryText_Stays(string line) =>
+        Assert.Equal(
+            line, Of("# fence = agent, key=value\nwebhook, url=https://h/alerts\nfence = a, passive=true").Hide(line));
+
+    [Fact]
+    public void Hide_SecretIsCutOff_TheRestIsHidden() =>
+        Assert.Equal(
+            "login with ***…", Of("fence = a, password=correct-horse-battery").Hide("login with correct-horse…"));
+
+    /// <summary>Without the word, the state would not be one.</summary>
+    [Fact]
+    public void State_PasswordIsAWordOfTheConfiguration_StaysReadable()
+    {
+        const string Config = "[CM_SERVER]\n[CM_SERVICES]\nweb, web, /bin/web --token=service\n"
+            + "[CM_NODE]\nnodename = n1\nhostname = n1\nkeep_alive_ip = 192.0.2.1\nnode_services = web\n";
+        var state = StillView.AfterStart(CmConfigReader.Read(Config).Definition!);
+
+        var hidden = HiddenState.Of(StateFile.Of(state, RunTimes.None, "2.0.0", DateTimeOffset.UnixEpoch), Of(Config));
+
+        var read = JsonSerializer.Deserialize(hidden, ControlJson.Default.StateFile)!.ToState();
+        Assert.Equal(state.Slots.Keys, read.Slots.Keys);
+        Assert.Contains("/bin/web --token=***", read.DefinitionText, StringComparison.Ordinal);
+    }
+
+    private Secrets Of(string config) =>
+        HostSecrets.Of(new ReportPlace(_files.Write("cm.cfg", config), new LocalSettings { SpoolDir = _files.Root }));
+}
