@@ -22,3 +22,5 @@ groups:
         expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(drcm_log_flush_duration_seconds_bucket[5m])))
       - record: instance:drcm_log_append_duration_seconds:p99_5m
         expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(drcm_log_append_duration_seconds_bucket[5m])))
+      - record: cluster_slot:drcm_slot_availability:ratio1d
+        expr: 1 - max by (cluster, slot, kind) (rate(drcm_slot_outage_seconds_total[1d]))

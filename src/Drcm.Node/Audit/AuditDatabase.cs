@@ -119,14 +119,18 @@ internal sealed class AuditDatabase : IDisposable
         Connection.Dispose();
     }
 
-    /// <summary>Creates the tables in an empty database.</summary>
+    /// <summary>Creates the tables that are missing.</summary>
     private static void Prepare(SqliteConnection connection, string path)
     {
         var version = connection.Number("pragma user_version");
-        if (version == AuditSchema.Version && connection.Number("pragma application_id") == AuditSchema.ApplicationId) return;
+        if (version == AuditSchema.Version && connection.Number("pragma application_id") == AuditSchema.ApplicationId)
+        {
+            connection.Execute(StoredNeeds.Table);
+            return;
+        }
         if (version != 0 || connection.Number("select count(*) from sqlite_master") != 0)
             throw new AuditDamagedException($"{path} has tables of version {version}; this release reads {AuditSchema.Version}");
-        connection.Execute($"begin; {AuditSchema.Text} pragma application_id = {AuditSchema.ApplicationId}; pragma user_version = {AuditSchema.Version}; commit");
+        connection.Execute($"begin; {AuditSchema.Text} {StoredNeeds.Table} pragma application_id = {AuditSchema.ApplicationId}; pragma user_version = {AuditSchema.Version}; commit");
     }
 }
 

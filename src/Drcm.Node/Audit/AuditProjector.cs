@@ -114,6 +114,7 @@ internal sealed class AuditProjector : IDisposable
         _rows.Flush();
         // The tables contain everything that the former trail knew, including the rows of this transaction.
         _trail = AuditTrail.Resume(state, OpenRowsReader.Read(_database.Connection), _rows);
+        KeepNeeds(state, state.Version);
         Applied = state.Version;
         Gaps++;
     }
@@ -127,8 +128,10 @@ internal sealed class AuditProjector : IDisposable
         }
         if (entry.Index <= Applied.Value) return;
         Begin();
+        var former = _trail.State.Definition;
         _trail.Apply(new LogIndex(entry.Index), new Term(entry.Term), EventCodec.Decode(entry.Payload), _rows);
         Applied = _trail.State.Version;
+        if (!ReferenceEquals(former, _trail.State.Definition)) KeepNeeds(_trail.State, Applied);
     }
 
     private void GoOn()
@@ -144,7 +147,17 @@ internal sealed class AuditProjector : IDisposable
         {
             _trail = new AuditTrail(_replayed, _known);
         }
+        // Earlier releases stored no needs. Those of today are the best guess for their part of the history.
+        KeepNeeds(_replayed, StoredNeeds.IsEmpty(_database) ? LogIndex.None : Applied);
         _replayed = ClusterState.Empty;
+    }
+
+    private void KeepNeeds(ClusterState state, LogIndex from)
+    {
+        var changes = StoredNeeds.Changes(_database, state.Definition);
+        if (changes is ([], [])) return;
+        Begin();
+        StoredNeeds.Write(_database, changes, from);
     }
 
     private void Begin()

@@ -15,7 +15,11 @@ internal sealed record AuditJsonReport(
 /// <param name="Index">The newest entry at that time.</param>
 internal sealed record AuditJsonAt(DateTimeOffset At, long Index, bool IsInGap, ImmutableArray<OwnerAt> Owners);
 
-internal sealed record AuditJsonOutages(DateTimeOffset Since, DateTimeOffset Until, ImmutableArray<OutageLine> Outages);
+internal sealed record AuditJsonOutages(DateTimeOffset Since, DateTimeOffset Until, ImmutableArray<OutageLine> Outages)
+{
+    /// <summary>The outages of groups. They are apart, so that programs that add up slots count nothing twice.</summary>
+    public ImmutableArray<OutageLine> Groups { get; init; } = [];
+}
 
 /// <param name="Applied">Newest entry of the log that the history has.</param>
 internal sealed record AuditJsonOwners(DateTimeOffset Since, DateTimeOffset Until, long Applied, ImmutableArray<OwnershipRow> Owners);

@@ -1,4 +1,6 @@
 using Drcm.Node.Audit;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Audit;
 using Drcm.StateMachine.Control;
 using Microsoft.Data.Sqlite;
 
@@ -12,7 +14,11 @@ internal sealed class AuditQueries : IDisposable
     /// <summary>How far the clock of this node, which stamps runs of scripts, may be ahead of the leader's, which stamps events.</summary>
     private static readonly TimeSpan ClockError = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long after a failure the start that repaired it is looked for.</summary>
+    public static readonly TimeSpan RepairMax = TimeSpan.FromHours(1);
+
     private readonly SqliteConnection _connection;
+    private bool? _hasNeeds;
 
     private AuditQueries(SqliteConnection connection) => _connection = connection;
 
@@ -33,6 +39,31 @@ internal sealed class AuditQueries : IDisposable
 
     /// <summary>Events up to this entry were deleted (retention); 0: none.</summary>
     public long PrunedUpTo => Number($"select value from meta where key = '{AuditRetention.PrunedKey}'");
+
+    /// <summary>False for a file that only earlier releases have written.</summary>
+    private bool HasNeeds => _hasNeeds ??= Number("select count(*) from sqlite_master where name = 'needs'") > 0;
+
+    /// <summary>What slots and groups needed in that time, at least in part.</summary>
+    public IEnumerable<NeedRow> Needs(AuditSpan span) => !HasNeeds ? [] : _connection.Rows(
+        "select subject, slot, is_copy, from_idx, until_idx from needs "
+        + "where from_idx <= $2 and (until_idx is null or until_idx > $1)",
+        r => new NeedRow(r.GetString(0), r.GetString(1), r.GetBoolean(2), r.GetInt64(3), r.IsDBNull(4) ? null : r.GetInt64(4)),
+        span.After, span.Before);
+
+    /// <summary>Failures in the entries between two indexes, in the order of the log.</summary>
+    public IEnumerable<FailureRow> Failures(long after, long upTo) => _connection.Rows(
+        "select s.name, e.token, e.id / 2048, e.at_ms, coalesce(e.detail, ''), e.reason "
+        + "from event_rows e cross join names s on s.id = e.slot where e.id >= ($1 + 1) * 2048 and e.id < ($2 + 1) * 2048 "
+        + "and e.event = (select id from names where name = 'resource.failed') and e.is_effective order by e.id",
+        r => new FailureRow(r.GetString(0), r.GetInt64(1), r.GetInt64(2), Time(r.GetInt64(3)), r.GetString(4), r.GetString(5)),
+        after, upTo);
+
+    /// <summary>The scripts that this node ran for an assignment, and that ended between two times.</summary>
+    public IEnumerable<RunRow> Runs(OwnershipRow owned, DateTimeOffset from, DateTimeOffset to) => _connection.Rows(
+        "select at_ms - duration_ms, at_ms, action = 'start' and outcome = 'succeeded' from script_runs "
+        + "where at_ms between $1 and $2 and resource = $3 and token = $4 order by at_ms, id",
+        r => new RunRow(Time(r.GetInt64(0)), Time(r.GetInt64(1)), r.GetBoolean(2)),
+        Milliseconds(from), Milliseconds(to), owned.Slot[..owned.Slot.LastIndexOf('@')], owned.Token);
 
     public IEnumerable<GapRow> Gaps() =>
         _connection.Rows("select from_idx, to_idx, noticed_ms, why from gaps order by to_idx", r => new GapRow(r.GetInt64(0), r.GetInt64(1), Time(r.GetInt64(2)), r.GetString(3)));
@@ -78,9 +109,10 @@ internal sealed class AuditQueries : IDisposable
         return former.Concat(rows).Select(SinceStop).OfType<OutageRow>().Where(o => o.FromIndex <= span.Before);
     }
 
-    /// <summary>The history stores a planned outage from the entry that told the owner to stop the slot. This returns it from the moment when the slot was stopped, when its
-    /// stop failed, or when its owner died. If its stop script ran on this node, the outage begins with that script.</summary>
-    /// <returns>Null: the owner has not stopped the slot, so there is no outage.</returns>
+    /// <summary>The history stores a planned outage from the entry that told the owner to stop the slot. This returns
+    /// it from the moment when the stop began. The node that ran the stop script knows that. Others assume that a
+    /// service stops as soon as it is its turn, and that an address, disk or crontab stops in no time.</summary>
+    /// <returns>Null: the owner has not begun to stop the slot, so there is no outage.</returns>
     public OutageRow? SinceStop(OutageRow row)
     {
         if (!row.IsPlanned || NewestOwnership(row.Slot, row.FromIndex - 1) is not { Started: not null } former || !former.Holds(row.FromIndex)) return row;
@@ -89,12 +121,23 @@ internal sealed class AuditQueries : IDisposable
             + "and ((event = 'resource.unknown' and slot = $3) or (event = 'node.down' and node = $4)) order by id limit 1",
             r => (Index: r.GetInt64(0), At: Time(r.GetInt64(1))), row.FromIndex, former.UntilIndex ?? Applied, row.Slot, former.Owner).ToArray();
         if (ends.Length == 0 && former is { UntilIndex: { } until, Until: { } at }) ends = [(until, at)];
-        if (ends is not [var end] || row.UntilIndex <= end.Index) return null;
+        var answers = SlotId.TryParse(row.Slot, out var id) && ClientNeeds.Answers(id.Resource.Kind);
+        if (ends is not [var end]) return answers && row.UntilIndex is null ? InTurn(row, Applied + 1) : null;
+        if (row.UntilIndex <= end.Index) return null;
         var script = _connection.Number(
             "select min(at_ms - duration_ms) from script_runs where at_ms between $1 and $2 and resource = $3 and action = 'stop' and token = $4",
             Milliseconds(row.From), Milliseconds(end.At + ClockError), row.Slot[..row.Slot.LastIndexOf('@')], former.Token);
-        return row with { FromIndex = end.Index, From = script is { } began ? Time(Math.Clamp(began, Milliseconds(row.From), Milliseconds(end.At))) : end.At };
+        var estimate = answers ? InTurn(row, end.Index) : row with { FromIndex = end.Index, From = end.At };
+        return script is not { } began ? estimate
+            : estimate with { From = Time(Math.Clamp(began, Milliseconds(row.From), Math.Max(Milliseconds(row.From), Milliseconds(end.At)))) };
     }
+
+    /// <summary>The outage from the moment when the slots that need this one had stopped.</summary>
+    /// <param name="before">The entry in which the slot itself is stopped.</param>
+    private OutageRow InTurn(OutageRow row, long before) => !HasNeeds || before <= row.FromIndex + 1 ? row : _connection.Rows(
+        "select idx, at_ms from events e where id >= ($1 + 1) * 2048 and id < $2 * 2048 and event = 'resource.stopped' "
+        + "and is_effective and exists (select 1 from needs n where n.subject = e.slot and n.slot = $3) order by id desc limit 1",
+        r => row with { FromIndex = r.GetInt64(0), From = Time(r.GetInt64(1)) }, row.FromIndex, before, row.Slot).FirstOrDefault(row);
 
     /// <summary>Newest entry whose stamp is not after that time; 0: none.</summary>
     public long IndexAt(DateTimeOffset at) =>

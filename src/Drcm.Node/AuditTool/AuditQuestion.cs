@@ -32,6 +32,10 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
 
     public EventFilter Filter => new(null, Node, Resource) { Members = Members };
 
+    /// <summary>The question names this group.</summary>
+    public bool IsGroup(string group) =>
+        !Members.IsEmpty && (group == Resource || group.StartsWith($"{Resource}@", StringComparison.Ordinal));
+
     public bool IsAbout(string slot) => (Resource is null || IsAsked(slot)) && (Node is null || slot.EndsWith($"@{Node}", StringComparison.Ordinal));
 
     public bool IsAbout(OwnershipRow row) => (Resource is null || IsAsked(row.Slot)) && (Node is null || row.Owner == Node || IsAbout(row.Slot));

@@ -38,6 +38,15 @@ internal sealed record OutageRow(
         r.GetString(0), r.GetInt64(1), AuditQueries.Time(r.GetInt64(2)), TimeSpan.FromMilliseconds(r.GetInt64(3)), r.GetString(4), r.GetString(5),
         r.IsDBNull(6) ? null : r.GetInt64(6), Cells.Time(r, 7), Cells.Text(r, 8));
 
+    /// <summary>The entry under which the history has it; <see cref="FromIndex"/> may be later.</summary>
+    public long StoredIndex { get; init; } = FromIndex;
+
+    /// <summary>The slot that failed or stopped first, if it is another one than <see cref="Slot"/>.</summary>
+    public string? BecauseOf { get; init; }
+
+    /// <summary>False: this node does not know the end, and <see cref="Until"/> is the earliest possible one.</summary>
+    public bool IsExact { get; init; } = true;
+
     /// <summary>The resource was well when its owner was told to stop it.</summary>
     public bool IsPlanned => Cause is "operator" or "standby" or "shutdown" or "trouble" or "failback" or "configuration" or "stopped";
 
@@ -49,6 +58,19 @@ internal sealed record OutageRow(
     /// <summary>Length of the outage, including the silence before it was noticed.</summary>
     public TimeSpan Length(DateTimeOffset now) => (Until ?? now) - Since is var length && length > TimeSpan.Zero ? length : TimeSpan.Zero;
 }
+
+/// <summary>One row of <c>needs</c>.</summary>
+internal sealed record NeedRow(string Subject, string Slot, bool IsCopy, long FromIndex, long? UntilIndex);
+
+/// <summary>An event <c>resource.failed</c> that took effect.</summary>
+internal sealed record FailureRow(string Slot, long Token, long Index, DateTimeOffset At, string Detail, string Reason)
+{
+    /// <summary>A start has failed, so the resource did not run before either.</summary>
+    public bool IsOfStart => Detail.StartsWith("start ", StringComparison.Ordinal);
+}
+
+/// <summary>A run of a script on this node. Monitors are stored only if they failed.</summary>
+internal sealed record RunRow(DateTimeOffset Began, DateTimeOffset Ended, bool IsGoodStart);
 
 internal static class Cells
 {

@@ -11,41 +11,37 @@ internal sealed record AuditSummary(
 
     public static readonly TimeSpan FlappingSpan = TimeSpan.FromHours(1);
 
+    /// <summary>The availability of groups. A group that the question names is also first in <see cref="Availability"/>.</summary>
+    public ImmutableArray<AvailabilityLine> Groups { get; init; } = [];
+
     public static AuditSummary Of(AuditQueries history, AuditQuestion question, AuditSpan span, IReadOnlyList<EventLine> events, DateTimeOffset now)
     {
         var known = history.Slots();
+        var knownSlots = known.ToHashSet(StringComparer.Ordinal);
         var moves = known.SelectMany(s => history.Ownership(s, span)).Where(question.IsAbout).OrderBy(m => m.Token).ThenBy(m => m.Slot, StringComparer.Ordinal).ToArray();
         var movesOf = moves.ToLookup(m => m.Slot);
         var failures = events.Where(e => e is { Event: "resource.failed", IsEffective: true, Slot: not null }).ToLookup(e => e.Slot!);
         var end = question.EndAt(now);
         var slots = known.Where(s => question.IsAbout(s) || movesOf.Contains(s)).ToArray();
-        var outages = slots.ToDictionary(s => s, s => history.Outages(s, span).ToArray(), StringComparer.Ordinal);
+        var felt = new ClientOutages(history, question, span);
+        var outages = slots.Concat(felt.Groups).ToDictionary(s => s, felt.Of, StringComparer.Ordinal);
+        ImmutableArray<AvailabilityLine> groups = [.. felt.Groups.Select(g => Line(g, felt.MembersOf(g))).OfType<AvailabilityLine>()];
         return new AuditSummary(
-            [.. Group(), .. slots.Select(s => AvailabilityLine.Of(s, Present(history, s, question.Since, end), outages[s], movesOf[s].Count(), failures[s].Count())).OfType<AvailabilityLine>()],
-            [.. moves.Select(m => TakeoverLine.Of(m, Before(outages[m.Slot], m.Token)))],
-            outages.Values.SelectMany(o => o).Select(o => OutageLine.Of(o, end)).MaxBy(o => o.Seconds),
-            [.. movesOf.Select(m => FlappingLine.Of(m.Key, [.. m])).OfType<FlappingLine>()]);
-
-        // A group is available only while all its members are.
-        IEnumerable<AvailabilityLine> Group()
+            [.. question.Members.IsEmpty ? [] : groups, .. slots.Select(s => Line(s, [s])).OfType<AvailabilityLine>()],
+            [.. moves.Select(m => TakeoverLine.Of(m, Before(felt.Own(m.Slot), m.Token)))],
+            slots.SelectMany(s => outages[s]).Select(o => OutageLine.Of(o, end)).MaxBy(o => o.Seconds),
+            [.. movesOf.Select(m => FlappingLine.Of(m.Key, [.. m])).OfType<FlappingLine>()])
         {
-            if (question.Members.IsEmpty || slots.Length == 0) yield break;
-            var present = slots.Select(s => Present(history, s, question.Since, end)).Aggregate((a, b) => (a.From < b.From ? a.From : b.From, a.To > b.To ? a.To : b.To));
-            var line = AvailabilityLine.Of(question.Resource!, present, Merged(slots.SelectMany(s => outages[s])), slots.Max(s => movesOf[s].Count()), slots.Sum(s => failures[s].Count()));
-            if (line is not null) yield return line;
-        }
-    }
+            Groups = groups,
+        };
 
-    /// <summary>Combines outages that overlap into one.</summary>
-    private static List<OutageRow> Merged(IEnumerable<OutageRow> outages)
-    {
-        var merged = new List<OutageRow>();
-        foreach (var outage in outages.OrderBy(o => o.Since))
+        AvailabilityLine? Line(string subject, string[] members)
         {
-            if (merged.Count == 0 || merged[^1].Until < outage.Since) merged.Add(outage);
-            else if (merged[^1].Until is { } until && !(outage.Until <= until)) merged[^1] = merged[^1] with { Until = outage.Until };
+            var present = members.Where(knownSlots.Contains).Select(s => Present(history, s, question.Since, end)).ToArray();
+            return present.Length == 0 ? null : AvailabilityLine.Of(
+                subject, (present.Min(p => p.From), present.Max(p => p.To)), outages[subject],
+                members.Max(s => movesOf[s].Count()), members.Sum(s => failures[s].Count()));
         }
-        return merged;
     }
 
     /// <summary>The outage that an assignment may have ended: the newest one that did not begin later. Searched in halves, because there are thousands in a year.</summary>
@@ -71,7 +67,7 @@ internal sealed record AuditSummary(
 }
 
 /// <param name="Availability">0 to 1.</param>
-/// <param name="DownSeconds">Time without a started owner, including the silence before deaths.</param>
+/// <param name="DownSeconds">Time in which clients got no answer, including the silence before deaths.</param>
 /// <param name="Moves">Number of assignments, including the first start.</param>
 /// <param name="Failures">Counted failures of starts and monitors.</param>
 internal sealed record AvailabilityLine(string Slot, double Availability, double DownSeconds, int Outages, double LongestSeconds, int Moves, int Failures)
@@ -81,7 +77,8 @@ internal sealed record AvailabilityLine(string Slot, double Availability, double
     {
         var span = present.To - present.From;
         if (span <= TimeSpan.Zero) return null;
-        var parts = outages.Select(o => Overlap(present, (o.Since, o.Until ?? present.To))).Where(p => p > TimeSpan.Zero).ToArray();
+        var parts = outages.Select(o => (o.IsExact, Time: Overlap(present, (o.Since, o.Until ?? present.To))))
+            .Where(p => p.Time > TimeSpan.Zero || (p.Time == TimeSpan.Zero && !p.IsExact)).Select(p => p.Time).ToArray();
         var down = parts.Aggregate(TimeSpan.Zero, (sum, part) => sum + part);
         return new(
             slot, Math.Round(Math.Max(0, 1 - down / span), 7), Seconds(down), parts.Length, Seconds(parts.DefaultIfEmpty(TimeSpan.Zero).Max()), moves, failures);
@@ -111,9 +108,19 @@ internal sealed record TakeoverLine(DateTimeOffset At, long Index, string Slot, 
 internal sealed record OutageLine(
     string Slot, DateTimeOffset From, DateTimeOffset? Until, double Seconds, double SilenceSeconds, string Cause, string? Owner, long Index, string Why)
 {
+    /// <inheritdoc cref="OutageRow.BecauseOf"/>
+    public string? BecauseOf { get; init; }
+
+    /// <summary>False: it lasted at least this long. The node in <see cref="Owner"/> may know more.</summary>
+    public bool IsExact { get; init; } = true;
+
     /// <param name="end">End of the reported time. An outage that has not ended is counted up to there.</param>
     public static OutageLine Of(OutageRow row, DateTimeOffset end) => new(
-        row.Slot, row.Since, row.Until, Math.Round(row.Length(end).TotalSeconds, 3), Math.Round(row.Silence.TotalSeconds, 3), row.Cause, row.Owner, row.FromIndex, row.Why);
+        row.Slot, row.Since, row.Until, Math.Round(row.Length(end).TotalSeconds, 3), Math.Round(row.Silence.TotalSeconds, 3), row.Cause, row.Owner, row.FromIndex, row.Why)
+    {
+        BecauseOf = row.BecauseOf,
+        IsExact = row.IsExact,
+    };
 }
 
 /// <summary>A slot that moved more often than a takeover and its failback explain.</summary>

@@ -8,26 +8,46 @@ internal static class OutagesReport
     public static void Print(AuditQueries history, AuditQuestion question, AuditArguments arguments, TextWriter output)
     {
         var span = history.Span(question.Since, question.Until);
-        var outages = history.Slots().SelectMany(s => history.Outages(s, span)).Where(o => question.IsAbout(o.Slot) || (question.Resource is null && o.Owner == question.Node))
-            .Select(o => OutageLine.Of(o, question.EndAt(arguments.Now))).OrderByDescending(o => o.Seconds).ThenBy(o => o.Index).ToArray();
+        var felt = new ClientOutages(history, question, span);
+        var slots = history.Slots().Where((question with { Node = null }).IsAbout).SelectMany(felt.Of)
+            .Where(o => question.IsAbout(o.Slot) || (question.Resource is null && o.Owner == question.Node)).ToArray();
+        var groups = felt.Groups.SelectMany(felt.Of).ToArray();
+        var listed = Lines(question.Members.IsEmpty && arguments.Format != AuditFormat.Table ? slots : [.. groups, .. slots]);
+        var report = new AuditJsonOutages(question.Since, question.Until, listed) { Groups = Lines(groups) };
         if (MachineText.TryWriteReport(
-            arguments.Format, output, new AuditJsonOutages(question.Since, question.Until, [.. outages]), AuditJson.Default.AuditJsonOutages, ["slot", "from", "until", "seconds", "silence_seconds", "cause", "owner", "index", "why"],
-            outages.Select(o => new object?[] { o.Slot, o.From, o.Until, o.Seconds, o.SilenceSeconds, o.Cause, o.Owner, o.Index, o.Why })))
+            arguments.Format, output, report, AuditJson.Default.AuditJsonOutages,
+            ["slot", "from", "until", "seconds", "silence_seconds", "cause", "owner", "index", "why", "because_of", "is_exact"],
+            listed.Select(o => new object?[]
+            {
+                o.Slot, o.From, o.Until, o.Seconds, o.SilenceSeconds, o.Cause, o.Owner, o.Index, o.Why, o.BecauseOf, o.IsExact,
+            })))
             return;
         output.Write($"Outages from {TimelineReport.Stamp(question.Since)} to {TimelineReport.Stamp(question.Until)}\n\n");
-        if (outages.Length == 0) output.Write("There were none.\n");
+        if (listed.IsEmpty) output.Write("There were none.\n");
         else
         {
             output.Write(TextColumns.Render(
             [
                 ["RESOURCE", "FROM", "LASTED", "CAUSE", "ENDED BY", "WHY"],
-                .. outages.Select(o => new[]
+                .. listed.Select(o => new[]
                 {
-                    o.Slot, TimelineReport.Stamp(o.From), TimelineReport.Seconds(o.Seconds), o.Cause.Replace('_', ' '),
+                    o.Slot, TimelineReport.Stamp(o.From), Lasted(o), o.Cause.Replace('_', ' '),
                     o.Owner ?? (o.Until is null ? "(it lasts)" : "(configuration)"), o.Why,
                 }),
             ], alignsNumbers: true));
         }
+        if (listed.Any(o => !o.IsExact))
+            output.Write("\nThis node does not know when some repairs ended. Run this on the node that ended them.\n");
         foreach (var hole in TimelineReport.Holes(history, question)) output.Write($"\n{hole}\n");
+
+        ImmutableArray<OutageLine> Lines(OutageRow[] rows) =>
+        [
+            .. rows.Select(o => OutageLine.Of(o, question.EndAt(arguments.Now)))
+                .OrderByDescending(o => o.Seconds).ThenBy(o => o.Index),
+        ];
     }
+
+    private static string Lasted(OutageLine outage) => outage.IsExact ? TimelineReport.Seconds(outage.Seconds)
+        : outage.Seconds > 0 ? $"over {TimelineReport.Seconds(outage.Seconds)}"
+        : "unknown";
 }

@@ -52,7 +52,7 @@ internal static class TimelineReport
         output.Write(TextColumns.Render(
         [
             ["RESOURCE", "AVAILABLE", "DOWN", "OUTAGES", "LONGEST", "MOVES", "FAILURES"],
-            .. summary.Availability.Select(a => new[]
+            .. summary.Groups.Union(summary.Availability).Select(a => new[]
             {
                 a.Slot, a.Availability.ToString("0.000 %", CultureInfo.InvariantCulture), Seconds(a.DownSeconds), $"{a.Outages}", Seconds(a.LongestSeconds), $"{a.Moves}", $"{a.Failures}",
             }),

@@ -1,3 +1,4 @@
+using Drcm.Node.Clock;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Audit;
 using Drcm.StateMachine.Cluster;
@@ -13,6 +14,8 @@ internal sealed class EventMeter
     private readonly long[] _takeovers = new long[Enum.GetValues<AuditCause>().Length];
     private readonly long[] _failbacks = new long[Enum.GetValues<AuditCause>().Length];
     private readonly TakeoverTimer _timer = new();
+    private readonly OutageTimer _outages = new();
+    private readonly Lock _outagesLock = new();
 
     /// <param name="isNews">False: from before this daemon's start.</param>
     /// <param name="heardAgo">Time since the newest keep-alive of a node; null: none arrived.</param>
@@ -20,9 +23,10 @@ internal sealed class EventMeter
     {
         if (!isNews)
         {
-            _timer.Skip(state);
+            Restored(state);
             return;
         }
+        lock (_outagesLock) _outages.Applied(now, state, events, heardAgo);
         foreach (var applied in events)
         {
             if (!applied.IsEffective) continue;
@@ -36,7 +40,17 @@ internal sealed class EventMeter
         }
     }
 
-    public void Restored(ClusterState state) => _timer.Skip(state);
+    public void Restored(ClusterState state)
+    {
+        _timer.Skip(state);
+        lock (_outagesLock) _outages.Skip(MonotonicClock.Now, state);
+    }
+
+    /// <inheritdoc cref="OutageTimer.Read"/>
+    public Dictionary<string, TimeSpan> Outages()
+    {
+        lock (_outagesLock) return _outages.Read(MonotonicClock.Now);
+    }
 
     /// <summary>All event names, including those with a count of zero: a monitoring system sees the first increase only if it has seen the zero.</summary>
     public IEnumerable<(string Name, long Count)> Events() => EventNames.All.Select((e, i) => (e, Interlocked.Read(ref _events[i])));

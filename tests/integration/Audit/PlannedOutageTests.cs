@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Audit;
 
-/// <summary>When the outage of a planned move begins. The stored rows begin when the owner is told to stop, and a slow stop comes later.</summary>
+/// <summary>When the outage of a planned move begins. An application answers nobody while it stops.</summary>
 public sealed class PlannedOutageTests : IDisposable
 {
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(30);
@@ -17,14 +17,14 @@ public sealed class PlannedOutageTests : IDisposable
     public void Dispose() => _file.Dispose();
 
     [Fact]
-    public void Outages_SlowStops_BeginWhenTheLogHasTheStop()
+    public void Outages_SlowStops_IncludeTheStop()
     {
         _file.Project(_log.Entries);
 
         var planned = Outages().Where(o => o.IsPlanned).ToArray();
 
         Assert.NotEmpty(planned);
-        Assert.All(planned, o => Assert.InRange(o.Length(_log.At), TimeSpan.Zero, TimeSpan.FromSeconds(1)));
+        Assert.All(planned, o => Assert.InRange(o.Length(_log.At), StopTime, StopTime + TimeSpan.FromSeconds(1)));
     }
 
     [Fact]
@@ -42,27 +42,27 @@ public sealed class PlannedOutageTests : IDisposable
     }
 
     [Fact]
-    public void Outages_OwnerIsStillStopping_ThereIsNoneAndItRuns()
+    public void Outages_OwnerIsStillStopping_HasBegun()
     {
         var slot = _log.State.Slots.Values.First(s => s.Phase == SlotPhase.Started);
         var revoked = Next(0, new SlotRevoked(slot.Id, slot.Token));
 
         _file.Project([.. _log.Entries, revoked]);
 
-        Assert.DoesNotContain(Outages(), o => o.Until is null);
+        Assert.Equal(_log.At, Assert.Single(Outages(), o => o.Until is null).From);
         using var history = AuditQueries.Open(_file.Path);
-        Assert.True(OwnerAt.Of(history, $"{slot.Id}", revoked.Index)!.IsRunning);
+        Assert.False(OwnerAt.Of(history, $"{slot.Id}", revoked.Index)!.IsRunning);
     }
 
     [Fact]
-    public void Outages_StopFails_BeginsWithTheFailure()
+    public void Outages_StopFails_BeginsWithTheStop()
     {
         var slot = _log.State.Slots.Values.First(s => s.Phase == SlotPhase.Started);
         var incarnation = _log.State.Nodes[slot.Owner!.Value].Incarnation;
 
         _file.Project([.. _log.Entries, Next(0, new SlotRevoked(slot.Id, slot.Token)), Next(1, new ResourceUnknown(slot.Id, slot.Token, incarnation, "it hangs"))]);
 
-        Assert.Equal(_log.At + StopTime, Assert.Single(Outages(), o => o.Until is null).From);
+        Assert.Equal(_log.At, Assert.Single(Outages(), o => o.Until is null).From);
     }
 
     private OutageRow[] Outages()

@@ -1,0 +1,75 @@
+using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.KeepAlive;
+
+namespace Drcm.StateMachine.Audit;
+
+/// <summary>Adds up the time in which slots and groups are not <see cref="Availability">available</see>, from the
+/// committed events and this node's own clock. For metrics only. Pure; single-threaded.</summary>
+public sealed class OutageTimer
+{
+    /// <summary>Each has at most one entry for each slot and group of the configuration.</summary>
+    private readonly Dictionary<string, TimeSpan> _since = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TimeSpan> _ended = new(StringComparer.Ordinal);
+
+    private ClusterState _state = ClusterState.Empty;
+
+    /// <summary>When <see cref="_state"/> was skipped to; null: it has been looked at.</summary>
+    private TimeSpan? _skippedAt;
+
+    /// <summary>Continues with a state whose past is unknown. Costs nothing, because a daemon that starts calls it for
+    /// each old entry.</summary>
+    public void Skip(TimeSpan now, ClusterState state) => (_state, _skippedAt) = (state, now);
+
+    /// <param name="state">The state after the entry.</param>
+    /// <param name="heardAgo">Time since the newest keep-alive of a node; null if none arrived.</param>
+    public void Applied(
+        TimeSpan now, ClusterState state, ImmutableArray<AppliedEvent> events, Func<NodeId, TimeSpan?> heardAgo)
+    {
+        CatchUp();
+        var before = _state;
+        _state = state;
+        if (ReferenceEquals(before.Slots, state.Slots) && ReferenceEquals(before.Nodes, state.Nodes)) return;
+        // A node that has died was silent before. Nothing is declared dead much later than that, unless the cluster
+        // had no quorum, and then its clients had no answer either.
+        var silence = events.Where(e => e.IsEffective).Select(e => e.Event.Event).OfType<NodeDown>()
+            .Max(e => heardAgo(e.Node));
+        Look(now, began: now - (silence ?? TimeSpan.Zero));
+        if (!ReferenceEquals(before.Definition, state.Definition)) ForgetRemoved();
+    }
+
+    /// <summary>The sum for each slot and group that has had an outage, including one that lasts.</summary>
+    public Dictionary<string, TimeSpan> Read(TimeSpan now)
+    {
+        CatchUp();
+        var sums = new Dictionary<string, TimeSpan>(_ended, StringComparer.Ordinal);
+        foreach (var (name, since) in _since) sums[name] = sums.GetValueOrDefault(name) + (now - since);
+        return sums;
+    }
+
+    private void CatchUp()
+    {
+        if (_skippedAt is not { } at) return;
+        _skippedAt = null;
+        Look(at, began: at);
+        ForgetRemoved();
+    }
+
+    private void Look(TimeSpan now, TimeSpan began)
+    {
+        var unavailable = Availability.Unavailable(_state, ImmutableSortedDictionary<SlotId, SlotReport>.Empty);
+        foreach (var (name, since) in _since.Where(s => !unavailable.Contains(s.Key)).ToArray())
+        {
+            _ended[name] = _ended.GetValueOrDefault(name) + (now - since);
+            _since.Remove(name);
+        }
+        foreach (var name in unavailable) _since.TryAdd(name, began);
+    }
+
+    private void ForgetRemoved()
+    {
+        var known = _state.Slots.Keys.Select(s => $"{s}")
+            .Concat(ClientNeeds.Of(_state.Definition).Select(n => n.Subject));
+        foreach (var name in _ended.Keys.Except(known, StringComparer.Ordinal).ToArray()) _ended.Remove(name);
+    }
+}
