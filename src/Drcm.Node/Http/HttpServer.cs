@@ -118,7 +118,7 @@ internal sealed partial class HttpServer(
         kestrel.Listen(options.EndPoint!, listen => listen.Protocols = HttpProtocols.Http1);
     }
 
-    [LoggerMessage(2900, LogLevel.Information, "HTTP is served on {EndPoint}: status page, /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/events")]
+    [LoggerMessage(2900, LogLevel.Information, "HTTP is served on {EndPoint}: status page, /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast, /api/v1/events")]
     private partial void LogServes(string endPoint);
 
     [LoggerMessage(2901, LogLevel.Warning,

@@ -19,6 +19,7 @@ internal sealed class RequestHandler(HttpOptions options, IControlHandler handle
     private const int OwnersHoursMax = 31 * 24;
 
     private readonly EventStreams _streams = new(options, handler, stopping);
+    private readonly ForecastRoute _forecasts = new(handler);
 
     public async Task HandleAsync(HttpContext context, RequestDelegate next)
     {
@@ -67,12 +68,15 @@ internal sealed class RequestHandler(HttpOptions options, IControlHandler handle
             case "/api/v1/ownership":
                 await TellOwnersAsync(context);
                 break;
+            case "/api/v1/forecast":
+                await _forecasts.ServeAsync(context, () => StatusAsync(context.RequestAborted));
+                break;
             case "/api/v1/events":
                 await _streams.ServeAsync(context, () => StatusAsync(context.RequestAborted));
                 break;
             default:
                 await RefuseAsync(
-                    context, StatusCodes.Status404NotFound, "there is nothing here", "ask for / (the status page), /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership or /api/v1/events");
+                    context, StatusCodes.Status404NotFound, "there is nothing here", "ask for / (the status page), /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast or /api/v1/events");
                 break;
         }
     }
@@ -130,7 +134,7 @@ internal sealed class RequestHandler(HttpOptions options, IControlHandler handle
     private static bool WantsJson(HttpRequest request) =>
         request.Headers[HeaderNames.Accept].ToString().Contains("application/json", StringComparison.OrdinalIgnoreCase) || request.Query["format"] == "json";
 
-    private static async Task WriteAsync(HttpContext context, string type, string text)
+    public static async Task WriteAsync(HttpContext context, string type, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         context.Response.ContentType = $"{type}; charset=utf-8";
