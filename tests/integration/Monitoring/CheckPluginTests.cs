@@ -53,11 +53,13 @@ public sealed partial class CheckPluginTests : IDisposable
     public async Task Check_SudoRefuses_IsUnknownAndHasAskedForWhatSudoersAllows()
     {
         Fake("sudo", "echo \"a password is required for $*\" >&2; exit 1");
-        var allowed = File.ReadLines(Path.Combine(Folder, "sudoers")).Last().Split("NOPASSWD: ")[1];
+        var rules = await File.ReadAllLinesAsync(Path.Combine(Folder, "sudoers"), Ended);
+        var allowed = rules[^1].Split("NOPASSWD: ")[1];
 
         var result = await CheckAsync("--sudo", "-t", "600");
 
-        AssertUnknown($"required for -n {allowed.Replace("/usr/bin/drcm", _bin["drcm"], StringComparison.Ordinal)};", result);
+        AssertUnknown(
+            $"required for -n {allowed.Replace("/usr/bin/drcm", _bin["drcm"], StringComparison.Ordinal)};", result);
     }
 
     [Fact]
@@ -79,7 +81,8 @@ public sealed partial class CheckPluginTests : IDisposable
         var options = Option().Matches(await File.ReadAllTextAsync(Path.Combine(Folder, file), Ended));
 
         Assert.NotEmpty(options);
-        Assert.All(options, o => Assert.Contains(o.Value, Option().Matches(help).Select(m => m.Value), StringComparer.Ordinal));
+        Assert.All(options,
+            o => Assert.Contains(o.Value, Option().Matches(help).Select(m => m.Value), StringComparer.Ordinal));
     }
 
     private static void AssertUnknown(string says, ProgramResult result)
