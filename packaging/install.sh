@@ -105,6 +105,13 @@ while IFS= read -r file; do put 644 "$file" "$doc/${file#"$root/"}"; done < <(fi
 for file in "$root"/etc/examples/*; do put 644 "$file" "$doc/examples/$(basename "$file")"; done
 while IFS= read -r file; do put 644 "$file" "$doc/examples/${file#"$root/ops/"}"; done < <(find "$root/ops/grafana" "$root/ops/prometheus" -type f | sort)
 
+put 755 "$root/ops/icinga/check_drcm" "/usr/lib/nagios/plugins/check_drcm"
+while IFS= read -r file; do
+    mode=644
+    [[ ! -x $file ]] || mode=755
+    put "$mode" "$file" "/usr/share/drcm/${file#"$root/ops/"}"
+done < <(find "$root"/ops/{icinga,zabbix,openapi} -type f | sort)
+
 ((beside == 0)) || cat >&2 <<END
 install.sh: $beside files in $dest/etc differ from those of this release and were left as they are. Ours lie beside them as NAME.drcm-new; list them with
   find $dest/etc -name '*.drcm-new'

@@ -17,6 +17,8 @@ public sealed class InstallTests : IDisposable
         "/usr/bin/drcm", "/usr/lib/drcm/drcm", "/usr/lib/drcm/drcmd", "/usr/lib/drcm/libe_sqlite3.so",
         "/usr/lib/drcm/renew", "/usr/lib/drcm/service.sh", "/usr/lib/drcm/confinement.sh",
         "/usr/share/drcm/apparmor/drcm", "/usr/share/drcm/selinux/drcm.cil",
+        "/usr/lib/nagios/plugins/check_drcm",
+        .. Monitoring("icinga"), .. Monitoring("zabbix"), .. Monitoring("openapi"),
         "/usr/lib/systemd/system/drcm-guard.service", "/usr/lib/systemd/system/drcm-witness@.service",
         "/usr/lib/systemd/system/drcm.service",
         "/usr/lib/systemd/system/drcm_server.service", "/usr/lib/systemd/system/drcmd-guard.service", "/usr/lib/systemd/system/drcmd-witness@.service",
@@ -147,6 +149,10 @@ public sealed class InstallTests : IDisposable
     [InlineData("-1", null)]
     public void Watchdog_WhatTheServiceManagerSays_IsAThirdOfIt(string? said, int? seconds) =>
         Assert.Equal(seconds is { } s ? TimeSpan.FromSeconds(s) : (TimeSpan?)null, ServiceWatchdog.Pace(said));
+
+    private static IEnumerable<string> Monitoring(string folder) =>
+        Directory.EnumerateFiles(Path.Combine(RepositoryScripts.Root, "ops", folder))
+            .Select(file => $"/usr/share/drcm/{folder}/{Path.GetFileName(file)}");
 
     private static string Script(string name) => Path.Combine(RepositoryScripts.Root, "packaging", name);
 
