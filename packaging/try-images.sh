@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # try-images.sh FOLDER: runs the images of make image in FOLDER as a cluster of two nodes and a witness, on three hosts
-# that have Podman and no drcm, with the commands of docs/containers.md.
+# that have Podman, arping and no drcm, with the commands of docs/containers.md.
 # DRCM_HOSTS names the program that makes hosts, as for try-on-hosts.sh. DRCM_PREPARE: a command that is run with the
 # number of each new host, for example to install Podman. DRCM_KEEP_HOSTS=1: the hosts stay.
 set -euo pipefail
@@ -28,7 +28,7 @@ healthy() { for k; do drcm "$k" status --check || return; done; }
 # The host whose MAC address answers for the floating address.
 answers() {
     local said
-    said=$("$hosts" client arping -b -c 2 -w 2 "$net.150" | grep -ioE '([0-9a-f]{2}:){5}[0-9a-f]{2}' | sort -u)
+    said=$(on 3 arping -I eth0 -b -c 2 -w 2 "$net.150" | grep -ioE '([0-9a-f]{2}:){5}[0-9a-f]{2}' | sort -u)
     [[ ${said,,} = "$(on "$1" cat /sys/class/net/eth0/address)" ]]
 }
 moves() { drcm 2 events tail -n 1000 --type slot.assigned --json | grep -c .; }
