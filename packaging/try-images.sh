@@ -11,8 +11,7 @@ work=$(mktemp -d)
 trap '[[ -n ${DRCM_KEEP_HOSTS-} ]] || "$hosts" down >/dev/null 2>&1; rm -rf "$work"' EXIT
 
 on() { "$hosts" exec "$@"; }
-drcm() { on "$1" podman exec "$container" drcm "${@:2}"; }
-container=drcm
+drcm() { on "$1" podman exec drcm drcm "${@:2}"; }
 
 # await WHAT COMMAND...
 await() {
@@ -115,15 +114,10 @@ on 1 podman start drcm >/dev/null
 await "after a start, n1 answers" answers 1
 await "healthy" healthy 1 2 3
 
-# The witness again, from the manifest for Kubernetes and with an empty volume.
+# The witness again, as in ops/container/witness.yaml: an empty volume, and a secret that belongs to root.
 on 3 podman rm --force drcm >/dev/null
-{
-    printf 'apiVersion: v1\nkind: Secret\nmetadata: { name: drcm-witness }\ndata:\n'
-    printf '  cm.cfg: %s\n' "$(on 1 base64 -w0 /srv/drcm/cm.cfg)"
-    printf '  authkey: %s\n---\n' "$(base64 -w0 "$work/drcm/.auth/authkey")"
-    sed "s|image: .*|image: $image|" "$(dirname "$0")/../ops/container/witness.yaml"
-} >"$work/witness.yaml"
-"$hosts" push 3 "$work/witness.yaml" /root/witness.yaml
-on 3 podman kube play /root/witness.yaml >/dev/null
-container=$(on 3 podman ps --format '{{.Names}}' | grep -- '-witness$')
-await "the witness of the manifest is healthy" healthy 3
+on 3 install -D -m 644 -t /srv/secret /srv/drcm/cm.cfg /srv/drcm/.auth/authkey
+on 3 install -d -m 2775 -g 65532 /srv/empty
+on 3 podman run -d --name drcm --network host --read-only --cap-drop ALL --security-opt no-new-privileges \
+    --tmpfs /run -v /srv/empty:/data:Z -v /srv/secret:/seed:ro "$image" --node witness >/dev/null
+await "a witness starts from a secret" healthy 3

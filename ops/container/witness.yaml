@@ -66,3 +66,4 @@ spec:
         - name: seed
           secret:
             secretName: drcm-witness
+            optional: false
