@@ -55,8 +55,8 @@ node() { printf '[CM_NODE]\nnodename = %s\nhostname = %s\nkeep_alive_ip = %s\n%s
 cat >"$work/cm.cfg" <<END
 [CM_SERVER]
 # Emulated code is slow, and the machine may be busy.
-keep_alive_interval_ms = 500
-initdead = 300
+keep_alive_interval_ms = 1000
+initdead = 600
 [CM_SERVICES]
 job, job, $work/job.sh
 $(node arm 1 'node_services = job')
@@ -66,14 +66,14 @@ END
 
 # await WHAT COMMAND...
 await() {
-    local end=$((SECONDS + 180))
+    local end=$((SECONDS + 400))
     until "${@:2}" >"$work/answer" 2>&1; do
         if ((SECONDS > end)) || { [[ -n $daemon ]] && ! kill -0 "$daemon" 2>/dev/null; }; then
             tail -n 15 "$work/answer" "$work"/*.out >&2
             echo "try-arm64.sh: FAILED: $1" >&2
             exit 1
         fi
-        sleep 0.5
+        sleep 1
     done
     echo "arm64: $1"
 }
