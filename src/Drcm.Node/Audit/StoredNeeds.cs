@@ -17,7 +17,8 @@ internal static class StoredNeeds
         """;
 
     /// <summary>The changes that make the open rows agree with a configuration.</summary>
-    public static (ClientNeed[] Ended, ClientNeed[] Begun) Changes(AuditDatabase database, ClusterDefinition? definition)
+    public static (ClientNeed[] Ended, ClientNeed[] Begun) Changes(
+        AuditDatabase database, ClusterDefinition? definition)
     {
         var open = database.Connection.Rows(
             "select subject, slot, is_copy from needs where until_idx is null",
@@ -32,8 +33,10 @@ internal static class StoredNeeds
     public static void Write(AuditDatabase database, (ClientNeed[] Ended, ClientNeed[] Begun) changes, LogIndex at)
     {
         using var end = new Statement(
-            database.Connection, "update needs set until_idx = ?3 where subject = ?1 and slot = ?2 and until_idx is null");
-        using var begin = new Statement(database.Connection, "insert or replace into needs values (?1, ?2, ?3, ?4, null)");
+            database.Connection,
+                "update needs set until_idx = ?3 where subject = ?1 and slot = ?2 and until_idx is null");
+        using var begin =
+            new Statement(database.Connection, "insert or replace into needs values (?1, ?2, ?3, ?4, null)");
         foreach (var need in changes.Ended) end.With(1, need.Subject).With(2, $"{need.Slot}").With(3, at.Value).Run();
         foreach (var need in changes.Begun)
             begin.With(1, need.Subject).With(2, $"{need.Slot}").With(3, need.IsCopy ? 1L : 0L).With(4, at.Value).Run();

@@ -24,8 +24,8 @@ internal static class AuditHelp
           Without --at, --outages and --owners it prints every event of that time, then the availability and takeovers of each
           resource, the longest outage, and resources that moved too often.
           An outage is the time in which clients got no answer: a resource did not run, or one that it needs. An address
-          needs the services of its group. A repair on the same node counts too. After a death the outage starts D before
-          the death was declared, because the owner may have failed then.
+          needs the services of its group. A repair on the same node counts too. After a death the outage starts
+          D before the death was declared, because the owner may have failed then.
 
           verify     replays the log and compares every row with it, and the log with the daemon's state.
                      Beside a running daemon, or offline. Events older than the newest snapshot cannot be checked.

@@ -17,7 +17,8 @@ internal sealed record AuditJsonAt(DateTimeOffset At, long Index, bool IsInGap, 
 
 internal sealed record AuditJsonOutages(DateTimeOffset Since, DateTimeOffset Until, ImmutableArray<OutageLine> Outages)
 {
-    /// <summary>The outages of groups. They are apart, so that programs that add up slots count nothing twice.</summary>
+    /// <summary>The outages of groups. They are apart, so that programs that add up slots count nothing
+    /// twice.</summary>
     public ImmutableArray<OutageLine> Groups { get; init; } = [];
 }
 

@@ -47,7 +47,8 @@ internal sealed class AuditQueries : IDisposable
     public IEnumerable<NeedRow> Needs(AuditSpan span) => !HasNeeds ? [] : _connection.Rows(
         "select subject, slot, is_copy, from_idx, until_idx from needs "
         + "where from_idx <= $2 and (until_idx is null or until_idx > $1)",
-        r => new NeedRow(r.GetString(0), r.GetString(1), r.GetBoolean(2), r.GetInt64(3), r.IsDBNull(4) ? null : r.GetInt64(4)),
+        r => new NeedRow(
+            r.GetString(0), r.GetString(1), r.GetBoolean(2), r.GetInt64(3), r.IsDBNull(4) ? null : r.GetInt64(4)),
         span.After, span.Before);
 
     /// <summary>Failures in the entries between two indexes, in the order of the log.</summary>
@@ -55,7 +56,8 @@ internal sealed class AuditQueries : IDisposable
         "select s.name, e.token, e.id / 2048, e.at_ms, coalesce(e.detail, ''), e.reason "
         + "from event_rows e cross join names s on s.id = e.slot where e.id >= ($1 + 1) * 2048 and e.id < ($2 + 1) * 2048 "
         + "and e.event = (select id from names where name = 'resource.failed') and e.is_effective order by e.id",
-        r => new FailureRow(r.GetString(0), r.GetInt64(1), r.GetInt64(2), Time(r.GetInt64(3)), r.GetString(4), r.GetString(5)),
+        r => new FailureRow(
+            r.GetString(0), r.GetInt64(1), r.GetInt64(2), Time(r.GetInt64(3)), r.GetString(4), r.GetString(5)),
         after, upTo);
 
     /// <summary>The scripts that this node ran for an assignment, and that ended between two times.</summary>
@@ -129,15 +131,18 @@ internal sealed class AuditQueries : IDisposable
             Milliseconds(row.From), Milliseconds(end.At + ClockError), row.Slot[..row.Slot.LastIndexOf('@')], former.Token);
         var estimate = answers ? InTurn(row, end.Index) : row with { FromIndex = end.Index, From = end.At };
         return script is not { } began ? estimate
-            : estimate with { From = Time(Math.Clamp(began, Milliseconds(row.From), Math.Max(Milliseconds(row.From), Milliseconds(end.At)))) };
+            : estimate with { From = Time(
+                Math.Clamp(began, Milliseconds(row.From), Math.Max(Milliseconds(row.From), Milliseconds(end.At)))) };
     }
 
     /// <summary>The outage from the moment when the slots that need this one had stopped.</summary>
     /// <param name="before">The entry in which the slot itself is stopped.</param>
-    private OutageRow InTurn(OutageRow row, long before) => !HasNeeds || before <= row.FromIndex + 1 ? row : _connection.Rows(
+    private OutageRow InTurn(OutageRow row, long before) => !HasNeeds || before <= row.FromIndex + 1 ? row
+        : _connection.Rows(
         "select idx, at_ms from events e where id >= ($1 + 1) * 2048 and id < $2 * 2048 and event = 'resource.stopped' "
         + "and is_effective and exists (select 1 from needs n where n.subject = e.slot and n.slot = $3) order by id desc limit 1",
-        r => row with { FromIndex = r.GetInt64(0), From = Time(r.GetInt64(1)) }, row.FromIndex, before, row.Slot).FirstOrDefault(row);
+        r => row with { FromIndex = r.GetInt64(0), From = Time(r.GetInt64(1)) }, row.FromIndex, before, row.Slot)
+            .FirstOrDefault(row);
 
     /// <summary>Newest entry whose stamp is not after that time; 0: none.</summary>
     public long IndexAt(DateTimeOffset at) =>

@@ -1,5 +1,6 @@
 using Drcm.Node.LogTool;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Audit;
 using Drcm.StateMachine.Control;
 
 namespace Drcm.Node.AuditTool;
@@ -10,6 +11,8 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
     /// <exception cref="UsageException">The history knows no such resource or node.</exception>
     public static AuditQuestion Of(AuditArguments arguments, AuditQueries history)
     {
+        if (arguments is { Resource: { } group, Members.IsEmpty: true } && ClientNeeds.IsGroup(group))
+            arguments = arguments with { Members = MembersOf(group, history) };
         if (arguments is { Resource: { } resource, Members.IsEmpty: true })
         {
             var slots = history.Slots();
@@ -39,6 +42,16 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
     public bool IsAbout(string slot) => (Resource is null || IsAsked(slot)) && (Node is null || slot.EndsWith($"@{Node}", StringComparison.Ordinal));
 
     public bool IsAbout(OwnershipRow row) => (Resource is null || IsAsked(row.Slot)) && (Node is null || row.Owner == Node || IsAbout(row.Slot));
+
+    /// <summary>For a group that this host's cm.cfg does not have: a former one, or one of another cluster.</summary>
+    private static ImmutableArray<string> MembersOf(string group, AuditQueries history)
+    {
+        var all = new AuditSpan(0, long.MaxValue, long.MaxValue, DateTimeOffset.MinValue, DateTimeOffset.MaxValue);
+        var groups = history.Needs(all).Where(n => ClientNeeds.IsGroup(n.Subject))
+            .ToLookup(n => n.Subject.Split('@')[0], n => ResourceOf(n.Slot), StringComparer.Ordinal);
+        return groups.Contains(group) ? [.. groups[group].Distinct(StringComparer.Ordinal)] : throw new UsageException(
+            $"neither cm.cfg nor the history has {group}; {Nearest.Remedy(group, [.. groups.Select(g => g.Key)])}");
+    }
 
     private bool IsAsked(string slot) => Members.Contains(ResourceOf(slot)) || IsResource(slot, Resource!);
 

@@ -11,7 +11,7 @@ internal sealed record AuditSummary(
 
     public static readonly TimeSpan FlappingSpan = TimeSpan.FromHours(1);
 
-    /// <summary>The availability of groups. A group that the question names is also first in <see cref="Availability"/>.</summary>
+    /// <summary>A group that the question names is also first in <see cref="Availability"/>.</summary>
     public ImmutableArray<AvailabilityLine> Groups { get; init; } = [];
 
     public static AuditSummary Of(AuditQueries history, AuditQuestion question, AuditSpan span, IReadOnlyList<EventLine> events, DateTimeOffset now)
@@ -25,7 +25,8 @@ internal sealed record AuditSummary(
         var slots = known.Where(s => question.IsAbout(s) || movesOf.Contains(s)).ToArray();
         var felt = new ClientOutages(history, question, span);
         var outages = slots.Concat(felt.Groups).ToDictionary(s => s, felt.Of, StringComparer.Ordinal);
-        ImmutableArray<AvailabilityLine> groups = [.. felt.Groups.Select(g => Line(g, felt.MembersOf(g))).OfType<AvailabilityLine>()];
+        ImmutableArray<AvailabilityLine> groups =
+            [.. felt.Groups.Select(g => Line(g, felt.MembersOf(g))).OfType<AvailabilityLine>()];
         return new AuditSummary(
             [.. question.Members.IsEmpty ? [] : groups, .. slots.Select(s => Line(s, [s])).OfType<AvailabilityLine>()],
             [.. moves.Select(m => TakeoverLine.Of(m, Before(felt.Own(m.Slot), m.Token)))],
@@ -37,7 +38,8 @@ internal sealed record AuditSummary(
 
         AvailabilityLine? Line(string subject, string[] members)
         {
-            var present = members.Where(knownSlots.Contains).Select(s => Present(history, s, question.Since, end)).ToArray();
+            var present = members.Where(knownSlots.Contains).Select(s => Present(history, s, question.Since, end))
+                .ToArray();
             return present.Length == 0 ? null : AvailabilityLine.Of(
                 subject, (present.Min(p => p.From), present.Max(p => p.To)), outages[subject],
                 members.Max(s => movesOf[s].Count()), members.Sum(s => failures[s].Count()));
@@ -78,7 +80,8 @@ internal sealed record AvailabilityLine(string Slot, double Availability, double
         var span = present.To - present.From;
         if (span <= TimeSpan.Zero) return null;
         var parts = outages.Select(o => (o.IsExact, Time: Overlap(present, (o.Since, o.Until ?? present.To))))
-            .Where(p => p.Time > TimeSpan.Zero || (p.Time == TimeSpan.Zero && !p.IsExact)).Select(p => p.Time).ToArray();
+            .Where(p => p.Time > TimeSpan.Zero || (p.Time == TimeSpan.Zero && !p.IsExact)).Select(p => p.Time)
+                .ToArray();
         var down = parts.Aggregate(TimeSpan.Zero, (sum, part) => sum + part);
         return new(
             slot, Math.Round(Math.Max(0, 1 - down / span), 7), Seconds(down), parts.Length, Seconds(parts.DefaultIfEmpty(TimeSpan.Zero).Max()), moves, failures);
@@ -116,7 +119,8 @@ internal sealed record OutageLine(
 
     /// <param name="end">End of the reported time. An outage that has not ended is counted up to there.</param>
     public static OutageLine Of(OutageRow row, DateTimeOffset end) => new(
-        row.Slot, row.Since, row.Until, Math.Round(row.Length(end).TotalSeconds, 3), Math.Round(row.Silence.TotalSeconds, 3), row.Cause, row.Owner, row.FromIndex, row.Why)
+        row.Slot, row.Since, row.Until, Math.Round(row.Length(end).TotalSeconds, 3),
+        Math.Round(row.Silence.TotalSeconds, 3), row.Cause, row.Owner, row.FromIndex, row.Why)
     {
         BecauseOf = row.BecauseOf,
         IsExact = row.IsExact,

@@ -63,7 +63,8 @@ internal sealed class ClientOutages
     private static OutageRow Merged(OutageRow first, OutageRow second)
     {
         var last = first.Until is null || second.Until <= first.Until ? first : second;
-        return first with { UntilIndex = last.UntilIndex, Until = last.Until, Owner = last.Owner, IsExact = last.IsExact };
+        return first with { UntilIndex = last.UntilIndex, Until = last.Until, Owner = last.Owner,
+            IsExact = last.IsExact };
     }
 
     /// <param name="first">When the subject first needed anything. Clients do not miss a slot that is added later,

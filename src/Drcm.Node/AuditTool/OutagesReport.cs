@@ -12,14 +12,17 @@ internal static class OutagesReport
         var slots = history.Slots().Where((question with { Node = null }).IsAbout).SelectMany(felt.Of)
             .Where(o => question.IsAbout(o.Slot) || (question.Resource is null && o.Owner == question.Node)).ToArray();
         var groups = felt.Groups.SelectMany(felt.Of).ToArray();
-        var listed = Lines(question.Members.IsEmpty && arguments.Format != AuditFormat.Table ? slots : [.. groups, .. slots]);
+        var listed = Lines(
+            question.Members.IsEmpty && arguments.Format != AuditFormat.Table ? slots : [.. groups, .. slots]);
         var report = new AuditJsonOutages(question.Since, question.Until, listed) { Groups = Lines(groups) };
         if (MachineText.TryWriteReport(
             arguments.Format, output, report, AuditJson.Default.AuditJsonOutages,
-            ["slot", "from", "until", "seconds", "silence_seconds", "cause", "owner", "index", "why", "because_of", "is_exact"],
+            ["slot", "from", "until", "seconds", "silence_seconds", "cause", "owner", "index", "why", "because_of",
+                "is_exact"],
             listed.Select(o => new object?[]
             {
-                o.Slot, o.From, o.Until, o.Seconds, o.SilenceSeconds, o.Cause, o.Owner, o.Index, o.Why, o.BecauseOf, o.IsExact,
+                o.Slot, o.From, o.Until, o.Seconds, o.SilenceSeconds, o.Cause, o.Owner, o.Index, o.Why, o.BecauseOf,
+                    o.IsExact,
             })))
             return;
         output.Write($"Outages from {TimelineReport.Stamp(question.Since)} to {TimelineReport.Stamp(question.Until)}\n\n");

@@ -22,7 +22,8 @@ internal sealed class Repairs
     public Repairs(AuditQueries history, AuditSpan span)
     {
         _history = history;
-        _failures = history.Failures(span.After - EntriesBefore, span.Before).ToLookup(f => f.Slot, StringComparer.Ordinal);
+        _failures = history.Failures(span.After - EntriesBefore, span.Before)
+            .ToLookup(f => f.Slot, StringComparer.Ordinal);
     }
 
     /// <param name="stored">The stored outages of the slot, in the order of the log.</param>

@@ -44,12 +44,14 @@ internal sealed class ForecastRoute(IControlHandler handler)
         var status = await ask();
         if (Refusal(status, fail, standby) is var (code, error, remedy))
             await RequestHandler.RefuseAsync(context, code, error, remedy);
-        else if (await AnswerAsync(new Question(status!.Cluster.Applied, fail, standby), context.RequestAborted) is { } json)
+        else if (await AnswerAsync(
+            new Question(status!.Cluster.Applied, fail, standby), context.RequestAborted) is { } json)
             await RequestHandler.WriteAsync(context, "application/json", json);
         else
         {
             await RequestHandler.RefuseAsync(
-                context, StatusCodes.Status503ServiceUnavailable, "the cluster is not configured yet", "see drcm status");
+                context, StatusCodes.Status503ServiceUnavailable, "the cluster is not configured yet",
+                    "see drcm status");
         }
     }
 
@@ -91,7 +93,8 @@ internal sealed class ForecastRoute(IControlHandler handler)
         }
     }
 
-    /// <summary>Is not cancelled: a client that leaves early must not get a second forecast begun beside this one.</summary>
+    /// <summary>Is not cancelled: a client that leaves early must not get a second forecast begun beside this
+    /// one.</summary>
     private async Task<string?> MakeAsync(Question asked)
     {
         var began = MonotonicClock.Now;
@@ -99,7 +102,8 @@ internal sealed class ForecastRoute(IControlHandler handler)
         var state = file.ToState();
         if (state.Definition is null) return null;
         var forecast = new Forecast(state, StillView.Of(state, file.At), file.ToTimes());
-        var json = JsonSerializer.Serialize(ForecastAnswer.Of(forecast.After(Of(asked))), ControlJson.Default.ForecastAnswer);
+        var json = JsonSerializer.Serialize(
+            ForecastAnswer.Of(forecast.After(Of(asked))), ControlJson.Default.ForecastAnswer);
         _next = began + ((MonotonicClock.Now - began) * Spacing);
         lock (_lock)
         {
@@ -110,7 +114,8 @@ internal sealed class ForecastRoute(IControlHandler handler)
         return json;
     }
 
-    /// <summary>Without a question, nothing happens from outside: a node without a name is no node of the cluster.</summary>
+    /// <summary>Without a question, nothing happens from outside: a node without a name is no node of the
+    /// cluster.</summary>
     private static WhatIf Of(Question asked) => asked.Fail.Length > 0 ? new WhatIf.NodeLost(new NodeId(asked.Fail))
         : asked.Standby.Length > 0 ? new WhatIf.Commanded(new SetStandby(new NodeId(asked.Standby)))
         : new WhatIf.NodeBack(new NodeId(""));

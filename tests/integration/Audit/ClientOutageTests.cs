@@ -23,7 +23,8 @@ public sealed class ClientOutageTests : IDisposable
         MoveShop(100);
 
         Assert.Equal(
-            [$"{Jobs} 100-131 standby", "group:shop 100-130 standby service:shop@n1", $"{Address} 100-130 standby {Service}", $"{Service} 100-130 standby"],
+            [$"{Jobs} 100-131 standby", "group:shop 100-130 standby service:shop@n1",
+                $"{Address} 100-130 standby {Service}", $"{Service} 100-130 standby"],
             Outages());
         Assert.Equal([30, 30, 30], Sums("group:shop", Address, Service));
     }
@@ -91,7 +92,8 @@ public sealed class ClientOutageTests : IDisposable
     public void Outages_GroupIsDissolved_OnlyThoseOfItsTimeAreShared()
     {
         _log.Fail(100, Service);
-        _log.Configure(200, Text.Replace("ip:shop, service:shop, cron:shop", "service:shop, cron:shop", StringComparison.Ordinal)
+        _log.Configure(
+            200, Text.Replace("ip:shop, service:shop, cron:shop", "service:shop, cron:shop", StringComparison.Ordinal)
             .Replace("addrs = proxy", "addrs = proxy, shop", StringComparison.Ordinal));
         _log.Fail(300, Service);
 
@@ -103,7 +105,8 @@ public sealed class ClientOutageTests : IDisposable
     {
         MoveShop(100);
 
-        Assert.Equal([$"{Address} 111-112 standby"], Outages("--resource=ip:shop", () => _file.Change("drop table needs")));
+        Assert.Equal(
+            [$"{Address} 111-112 standby"], Outages("--resource=ip:shop", () => _file.Change("drop table needs")));
         Assert.Equal([$"{Address} 100-130 standby {Service}"], Outages("--resource=ip:shop"));
     }
 
@@ -114,6 +117,9 @@ public sealed class ClientOutageTests : IDisposable
         _file.Project(_log.Entries);
 
         Assert.Matches(@"\ngroup:shop +96\.997 % +30\.0 s +1 ", Print());
+        Assert.Matches(@"\ngroup:shop .* 30\.0 s +standby", Print("--outages", "--resource=group:shop"));
+        var refused = Assert.Throws<Node.LogTool.UsageException>(() => Print("--resource=group:shpo"));
+        Assert.EndsWith("did you mean group:shop?", refused.Message, StringComparison.Ordinal);
     }
 
     /// <summary>The service takes 10 s to stop and 18 s to start; the address is away for one second.</summary>
@@ -131,7 +137,8 @@ public sealed class ClientOutageTests : IDisposable
     private double[] Sums(params string[] names) =>
         [.. names.Select(n => _log.Timer.Read(TimeSpan.FromSeconds(End))[n].TotalSeconds)];
 
-    private void Ran(params (string Action, string Outcome, int From, int To)[] runs) => _file.Change(string.Concat(runs.Select(r =>
+    private void Ran(params (string Action, string Outcome, int From, int To)[] runs) =>
+        _file.Change(string.Concat(runs.Select(r =>
         "insert into script_runs (at_ms, resource, action, token, outcome, duration_ms, output) values "
         + $"({Zero.AddSeconds(r.To).ToUnixTimeMilliseconds()}, 'service:shop', '{r.Action}', {_log[Service].Token}, "
         + $"'{r.Outcome}', {(r.To - r.From) * 1000}, '');")));
@@ -143,7 +150,8 @@ public sealed class ClientOutageTests : IDisposable
         _file.Project(_log.Entries);
         change?.Invoke();
         var report = JsonNode.Parse(Print("--outages", "--json", option))!;
-        return [.. report["outages"]!.AsArray().Concat(report["groups"]!.AsArray()).Select(o => Line(o!)).Order(StringComparer.Ordinal)];
+        return [.. report["outages"]!.AsArray().Concat(report["groups"]!.AsArray()).Select(o => Line(o!))
+            .Order(StringComparer.Ordinal)];
 
         static string Line(JsonNode o) =>
             $"{o["slot"]} {Second(o["from"])}-{Second(o["until"])} {o["cause"]} {o["because_of"]}".TrimEnd()
@@ -156,7 +164,8 @@ public sealed class ClientOutageTests : IDisposable
     private string Print(params string[] words)
     {
         using var output = new StringWriter();
-        var arguments = AuditArguments.Parse(["--since=2026-01-01T00:00:01Z", .. words.Distinct()], Zero.AddSeconds(End));
+        var arguments =
+            AuditArguments.Parse(["--since=2026-01-01T00:00:01Z", .. words.Distinct()], Zero.AddSeconds(End));
         AuditReports.Print(_file.Path, arguments, output);
         return output.ToString();
     }

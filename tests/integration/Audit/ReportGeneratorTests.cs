@@ -64,7 +64,7 @@ public sealed class ReportGeneratorTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--resource=group:shops", "did you mean group:shop?")]
+    [InlineData("--resource=group:shops", "neither cm.cfg nor the history has group:shops")]
     [InlineData("--resource=app1-11", "did you mean app1-1?")]
     [InlineData("--node=n11", "did you mean n1?")]
     [InlineData("--since=soon", "is not a time; write 30m")]

@@ -92,7 +92,8 @@ internal sealed class ShopLog
         }),
     ]);
 
-    public void Stop(double second, string slot) => At(second, new ResourceStopped(this[slot].Id, this[slot].Token, Run));
+    public void Stop(double second, string slot) =>
+        At(second, new ResourceStopped(this[slot].Id, this[slot].Token, Run));
 
     public void Start(double second, string slot, string node)
     {

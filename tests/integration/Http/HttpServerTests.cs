@@ -18,9 +18,12 @@ public sealed class HttpServerTests
     [InlineData("/api/v1/status", HttpStatusCode.OK, "{\"at\":\"1970-01-01T00:00:00+00:00\",\"cluster\":{\"node\":\"n1\"")]
     [InlineData("/api/v1/ownership", HttpStatusCode.ServiceUnavailable, "{\"error\":\"no history\",\"remedy\":\"ask again in a moment\"}")]
     [InlineData("/api/v1/ownership?hours=0", HttpStatusCode.BadRequest, "{\"error\":\"\\u0027hours\\u0027 must be from 1 to 744\"")]
-    [InlineData("/api/v1/forecast", HttpStatusCode.ServiceUnavailable, "{\"error\":\"the cluster is not configured yet\"")]
-    [InlineData("/api/v1/forecast?fail=n11", HttpStatusCode.BadRequest, "{\"error\":\"the cluster has no node n11\",\"remedy\":\"did you mean n1?\"")]
-    [InlineData("/api/v1/forecast?fail=n1&standby=n2", HttpStatusCode.BadRequest, "{\"error\":\"\\u0027fail\\u0027 and")]
+    [InlineData("/api/v1/forecast", HttpStatusCode.ServiceUnavailable,
+        "{\"error\":\"the cluster is not configured yet\"")]
+    [InlineData("/api/v1/forecast?fail=n11", HttpStatusCode.BadRequest,
+        "{\"error\":\"the cluster has no node n11\",\"remedy\":\"did you mean n1?\"")]
+    [InlineData("/api/v1/forecast?fail=n1&standby=n2", HttpStatusCode.BadRequest,
+        "{\"error\":\"\\u0027fail\\u0027 and")]
     [InlineData("/api/v1/events?last=x", HttpStatusCode.BadRequest, "{\"error\":\"\\u0027last\\u0027 must be from 0 to 10000\"")]
     [InlineData("/api/v1/events?after=-3", HttpStatusCode.BadRequest, "{\"error\":\"Last-Event-ID or \\u0027after\\u0027 is neither INDEX nor INDEX:ORDINAL\"")]
     [InlineData("/api/v1/events?type=node.dwon", HttpStatusCode.BadRequest, "{\"error\":\"there is no event node.dwon\",\"remedy\":\"did you mean node.down?\"")]

@@ -9,7 +9,8 @@ namespace Drcm.Integration.Tests.Http;
 /// <summary>The status page with 500 resources, in a real browser.</summary>
 public sealed class LargeClusterPageTests
 {
-    private const string Names = "[...document.querySelectorAll('#resources td.name b')].map(b => b.textContent).join(' ')";
+    private const string Names =
+        "[...document.querySelectorAll('#resources td.name b')].map(b => b.textContent).join(' ')";
     private const string Marked = "<img src=x>";
 
     private static CancellationToken Ended => TestContext.Current.CancellationToken;
@@ -25,16 +26,21 @@ public sealed class LargeClusterPageTests
         await page.GoAsync(served.Client.BaseAddress!, Ended);
         await page.UntilShownAsync("500 resources", Ended);
 
-        Assert.StartsWith("group:g77 ip:g77 service:g77 service:s250 group:g1 group:g2 ", await page.EvaluateAsync(Names, Ended), StringComparison.Ordinal);
-        await IsAsync("n3 down,1 not running,1 on a backup,498 running at home", "[...$('counts').children].map(b => b.textContent)");
-        await IsAsync("true", "$('counts').getBoundingClientRect().bottom < innerHeight && document.documentElement.scrollWidth <= innerWidth");
+        Assert.StartsWith("group:g77 ip:g77 service:g77 service:s250 group:g1 group:g2 ",
+            await page.EvaluateAsync(Names, Ended), StringComparison.Ordinal);
+        await IsAsync("n3 down,1 not running,1 on a backup,498 running at home",
+            "[...$('counts').children].map(b => b.textContent)");
+        await IsAsync(
+            "true", "$('counts').getBoundingClientRect().bottom < innerHeight && document.documentElement.scrollWidth <= innerWidth");
         await IsAsync("0", "document.images.length");
 
         await DoAsync("document.querySelector('[data-key=\"group:g77@n1\"]').click()");
         await DoAsync("(b => { b.focus(); b.click(); })(document.querySelector('[data-key=\"group:g2@n2\"]'))");
         await DoAsync("drawResources()");
-        Assert.StartsWith("group:g77 service:s250 group:g1 group:g2 ip:g2 service:g2 group:g3 ", await page.EvaluateAsync(Names, Ended), StringComparison.Ordinal);
-        await IsAsync("group:g2 true", "document.activeElement.textContent + ' ' + document.activeElement.ariaExpanded");
+        Assert.StartsWith("group:g77 service:s250 group:g1 group:g2 ip:g2 service:g2 group:g3 ",
+            await page.EvaluateAsync(Names, Ended), StringComparison.Ordinal);
+        await IsAsync(
+            "group:g2 true", "document.activeElement.textContent + ' ' + document.activeElement.ariaExpanded");
 
         await ChooseAsync("state", "away");
         await IsAsync("service:s250", Names);
@@ -63,7 +69,8 @@ public sealed class LargeClusterPageTests
             Assert.Equal(expected, await page.EvaluateAsync(expression, Ended));
     }
 
-    /// <summary>100 groups and 300 single services, in turns on n1 and n2. One has failed, one runs on its backup.</summary>
+    /// <summary>100 groups and 300 single services, in turns on n1 and n2. One has failed, one runs on its
+    /// backup.</summary>
     private static IEnumerable<SlotLine> Slots()
     {
         for (var i = 1; i <= 100; i++)
@@ -74,7 +81,8 @@ public sealed class LargeClusterPageTests
                 Group = $"group:g{i}", GroupPlace = 2, IsFailing = i == 77, LastFailure = Marked,
             };
         }
-        for (var i = 1; i <= 300; i++) yield return Slot("service", $"s{i}", i) with { Owner = i == 250 ? "n1" : Home(i) };
+        for (var i = 1; i <= 300; i++)
+            yield return Slot("service", $"s{i}", i) with { Owner = i == 250 ? "n1" : Home(i) };
     }
 
     private static string Home(int number) => number % 2 == 1 ? "n1" : "n2";

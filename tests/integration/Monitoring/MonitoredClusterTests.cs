@@ -22,7 +22,8 @@ public sealed class MonitoredClusterTests
     {
         using var files = new TemporaryDirectory();
         using var cluster = new LoopbackCluster { HttpPort = FreePort.Next() };
-        foreach (var node in (int[])[1, 2, 3]) cluster.Start(node, WithGroup(cluster.Text([1, 2, 3], witness: 3), files));
+        foreach (var node in (int[])[1, 2, 3])
+            cluster.Start(node, WithGroup(cluster.Text([1, 2, 3], witness: 3), files));
         await File.WriteAllTextAsync(files["may-start"], "", Ended);
         await cluster.UntilAtHomeAsync(1, [1, 2, 3], Ended);
         await cluster.UntilSaidAsync(1, "HTTP is served", Ended);
@@ -31,7 +32,8 @@ public sealed class MonitoredClusterTests
 
         var template = ZabbixTemplate.Read();
         Assert.Empty(await ZabbixTemplate.WithoutValueAsync(template, client, Ended));
-        var misspelt = JsonNode.Parse(template.ToJsonString().Replace("drcm_quorum_margin", "drcm_margin", StringComparison.Ordinal))!;
+        var misspelt = JsonNode.Parse(
+            template.ToJsonString().Replace("drcm_quorum_margin", "drcm_margin", StringComparison.Ordinal))!;
         Assert.Equal(["drcm.quorum.margin"], await ZabbixTemplate.WithoutValueAsync(misspelt, client, Ended));
 
         File.Delete(files["may-start"]);
@@ -54,13 +56,15 @@ public sealed class MonitoredClusterTests
             web, {Me.User}:{Me.Group}, true, true, true
 
             """, StringComparison.Ordinal)
-        .Replace("nodename = n1\n", "nodename = n1\nnode_groups = shop\napplications_check = 1\n", StringComparison.Ordinal)
+        .Replace("nodename = n1\n", "nodename = n1\nnode_groups = shop\napplications_check = 1\n",
+            StringComparison.Ordinal)
         .Replace("nodename = n2\n", "nodename = n2\nnode_backup_groups = n1:shop\n", StringComparison.Ordinal);
 
     private static async Task UntilScrapedAsync(HttpClient client, string line)
     {
         var metrics = new Uri("/metrics", UriKind.Relative);
-        while (!(await client.GetStringAsync(metrics, Ended)).Contains($"\n{line}", StringComparison.Ordinal)) await Task.Delay(Pace, Ended);
+        while (!(await client.GetStringAsync(metrics, Ended)).Contains($"\n{line}", StringComparison.Ordinal))
+            await Task.Delay(Pace, Ended);
     }
 
     /// <summary>Waits until the history of the node has a repair of the group, with its end.</summary>
@@ -93,5 +97,6 @@ public sealed class MonitoredClusterTests
     }
 
     private static Task<string> ChooseAsync(Chromium page, string question) =>
-        page.EvaluateAsync($"($('what-if').value = '{question}', $('what-if').dispatchEvent(new Event('change')))", Ended);
+        page.EvaluateAsync(
+            $"($('what-if').value = '{question}', $('what-if').dispatchEvent(new Event('change')))", Ended);
 }

@@ -13,7 +13,8 @@ internal static class OpenApiSchemas
     {
         var named = new SortedDictionary<string, JsonNode>(StringComparer.Ordinal)
         {
-            ["Error"] = Record(new JsonObject { ["error"] = Typed("string"), ["remedy"] = Typed("string") }, ["error", "remedy"]),
+            ["Error"] = Record(
+                new JsonObject { ["error"] = Typed("string"), ["remedy"] = Typed("string") }, ["error", "remedy"]),
         };
         foreach (var form in forms) Schema(form, named);
         return new JsonObject(named.Select(n => KeyValuePair.Create(n.Key, (JsonNode?)n.Value)));
@@ -26,15 +27,21 @@ internal static class OpenApiSchemas
         switch (form.Kind)
         {
             case JsonTypeInfoKind.Enumerable: return new() { ["type"] = "array", ["items"] = Inner(form.ElementType!) };
-            case JsonTypeInfoKind.Dictionary: return new() { ["type"] = "object", ["additionalProperties"] = Inner(form.ElementType!) };
+            case JsonTypeInfoKind.Dictionary:
+                return new() { ["type"] = "object", ["additionalProperties"] = Inner(form.ElementType!) };
             case JsonTypeInfoKind.None: return Value(form);
         }
         if (named.TryAdd(form.Type.Name, new JsonObject()))
         {
             var written = form.Properties.Where(p => p.Get is not null).ToArray();
             var fields = new JsonObject();
-            foreach (var field in written) fields[field.Name] = field.IsGetNullable ? OrNull(Inner(field.PropertyType)) : Inner(field.PropertyType);
-            named[form.Type.Name] = Record(fields, written.Where(p => !p.IsGetNullable && p.IsRequired).Select(p => p.Name));
+            foreach (var field in written)
+            {
+                var schema = Inner(field.PropertyType);
+                fields[field.Name] = field.IsGetNullable ? OrNull(schema) : schema;
+            }
+            named[form.Type.Name] =
+                Record(fields, written.Where(p => !p.IsGetNullable && p.IsRequired).Select(p => p.Name));
         }
         return new() { ["$ref"] = $"#/components/schemas/{form.Type.Name}" };
     }
@@ -44,21 +51,26 @@ internal static class OpenApiSchemas
         var type = form.Type;
         if (type == typeof(DateTimeOffset)) return new() { ["type"] = "string", ["format"] = "date-time" };
         if (!type.IsEnum)
-            return Typed(type == typeof(bool) ? "boolean" : type == typeof(double) ? "number" : type.IsPrimitive ? "integer" : "string");
-        JsonNode?[] words = [.. Enum.GetValues(type).Cast<object>().Select(v => JsonSerializer.SerializeToNode(v, form))];
-        return new() { ["type"] = words[0]!.GetValueKind() == JsonValueKind.String ? "string" : "integer", ["enum"] = new JsonArray(words) };
+            return Typed(type == typeof(bool) ? "boolean" : type == typeof(double) ? "number"
+                : type.IsPrimitive ? "integer" : "string");
+        JsonNode?[] words =
+            [.. Enum.GetValues(type).Cast<object>().Select(v => JsonSerializer.SerializeToNode(v, form))];
+        var kind = words[0]!.GetValueKind() == JsonValueKind.String ? "string" : "integer";
+        return new() { ["type"] = kind, ["enum"] = new JsonArray(words) };
     }
 
     private static JsonObject OrNull(JsonObject schema)
     {
-        if (schema["type"] is not { } type || schema.ContainsKey("enum")) return new() { ["anyOf"] = new JsonArray(schema, Typed("null")) };
+        if (schema["type"] is not { } type || schema.ContainsKey("enum"))
+            return new() { ["anyOf"] = new JsonArray(schema, Typed("null")) };
         schema["type"] = new JsonArray($"{type}", "null");
         return schema;
     }
 
     private static JsonObject Record(JsonObject fields, IEnumerable<string> required) => new()
     {
-        ["type"] = "object", ["properties"] = fields, ["required"] = new JsonArray([.. required.Select(r => JsonValue.Create(r))]),
+        ["type"] = "object", ["properties"] = fields,
+        ["required"] = new JsonArray([.. required.Select(r => JsonValue.Create(r))]),
     };
 
     private static JsonObject Typed(string type) => new() { ["type"] = type };
