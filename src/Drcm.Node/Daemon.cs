@@ -62,13 +62,13 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("the first reading of the log", TellUpToDateAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("leadership", FollowLeadershipAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the node loop", parts.Loop.Ended));
-        _pumps.Add(WatchAsync("cm.cfg", new OwnFileMonitor(parts.Identity.ConfigFile).RunAsync(parts.Loop.ReadOwnFile, _stopping.Token)));
+        _pumps.Add(WatchAsync("cm.cfg", new OwnFileMonitor(parts.Identity.ConfigFile).RunAsync(ReadOwnFile, _stopping.Token)));
         _pumps.Add(WatchAsync("the databases", parts.Databases.Failed.WaitAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the key rotation", parts.Rotator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the replication", parts.Replicator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the table of mounts", parts.Mounts.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("DRBD", parts.Disks.RunAsync(_stopping.Token)));
-        if (!parts.Identity.Self.IsWitness) _pumps.Add(WatchAsync("the readiness of this host", parts.Readiness.RunAsync(_stopping.Token)));
+        _pumps.Add(WatchAsync("the readiness of this host", parts.Readiness.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the audit history", StartLaterAsync(parts.Audit.Start, AuditDelayMax, _stopping.Token)));
         _pumps.Add(WatchAsync("alerts", TellPeopleAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("HTTP", StartLaterAsync(parts.Http.Start, HttpDelayMax, _stopping.Token)));
@@ -156,6 +156,12 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         parts.Guard.Acknowledge();
         LogNotAnew(Startup.SameProcess.BeginAnew());
         lifetime.StopApplication();
+    }
+
+    private void ReadOwnFile(string digest)
+    {
+        parts.Loop.ReadOwnFile(digest);
+        parts.Readiness.LookAgain();
     }
 
     private async Task FollowLogAsync(CancellationToken cancellationToken)

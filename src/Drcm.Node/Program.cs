@@ -18,6 +18,7 @@ try
         ["audit", ..] => await AuditProgram.RunAsync(args[1..]),
         [AskProgram.Verb, ..] => await AskProgram.RunAsync(args[1..]),
         [ReportProgram.Verb, ..] => await ReportProgram.RunAsync(args[1..]),
+        [ReadyProgram.Verb, ..] => await ReadyProgram.RunAsync(args[1..]),
         [GuardProgram.Verb, ..] => CronExec.Run(args[1..]),
         ["guard", ..] => GuardProcess.Run(args[1..], HostFence.OfThisHost),
         _ => await DaemonProgram.RunAsync(args),

@@ -8,7 +8,7 @@ namespace Drcm.Cli.Configuration;
 internal static class ApplyCommand
 {
     private const string Explanation =
-        "apply a changed cm.cfg to the whole running cluster. The file is checked, committed in the log, and written to every node "
+        "apply a changed cm.cfg to the whole running cluster. The file is checked on every node, committed in the log, and written to every node "
         + "(the former one is kept as cm.cfg.previous). Nodes and voters are added and removed one by one; removed resources are stopped first. "
         + "A changed file has no effect before it is applied: the cluster uses the configuration in its log";
 
@@ -34,9 +34,11 @@ internal static class ApplyCommand
         if (OcfCheck.WhyNotRun(definition, host) is { } whyNot)
             throw ControlException.Invalid(whyNot, "nothing was changed");
         var preview = await client.PreviewAsync(file, cancellationToken);
-        var cluster = (await client.StatusAsync(cancellationToken)).Cluster;
+        var status = await client.StatusAsync(cancellationToken);
+        var cluster = status.Cluster;
         CheckDaemon(definition, preview, cluster);
         Ask(preview.Dropped, isSure || isDryRun);
+        if (choices.Config is { } config) Ask(ClusterCheck.Lacks(config, file, status, Console.Error), isSure || isDryRun);
         var uses = AssumedRows.Of(definition, host, preview.Uses);
         // Older releases do not know the option 'with', so nothing is added for them.
         var found = cluster.FeatureLevel >= FeatureLevel.Second ? FoundOptions.Of(definition, host, uses.Kept) : [];
@@ -104,6 +106,16 @@ internal static class ApplyCommand
         var list = $"With this file, no node runs these any more:\n{string.Join('\n', dropped.Select(d => $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"))}";
         if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(list);
         else Confirmation.Ask("config apply", list, "yes", "that they are to stop", "");
+    }
+
+    /// <summary>Lists what nodes lack for the file. Asks for confirmation if there is a terminal.</summary>
+    /// <exception cref="ControlException">The user did not confirm.</exception>
+    private static void Ask(ImmutableArray<string> lacks, bool isSure)
+    {
+        if (lacks.IsEmpty) return;
+        var list = $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}";
+        if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(list);
+        else Confirmation.Ask("config apply", list, "yes", "that the file is to be applied all the same", "");
     }
 
     private static void Print(string path, CommandAnswer answer, ClusterDefinition definition, ImmutableArray<FoundOption> found, AssumedRows uses)

@@ -7,7 +7,7 @@ namespace Drcm.Cli.Configuration;
 internal sealed class ApplyOptions
 {
     private readonly Option<bool> _json = CommonOptions.Json();
-    private readonly Option<bool> _yes = new("--yes") { Description = "do not ask, even if resources will run nowhere" };
+    private readonly Option<bool> _yes = new("--yes") { Description = "do not ask, even if resources will run nowhere or a node lacks something for them" };
     private readonly Option<bool> _dryRun = OperatorAction.DryRun();
     private readonly Option<bool> _wait = Waiting.Option();
 
@@ -17,8 +17,16 @@ internal sealed class ApplyOptions
         return command;
     }
 
-    public Choices Of(ParseResult parsed) => new(parsed.GetValue(_dryRun), parsed.GetValue(_wait), parsed.GetValue(_json), parsed.GetValue(_yes));
+    public Choices Of(ParseResult parsed) => new(parsed.GetValue(_dryRun), parsed.GetValue(_wait), parsed.GetValue(_json), parsed.GetValue(_yes))
+    {
+        Config = parsed.GetValue<string>("--config")
+            ?? ((parsed.GetValue<string>("--socket") ?? parsed.GetValue<string>("--run-dir")) is null ? CommonOptions.DefaultConfig : null),
+    };
 
     /// <summary>What the user has chosen.</summary>
-    public readonly record struct Choices(bool IsDryRun, bool Waits, bool AsJson, bool IsSure);
+    public readonly record struct Choices(bool IsDryRun, bool Waits, bool AsJson, bool IsSure)
+    {
+        /// <summary>The cm.cfg of the daemon that is asked; null: only its socket is known.</summary>
+        public string? Config { get; init; }
+    }
 }

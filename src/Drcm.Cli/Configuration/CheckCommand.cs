@@ -14,15 +14,20 @@ internal static class CheckCommand
         var config = CommonOptions.Config();
         var json = CommonOptions.Json();
         var node = new Option<string>("--node") { Description = "check as this node, whatever the hostname", HelpName = "NODENAME" };
+        var cluster = new Option<bool>("--cluster")
+        {
+            Description = "also have every running node check its host, and the clocks, ports and packet sizes between the nodes",
+        };
         var command = new Command("check", "report every problem of a configuration file, and its time budget")
         {
-            config, node, json,
+            config, node, cluster, json,
         };
-        command.SetBody(parsed => Run(parsed.GetRequiredValue(config), parsed.GetValue(node), parsed.GetValue(json)));
+        command.SetBody(parsed => Run(
+            parsed.GetRequiredValue(config), parsed.GetValue(node), parsed.GetValue(cluster), parsed.GetValue(json)));
         return command;
     }
 
-    private static int Run(string path, string? node, bool asJson)
+    private static int Run(string path, string? node, bool asksNodes, bool asJson)
     {
         var file = ConfigFiles.Read(path);
         var linux = new LinuxHost();
@@ -32,6 +37,7 @@ internal static class CheckCommand
         ImmutableArray<Diagnostic> findings =
             [.. file.Diagnostics.Concat(host).Concat(FoundOptions.Findings(file, linux)).OrderBy(d => d.Line).ThenBy(d => d.Column)];
         here ??= file.Definition?.NodeOf(linux.Hostname)?.Id;
+        if (asksNodes && file.Definition is not null) findings = findings.AddRange(ClusterCheck.Findings(path, here, findings));
         ImmutableArray<FenceMeans> fencing = file.Definition is { } definition ? FenceCheck.Means(definition, here, linux) : [];
         if (asJson)
             Console.WriteLine(JsonSerializer.Serialize(CheckReport.Of(path, findings, file.Definition, fencing), ConfigJson.Default.CheckReport));

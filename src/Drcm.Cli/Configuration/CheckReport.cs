@@ -20,9 +20,18 @@ internal sealed record CheckReport(
 /// <param name="Prevents">A resource that this host could not start because of that; empty: none.</param>
 internal sealed record FindingReport(string Severity, int Line, int Column, string What, string Remedy, string Prevents)
 {
+    /// <summary>Name under which <c>drcm status</c> shows a finding about the host; empty: it has none.</summary>
+    public string Fault { get; init; } = "";
+
+    /// <summary>The daemon notices that by itself at once.</summary>
+    public bool IsWatched { get; init; }
+
     public static FindingReport Of(Diagnostic finding) => new(
         finding.Severity == StateMachine.Configuration.Severity.Error ? "error" : "warning",
-        finding.Line, finding.Column, finding.What, finding.Remedy, finding.Prevents?.ToString() ?? "");
+        finding.Line, finding.Column, finding.What, finding.Remedy, finding.Prevents?.ToString() ?? "")
+    {
+        Fault = finding.Fault?.ToString() ?? "", IsWatched = finding.IsWatched,
+    };
 }
 
 internal sealed record SummaryReport(

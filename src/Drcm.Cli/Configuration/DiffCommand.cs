@@ -31,6 +31,7 @@ internal static class DiffCommand
         foreach (var change in changes) Console.WriteLine($"  {change}");
         Console.WriteLine();
         var lines = UnidiffRenderer.GenerateUnidiff(SecretText.Hide(former), SecretText.Hide(present), formerName, presentName);
+        if (SecretText.Hide(former) == SecretText.Hide(present)) lines = "The texts differ only in secrets, which are not shown.";
         foreach (var line in lines.TrimEnd().Split('\n')) Console.WriteLine(line.TrimEnd('\r'));
         if (from is null)
         {

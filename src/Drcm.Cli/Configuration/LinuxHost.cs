@@ -101,6 +101,19 @@ internal sealed partial class LinuxHost : IHostFacts
         }
     }
 
+    public (long Free, long Size)? RoomAt(string directory)
+    {
+        try
+        {
+            var disk = new DriveInfo(directory);
+            return (disk.AvailableFreeSpace, disk.TotalSize);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
     public OcfMetadata AskOcf(string path) => _ocf.GetOrAdd(path, p =>
         Run(p, OcfCall.MetaData, OcfCall.Common, out var problem) is { } run ? OcfMetadata.Read(run.Exit, run.Output) : OcfMetadata.None($"cannot be started: {problem}"));
 

@@ -1,68 +1,74 @@
-using System.Text.Json;
+using System.Diagnostics.CodeAnalysis;
 using Drcm.Consensus;
-using Drcm.Node.Scripts;
-using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.KeepAlive;
 
 namespace Drcm.Node.Checks;
 
-/// <summary>Finds out before a failure what this host lacks for the resources that it may have to take over. <c>drcm config check</c> looks, in a process of
-/// its own, because agents and systemd may answer slowly.</summary>
-/// <param name="program">Path of <c>drcm</c>.</param>
-internal sealed class ReadinessMonitor(NodeId self, string program, string configFile, ScriptRunner runner)
+/// <summary>Looks every few minutes for what would keep this node from taking over, so that people know it before a
+/// failure. The findings move nothing.</summary>
+/// <param name="look">Finds everything.</param>
+/// <param name="isLogged">Whether the log has a finding of that name for this node.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and a look may outlast the daemon.")]
+internal sealed class ReadinessMonitor(
+    Func<CancellationToken, Task<ImmutableArray<UnfitReport>>> look, Func<string, bool> isLogged)
 {
     /// <summary>A starting daemon has more urgent work.</summary>
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    /// <summary>Pause while there is a finding, so that it ends soon after its repair.</summary>
+    private static readonly TimeSpan ShortInterval = TimeSpan.FromMinutes(1);
 
-    private const int OutputMax = 1024 * 1024;
+    private readonly SemaphoreSlim _turn = new(1);
+    private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ImmutableArray<UnfitReport> _found = [];
 
-    private ImmutableArray<UnfitReport> _told = [];
-
-    /// <summary>Receives each resource that this host could not start, with the first reason, after each change.</summary>
+    /// <summary>Receives all findings after each look.</summary>
     public Action<ImmutableArray<UnfitReport>>? Changed { get; set; }
+
+    /// <summary>cm.cfg has changed.</summary>
+    public void LookAgain() => Volatile.Read(ref _woken).TrySetResult();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await Task.Delay(FirstDelay, cancellationToken);
         while (true)
         {
-            var found = await LookAsync(cancellationToken);
-            if (!found.SequenceEqual(_told)) Changed?.Invoke(_told = found);
-            await CommonPause.EndAsync(Interval, cancellationToken);
+            Volatile.Write(ref _woken, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+            var found = await LookAsync(isAsked: false, cancellationToken);
+            using var pause = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            await Task.WhenAny(_woken.Task, found.All(IsRemark)
+                ? CommonPause.EndAsync(Interval, pause.Token)
+                : Task.Delay(ShortInterval, pause.Token));
+            await pause.CancelAsync();
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
-    public async Task<ImmutableArray<UnfitReport>> LookAsync(CancellationToken cancellationToken)
+    /// <summary>Reports what two looks in a row have found: a cable that is plugged in again and the restart of another
+    /// node are no findings. Remarks cause no alert, so they are reported at once.</summary>
+    /// <param name="isAsked">An operator waits for the result, so everything is reported at once.</param>
+    /// <returns>Everything that this look has found.</returns>
+    public async Task<ImmutableArray<UnfitReport>> LookAsync(bool isAsked, CancellationToken cancellationToken)
     {
-        var result = await runner.RunAsync(
-            new ScriptCall
-            {
-                Resource = default, Action = ScriptAction.Status, Timeout = Limit, OutputMax = OutputMax,
-                Context = new ScriptContext(self, LogIndex.None, "looks whether this host could take over"),
-                Words = [program, "config", "check", "--json", "--config", configFile, "--node", self.Value],
-            },
-            cancellationToken);
+        await _turn.WaitAsync(cancellationToken);
         try
         {
-            using var report = JsonDocument.Parse(result.Output);
-            return
-            [
-                .. from finding in report.RootElement.GetProperty("findings").EnumerateArray()
-                   let resource = finding.GetProperty("prevents").GetString()
-                   where resource.Length > 0
-                   group finding.GetProperty("what").GetString() by resource into reasons
-                   select new UnfitReport(reasons.Key, reasons.First()!),
-            ];
+            // A look at a file on a disk that hangs must not keep the daemon from ending.
+            var found = await Task.Run(() => look(cancellationToken), cancellationToken).WaitAsync(cancellationToken);
+            var former = _found.Select(f => f.What).ToHashSet(StringComparer.Ordinal);
+            Changed?.Invoke([.. found.Where(f => isAsked || IsRemark(f) || former.Contains(f.What) || isLogged(f.What))]);
+            // The pause of the loop depends on whether there are findings.
+            if (isAsked && !found.All(IsRemark) && _found.All(IsRemark)) LookAgain();
+            return _found = found;
         }
-        catch (Exception e) when (e is JsonException or KeyNotFoundException)
+        finally
         {
-            // The program has failed, or an upgrade is replacing it.
-            return _told;
+            _turn.Release();
         }
     }
+
+    private static bool IsRemark(UnfitReport finding) => HostFault.Of(finding.What) is { IsRemark: true };
 }

@@ -59,6 +59,8 @@ internal sealed class UdpLink : IDisposable
     /// <summary>State of the paths to the other nodes.</summary>
     public PathMonitor Paths { get; } = new();
 
+    public PathProbes Probes { get; } = new();
+
     /// <summary>Waits, in whole milliseconds, until a datagram has arrived or the descriptor is readable. Call only on the loop's thread, like <see cref="Receive"/>.</summary>
     /// <returns>Whether the descriptor is readable.</returns>
     public unsafe bool Wait(Descriptor descriptor, TimeSpan wait)
@@ -80,7 +82,7 @@ internal sealed class UdpLink : IDisposable
         {
             for (var i = 0; i < most && listener.TryReceive(_buffer, out var count, out var sender); i++)
             {
-                if (sender is null) continue;
+                if (sender is null || Probes.Take(_buffer.AsSpan(0, count))) continue;
                 NetworkPath? path = _peerAddresses.ContainsKey(sender.Address) ? new NetworkPath(listener.Own.Address, sender.Address, sender.Port == RouterPath.SourcePort(listener.Own.Port)) : null;
                 _sender = (listener.Socket, sender);
                 received(_buffer.AsMemory(0, count), path);
@@ -133,6 +135,26 @@ internal sealed class UdpLink : IDisposable
             }
         }
     }
+
+    /// <summary>Sends a datagram of <see cref="PathProbes"/> the way that keep-alives take. Any thread.</summary>
+    public void SendProbe(IPEndPoint to, ReadOnlySpan<byte> datagram)
+    {
+        foreach (var listener in _listeners.Where(l => l.Own.AddressFamily == to.AddressFamily))
+        {
+            try
+            {
+                listener.Socket.SendTo(datagram, SocketFlags.None, to);
+            }
+            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            {
+                // The other node reports that it has not arrived.
+            }
+        }
+    }
+
+    /// <summary>The main address at which this node listens in that family, which may be "any"; null: it has none.</summary>
+    public IPAddress? OwnAddress(AddressFamily family) =>
+        Array.Find(_listeners, l => l.Own.AddressFamily == family)?.Own.Address;
 
     /// <summary>Sends to the sender of the datagram that <see cref="Receive"/> is handing over, whether it is in the configuration or not.</summary>
     public void Reply(ReadOnlySpan<byte> datagram)

@@ -9,6 +9,7 @@ internal sealed record DaemonArguments
     public const string Usage = """
         Usage: drcmd [--config FILE] [--node NODENAME] [--run-dir DIR] [--log-dir DIR] [--spool-dir DIR]
                drcmd ask --config FILE      status of every node, over the network: one JSON object per line
+               drcmd ready --config FILE    what every node lacks for a takeover, or for the cm.cfg on stdin; the same form
                drcmd log verify|inspect …   (drcmd log --help)
                drcmd audit …                (drcmd audit --help)
                drcmd cron-exec …            (drcmd cron-exec --help)

@@ -171,10 +171,7 @@ internal static class DaemonAssembly
             Tell = (report, cancellationToken) => commands.RunAsync($"node:{identity.Id}", DiskReports.Request(report), cancellationToken),
             Changed = (reports, unfit) => loop.Notice((host, _) => host.DisksSeen(reports, unfit)),
         };
-        var readiness = new ReadinessMonitor(identity.Id, Path.Combine(AppContext.BaseDirectory, "drcm"), identity.ConfigFile, new ScriptRunner())
-        {
-            Changed = unready => loop.Notice((host, _) => host.ReadinessSeen(unready)),
-        };
+        var readiness = ReadinessAssembly.Assemble(identity, loop, log.Requests, udp);
         var rotator = new KeyRotator(identity.Id, ring, loop, log, log.Requests, loggers.CreateLogger<KeyRotator>());
         var watch = new GuardSupervisor(guard, (isGuarded, why) => loop.Notice((host, _) => host.GuardChanged(isGuarded, why)), loggers.CreateLogger<GuardSupervisor>());
         var audit = new AuditWriter(

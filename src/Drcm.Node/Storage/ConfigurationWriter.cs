@@ -49,10 +49,14 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
         var mode = File.Exists(target) ? File.GetUnixFileMode(target) : UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
         if (former.Length > 0) DurableFile.Replace(configFile + ".previous", Encoding.UTF8.GetBytes(former));
         DurableFile.Replace(target, Encoding.UTF8.GetBytes(file));
-        File.SetUnixFileMode(target, mode);
+        // The first password in the file must not become readable for everybody on the other nodes.
+        File.SetUnixFileMode(target, HasPassword(file) && !HasPassword(former) ? mode & ~UnixFileMode.OtherRead : mode);
         if (former.Length > 0) File.SetUnixFileMode(configFile + ".previous", mode);
         LogKept(configFile, index.Value, configFile + ".previous");
     }
+
+    private static bool HasPassword(string file) =>
+        CmConfigReader.Read(file).Definition is { } definition && SecretFiles.HasPassword(definition);
 
     private LogIndex Marked() =>
         File.Exists(_mark) && long.TryParse(File.ReadAllText(_mark).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var index)

@@ -113,7 +113,7 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
                 + "to be done on the nodes.", [$"drcm why {n.Resource}", "drcm status"]),
             e => e.Of("can be reached by clients again")),
         IncidentKind.CheckBad => new(Warning, Takeover,
-            n => new("Mend what the reason names. What needs it runs on other nodes until then.",
+            n => new("Mend what the reason names. What needs a bad check runs on other nodes until then.",
                 ["drcm status", $"drcm events tail --node {n.Quoted} --since 1h"]),
             e => e.Node is null ? e.AsItWas : new($"the checks of {e.Subject} are good again")),
         IncidentKind.ChecksBad => new(Critical, Takeover,

@@ -160,7 +160,8 @@ public static class Incidents
     private static IEnumerable<Incident> Unfit(ClusterState state, IncidentFacts facts)
     {
         // A split brain has an incident of its own.
-        var all = UnfitNode.Of(state).RemoveAll(u => facts.Disks.Any(d => d.SplitBrain is not null && DrbdSource.NameOf(d.Disk) == u.What));
+        var all = UnfitNode.Of(state).RemoveAll(u => facts.Disks.Any(d => d.SplitBrain is not null && DrbdSource.NameOf(d.Disk) == u.What))
+            .RemoveAll(u => HostFault.Of(u.What) is { IsRemark: true });
         foreach (var node in all.Where(u => u.Served.IsEmpty).GroupBy(u => u.Node))
         {
             yield return new Incident(

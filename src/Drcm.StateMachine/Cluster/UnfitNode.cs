@@ -4,15 +4,27 @@ namespace Drcm.StateMachine.Cluster;
 /// <param name="What">As <c>check:haproxy</c>.</param>
 public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, ImmutableArray<SlotId> Served)
 {
-    /// <summary>The problem as a clause.</summary>
-    public string Problem => $"{Title}: {Known.Why}";
+    /// <summary>The problem as a clause, with its remedy if the reason has none.</summary>
+    public string Problem => ProblemOf(Node.Value, What, Known.Why);
 
     /// <summary>The same without the reason.</summary>
     public string Title => TitleOf(Node.Value, What);
 
-    /// <summary>A node reports checks, disks and copies that are bad, and resources that it could not start.</summary>
-    public static string TitleOf(string node, string what) =>
-        ResourceId.TryParse(what, out var resource) && resource.Kind != ResourceKind.Postgres ? $"{node} could not take over {what}" : $"{what} is bad on {node}";
+    /// <summary>A node reports checks, disks and copies that are bad, resources that it could not start, and faults of
+    /// its host.</summary>
+    public static string TitleOf(string node, string what) => HostFault.Of(what)?.Title(node)
+        ?? (IsOfReadiness(what) ? $"{node} could not take over {what}" : $"{what} is bad on {node}");
+
+    /// <summary>A clause; empty if the reason has the remedy.</summary>
+    public static string RemedyOf(string node, string what) => HostFault.Of(what)?.Remedy(node)
+        ?? (IsOfReadiness(what) ? $"drcm config check on {node} shows the remedy" : "");
+
+    public static string ProblemOf(string node, string what, string why) =>
+        $"{TitleOf(node, what)}: {why}{(RemedyOf(node, what) is { Length: > 0 } remedy ? $"; {remedy}" : "")}";
+
+    /// <summary>Whether the finding comes from the look that a node takes every few minutes.</summary>
+    public static bool IsOfReadiness(string what) =>
+        HostFault.Of(what) is not null || (ResourceId.TryParse(what, out var resource) && resource.Kind != ResourceKind.Postgres);
 
     /// <summary>Of the nodes that are up.</summary>
     public static ImmutableArray<UnfitNode> Of(ClusterState state)

@@ -15,7 +15,11 @@ internal static class AlertCheck
             foreach (var secret in new[] { row.SecretFile, row.PasswordFile }.Where(f => f.Length > 0))
             {
                 if (host.Look(secret) is not { IsDirectory: false, IsReadable: true } file) yield return Diagnostic.Warning(at, $"{secret} is missing or cannot be read", "create it on every node, with mode 600");
-                else if ((file.Mode & Others) != UnixFileMode.None) yield return Diagnostic.Warning(at, $"{secret} has mode {AuthKeyRules.Octal(file.Mode)}: everybody can read the secret", $"chmod 600 {secret}");
+                else if ((file.Mode & Others) != UnixFileMode.None)
+                {
+                    var what = $"{secret} has mode {AuthKeyRules.Octal(file.Mode)}: everybody can read the secret";
+                    yield return SecretFiles.Exposing(Diagnostic.Warning(at, what, $"chmod 600 {secret}"), secret, host);
+                }
             }
             if (row.Program.Length > 0 && (host.Look(row.Program) is not { IsDirectory: false } program || !program.Mode.HasFlag(UnixFileMode.UserExecute)))
                 yield return Diagnostic.Warning(at, $"{row.Program} is missing, or cannot be executed", "put it there on every node, and chmod 755 it");

@@ -17,6 +17,15 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
     /// <summary>A resource that this host could not start because of that; null: the finding prevents no start.</summary>
     public ResourceId? Prevents { get; init; }
 
+    /// <summary>The file whose absence is the finding; empty if it is about something else.</summary>
+    public string Missing { get; init; } = "";
+
+    /// <summary>The daemon notices that by itself at once, and reports it in other words.</summary>
+    public bool IsWatched { get; init; }
+
+    /// <summary>The name under which the status shows a finding that is about no resource; null: it does not show it.</summary>
+    public HostFault? Fault { get; init; }
+
     public static Diagnostic Error(SourcePosition at, string what, string remedy) => new(Severity.Error, at.Line, at.Column, what, remedy);
 
     public static Diagnostic Warning(SourcePosition at, string what, string remedy) => new(Severity.Warning, at.Line, at.Column, what, remedy);

@@ -16,18 +16,23 @@ public static class HostCheck
         var here = node is { } id ? file.Definition?.Nodes.FirstOrDefault(n => n.Id == id) : file.Definition?.NodeOf(host.Hostname);
         if (here is not null) found = found.Concat(HostNames.MissingAddresses(here, file.Sources, host));
         else if (file.Definition is { } known) found = found.Append(Unknown(known, node, host));
-        found = found.Concat(Directories(file, configPath, host)).Concat(AuthKey(configPath, host));
+        found = found.Concat(Directories(file, configPath, host)).Concat(AuthKey(configPath, host))
+            .Concat(StorageCheck.Room(file, here, host));
         if (file.Definition is { } definition)
         {
             if (here is not { IsWitness: true }) found = found.Concat(Resources(file, definition, here, host));
-            found = found.Concat(Secrets(definition, configPath, host))
+            found = found.Concat(SecretFiles.Check(definition, configPath, host))
                 .Concat(AlertCheck.Check(definition, file.Sources, host))
                 .Concat(FenceCheck.Check(definition, here?.Id, file.Sources, host));
         }
-        return [.. found.Select(d => Serves(here, d) ? d : d with { Prevents = null }).OrderBy(d => d.Line).ThenBy(d => d.Column)];
+        return [.. found.Select(d => Serves(here, d) && !IsOnDisk(file, d) ? d : d with { Prevents = null }).OrderBy(d => d.Line).ThenBy(d => d.Column)];
     }
 
     private static bool Serves(NodeDefinition? here, Diagnostic finding) => here is null || finding.Prevents is not { } resource || ReleaseRules.MayRun(here, resource);
+
+    /// <summary>A file on a shared disk is there when the node has mounted the disk.</summary>
+    private static bool IsOnDisk(CmConfigFile file, Diagnostic finding) =>
+        finding.Missing.Length > 0 && StorageCheck.IsOnClusterDisk(file.Definition!, finding.Missing);
 
     private static Diagnostic Unknown(ClusterDefinition definition, NodeId? node, IHostFacts host) => node is null
         ? Diagnostic.Error(default, $"no [CM_NODE] has the hostname of this host, {host.Hostname}", $"write hostname = {host.Hostname} in the section of this node")
@@ -39,6 +44,7 @@ public static class HostCheck
         .. definition.Resources.SelectMany(r => r.Check(file.Sources, host)),
         .. TemplateCheck.Check(file, definition, host),
         .. HostNames.Check(definition, here, file.Sources, host),
+        .. StorageCheck.Mounts(definition, here, file.Sources, host),
         .. SameUnits.Check(definition, file.Sources, host),
         .. CheckedHost.Check(definition, here, file.Sources, host),
         .. BootUnits.Check(definition, here, file.Sources, host),
@@ -47,14 +53,6 @@ public static class HostCheck
         .. here is null ? [] : Watchdog(file, definition, here, host),
         .. Arbitrators.Check(definition, host),
     ];
-
-    /// <summary>Warns if every user can read the passwords of fence agents.</summary>
-    private static IEnumerable<Diagnostic> Secrets(ClusterDefinition definition, string configPath, IHostFacts host)
-    {
-        if (!definition.Nodes.Any(n => n.Fence is { } fence && fence != fence.WithoutSecrets())) yield break;
-        if (host.Look(configPath) is { IsDirectory: false } file && file.Mode.HasFlag(UnixFileMode.OtherRead))
-            yield return Diagnostic.Warning(default, $"every user of this host can read {configPath}, which has a password of a fence agent", $"chmod o-r {ShellWords.Quoted(configPath)}");
-    }
 
     /// <summary>Warns if a frozen node would keep its floating addresses for too long without the kernel gate (O18).</summary>
     private static IEnumerable<Diagnostic> Gate(ClusterDefinition definition, IHostFacts host)
@@ -116,7 +114,7 @@ public static class HostCheck
         [
             .. host.Look(directory) is { IsDirectory: true } found ? AuthKeyRules.CheckDirectory(directory, found.Mode) : [],
             .. host.Look(key) is { IsDirectory: false, IsReadable: true } file
-                ? AuthKeyRules.Check(key, file.Mode, file.Length)
+                ? AuthKeyRules.Check(key, file.Mode, file.Length).Select((d, i) => i == 0 ? SecretFiles.Exposing(d, key, host) : d)
                 : [Diagnostic.Error(default, $"the auth key {key} is missing or cannot be read", AuthKeyRules.MissingRemedy)],
             .. secret is not null && AuthKeyRules.CheckText(key, secret) is { } typed ? [typed] : Array.Empty<Diagnostic>(),
             // Without the key, its hash is missing as well; making one would make another key.

@@ -16,13 +16,16 @@ internal static class HostNames
                 yield return Diagnostic.Warning(sources.Of(resource.Id, "service_name"), what, remedy) with { Prevents = isFatal ? resource.Id : null };
             // One warning is enough for each interface, because hundreds of addresses may share it.
             if (resource is IpAddressDefinition ip && !ip.Devices.Any(host.HasInterface) && interfaces.Add(ip.BareInterface))
-                yield return Diagnostic.Warning(sources.Of(resource.Id, "interface"), $"this host has no interface {ip.BareInterface}", InterfaceRemedy(ip, host));
+            {
+                yield return Diagnostic.Warning(sources.Of(resource.Id, "interface"), $"this host has no interface {ip.BareInterface}", InterfaceRemedy(ip, host))
+                    with { Prevents = resource.Id, IsWatched = true };
+            }
             if (resource is not ApplicationDefinition application) continue;
             if (!hasUser(application.User))
                 yield return Diagnostic.Warning(sources.Of(resource.Id, "user:group"), $"this host has no user {application.User}", $"useradd {ShellWords.Quoted(application.User)}, or correct the name") with { Prevents = resource.Id };
             // A path with a blank that is not quoted has its own finding.
             if (ScriptWords.First(application.StartProgram) is ['/', ..] program && host.Look(program) is null && host.Look(application.StartProgram) is null)
-                yield return Diagnostic.Warning(sources.Of(resource.Id, "start_program"), $"this host has no {program}, which starts {resource.Id}", "install it, or correct the path") with { Prevents = resource.Id };
+                yield return Diagnostic.Warning(sources.Of(resource.Id, "start_program"), $"this host has no {program}, which starts {resource.Id}", "install it, or correct the path") with { Prevents = resource.Id, Missing = program };
         }
     }
 

@@ -45,6 +45,9 @@ public interface IHostFacts
     /// <summary>A DRBD resource as <c>drbdadm dump-xml</c> prints it; empty if the host has no such resource.</summary>
     string ShowDrbd(string resource) => "";
 
+    /// <summary>Bytes that are free on the disk of a directory, and its size; null if that is not known.</summary>
+    (long Free, long Size)? RoomAt(string directory) => null;
+
     /// <summary>Has an OCF agent check its parameters on this host; changes nothing.</summary>
     /// <param name="environment"><c>NAME=value</c>.</param>
     /// <returns>What is wrong; empty if nothing is.</returns>

@@ -17,7 +17,7 @@ internal static class ResourceCheck
         if (PathOf(program, host) is not { } path || host.Look(path) is not { IsDirectory: false, IsReadable: true } file)
         {
             yield return Diagnostic.Error(at, $"the script {program} of {resource.Id} is missing or cannot be read",
-                "put it there on every node, or correct its path") with { Prevents = resource.Id };
+                "put it there on every node, or correct its path") with { Prevents = resource.Id, Missing = program };
         }
         else if ((file.Mode & Executable) == UnixFileMode.None)
         {

@@ -108,7 +108,7 @@ public sealed record Health(HealthLevel Level, IReadOnlyList<string> Sentences)
                 $"The cluster was recovered without {Names([.. missing.Select(m => m.Node)])}: keep the old hosts off the network until their spool is erased ({recovery.SpoolDir}); then they join as new nodes."
                 + (back.Count > 0 ? $" {Names(back)} {(back.Count == 1 ? "is" : "are")} back with the old spool, and refused." : ""));
         }
-        foreach (var finding in NodeFindings(status).Concat(MountFindings.Of(status)).Concat(ForeignFindings(status)).Concat(LinkFindings(status)).Concat(UnfitFindings(status)).Concat(DisturbanceFindings(status)).Concat(DatabaseFindings.Of(status)).Concat(DiskFindings.Of(status)).Concat(SlotFindings(status)).Concat(HaltFindings.Of(status))) yield return finding;
+        foreach (var finding in NodeFindings(status).Concat(MountFindings.Of(status)).Concat(ForeignFindings(status)).Concat(LinkFindings(status)).Concat(UnfitFindings.Of(status)).Concat(DisturbanceFindings(status)).Concat(DatabaseFindings.Of(status)).Concat(DiskFindings.Of(status)).Concat(SlotFindings(status)).Concat(HaltFindings.Of(status))) yield return finding;
         if (status.LogWaiting is { } waiting) yield return (HealthLevel.Critical, $"{cluster.Node} has no log yet: {waiting}.");
         foreach (var finding in ProtectionFindings(status).Concat(FenceFindings(status))) yield return finding;
         foreach (var refused in status.Refused.Where(r => r.Node is not null).OrderBy(r => r.Node, StringComparer.Ordinal))
@@ -196,10 +196,6 @@ public sealed record Health(HealthLevel Level, IReadOnlyList<string> Sentences)
                 : (HealthLevel.Critical, $"{line.Problem}, and no other node has a working link: clients cannot reach {Names([.. line.Slots])}; {line.Remedy}.");
         }
     }
-
-    private static IEnumerable<(HealthLevel Level, string Sentence)> UnfitFindings(ClusterStatus status) => status.Unfit.Where(line => !DiskFindings.Cover(status, line)).Select(line => line.Slots.IsEmpty
-        ? (HealthLevel.Degraded, $"{UnfitNode.TitleOf(line.Node, line.What)}: {line.Why}.")
-        : (HealthLevel.Critical, $"{line.What} is bad on {line.Node}: {line.Why}. No other node is better, so {Names([.. line.Slots])} {(line.Slots.Length == 1 ? "stays" : "stay")} there."));
 
     /// <summary>Describes a host that still runs the original. Without a quorum, it does not recommend a confirmation, because that is not possible
     /// then.</summary>

@@ -78,7 +78,10 @@ internal static class CountHostReports
             }
             foreach (var what in node.Unfit.Keys)
             {
-                if (!report.Unfit.Any(u => u.What == what)) plan.Emit(new NodeFit(node.Id, what), $"{what} is good on {node.Id} again");
+                if (report.Unfit.Any(u => u.What == what)) continue;
+                plan.Emit(new NodeFit(node.Id, what), HostFault.Of(what) is { } fault
+                    ? $"no longer true: {fault.Title(node.Id.Value)}"
+                    : $"{what} is good on {node.Id} again");
             }
         }
     }

@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.KeepAlive;
@@ -8,15 +9,12 @@ namespace Drcm.StateMachine.Nodes;
 /// <summary>What the daemon notices on its own host, apart from the results of actions. Reports go in through <see cref="NodeCore.Notice"/>.</summary>
 public sealed class OwnHost
 {
-    /// <summary>If a host lacks more, the first ones tell enough, and <c>drcm config check</c> there lists all.</summary>
-    private const int UnreadyMax = 8;
-
     private readonly INodeEffects _effects;
     private readonly Reconciler _reconciler;
+    private readonly OwnReadiness _readiness = new();
     private ImmutableArray<UnfitReport> _badChecks;
     private ImmutableArray<UnfitReport> _unfitCopies = [];
     private ImmutableArray<UnfitReport> _unfitDisks = [];
-    private ImmutableArray<UnfitReport> _unready = [];
 
     internal OwnHost(NodeCoreOptions options, TimeSpan now, INodeEffects effects, Reconciler reconciler)
     {
@@ -39,10 +37,15 @@ public sealed class OwnHost
     internal CrontabNotices Crontabs { get; } = new();
 
     /// <summary>What this host cannot serve at present.</summary>
-    internal ImmutableArray<UnfitReport> Unfit => [.. _badChecks.Concat(_unfitCopies).Concat(_unfitDisks).Concat(Unready).Take(UnfitReport.CountMax)];
+    /// <param name="known">This node in the log.</param>
+    internal ImmutableArray<UnfitReport> Unfit(NodeState? known) =>
+    [
+        .. _badChecks.Concat(_unfitCopies).Concat(_unfitDisks).Concat(_readiness.Reports(known, Runs))
+            .Take(UnfitReport.CountMax),
+    ];
 
-    /// <summary>What runs here shows that it can.</summary>
-    private IEnumerable<UnfitReport> Unready => _unready.Where(u => !_reconciler.Reports.Any(r => r.Slot.Resource.ToString() == u.What)).Take(UnreadyMax);
+    private bool Runs(string what) =>
+        ResourceId.TryParse(what, out var resource) && _reconciler.Reports.Any(r => r.Slot.Resource == resource);
 
     internal ImmutableArray<CopyReport> Databases { get; private set; } = [];
 
@@ -86,8 +89,8 @@ public sealed class OwnHost
         _unfitDisks = Clipped(unfit);
     }
 
-    /// <summary>All resources that this host could not start, because it lacks something.</summary>
-    public void ReadinessSeen(ImmutableArray<UnfitReport> unready) => _unready = Clipped(unready);
+    /// <summary>All resources that this host could not start, because it lacks something, and all faults of the host.</summary>
+    public void ReadinessSeen(ImmutableArray<UnfitReport> unready) => _readiness.See(Clipped(unready));
 
     /// <summary>The present state of this host's copies of replicated databases.</summary>
     /// <param name="unfit">Copies that cannot do what the log orders.</param>

@@ -29,6 +29,11 @@ public sealed class ConfigHistoryTests : IDisposable
         Assert.Equal(0, (await AskAsync("apply", next, "--yes")).Exit);
 
         var versions = await HistoryAsync(2);
+        await daemon.UntilSaidAsync($"is now the configuration of index {versions[0].Index}", Test);
+        Assert.False(System.IO.File.GetUnixFileMode(File).HasFlag(UnixFileMode.OtherRead));
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            System.IO.File.GetUnixFileMode(_directory[$"spool/configurations/{versions[0].Index:D12}.cfg"]));
         Assert.Contains("+ service:mail", versions[0].Changes);
         Assert.EndsWith(" on node-a", versions[0].By, StringComparison.Ordinal);
         var difference = await AskAsync("diff", $"{versions[1].Index}");

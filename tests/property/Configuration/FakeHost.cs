@@ -58,6 +58,11 @@ internal sealed class FakeHost : IHostFacts
 
     public string Validate(string path, ImmutableArray<string> environment) => Invalid;
 
+    /// <summary>Free bytes and size of the disks, by directory.</summary>
+    public Dictionary<string, (long Free, long Size)?> Room { get; } = [];
+
+    public (long Free, long Size)? RoomAt(string directory) => Room.GetValueOrDefault(directory);
+
     public FakeHost WithText(string path, string text)
     {
         _texts[path] = text;

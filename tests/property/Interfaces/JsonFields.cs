@@ -10,6 +10,7 @@ using Drcm.Cli.Drills;
 using Drcm.Cli.Import;
 using Drcm.Cli.Release;
 using Drcm.Node.AuditTool;
+using Drcm.Node.Checks;
 using Drcm.Node.Http;
 using Drcm.Node.LogTool;
 using Drcm.Node.Replication;
@@ -92,6 +93,7 @@ internal static class JsonFields
         ("drcm version", VersionJson.Default.VersionLine),
         ("drcm why", ControlJson.Default.Explanation),
         ("drcmd ask", ControlJson.Default.NodeAnswer),
+        ("drcmd ready", ReadinessJson.Default.ReadinessAnswer),
         ("GET /api/v1/events", ControlJson.Default.EventLine),
         ("GET /api/v1/ownership", AuditJson.Default.AuditJsonOwners),
         ("GET /api/v1/status", ControlJson.Default.ClusterStatus),
@@ -103,6 +105,9 @@ internal static class JsonFields
         ("between nodes: key answer", KeyJson.Default.KeyAnswer),
         ("between nodes: key request", KeyJson.Default.KeyRequest),
         ("between nodes: a copy's needs", ControlJson.Default.PostgresNeeds),
+        ("between nodes: look now", VisitJson.Default.LookQuestion),
+        ("between nodes: visit answer", VisitJson.Default.VisitAnswer),
+        ("between nodes: visit question", VisitJson.Default.VisitQuestion),
         ("between nodes: why", ControlJson.Default.WhyAnswer),
         ("between nodes: replication answer", PushJson.Default.PeerAnswer),
         ("between nodes: replication question", PushJson.Default.PeerQuestion),

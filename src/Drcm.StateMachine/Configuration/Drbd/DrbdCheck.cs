@@ -16,9 +16,14 @@ internal static class DrbdCheck
         {
             if (filesystem.Drbd is not { } name || (here is not null && !ReleaseRules.MayRun(here, filesystem.Id))) continue;
             var at = sources.Of(filesystem.Id, "source");
-            var found = DrbdFile.Read(host.ShowDrbd(name)) is { } file
-                ? Resource(file, isNine: host.Read(Version)?.StartsWith("version: 8", StringComparison.Ordinal) != true)
-                : [($"this host has no DRBD resource {name}", "copy its file from the other host to /etc/drbd.d, or write it (docs/drbd.md)")];
+            var file = DrbdFile.Read(host.ShowDrbd(name));
+            if (file is null)
+            {
+                const string remedy = "copy its file from the other host to /etc/drbd.d, or write it (docs/drbd.md)";
+                yield return Diagnostic.Warning(at, $"this host has no DRBD resource {name}", remedy)
+                    with { Prevents = filesystem.Id, IsWatched = true };
+            }
+            var found = file is null ? [] : Resource(file, isNine: host.Read(Version)?.StartsWith("version: 8", StringComparison.Ordinal) != true);
             foreach (var (what, remedy) in found.Concat(Host(filesystem, host))) yield return Diagnostic.Warning(at, what, remedy);
             if (!definition.IsPair) continue;
             foreach (var node in definition.Nodes.Where(n => n.KeepAliveAddresses.Length == 1 && ReleaseRules.MayRun(n, filesystem.Id)))

@@ -2,8 +2,8 @@
 # What the transcripts beside this file call. They run on a host that has drcm and its files, and is none of the nodes.
 set -o pipefail
 
-# check FILE: the findings for alpha.
-check() { drcm config check --node alpha --config "$1" | sed '/^$/,$d; /^  /d'; }
+# check FILE: the findings for alpha, except those that depend on the disks of this machine.
+check() { drcm config check --node alpha --config "$1" | sed '/^$/,$d; /^  /d; /this host has no disk/d'; }
 
 # same FILE: what config show prints means the same as the file. Prints differences.
 same() {

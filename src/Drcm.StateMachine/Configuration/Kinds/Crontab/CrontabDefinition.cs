@@ -73,7 +73,7 @@ public sealed record CrontabDefinition : ScriptedDefinition
         if (host.Look(TemplateFile) is not { IsDirectory: false, IsReadable: true })
         {
             yield return Diagnostic.Error(sources.Of(Id, "template_file"),
-                $"the template {TemplateFile} of {Id} is missing or cannot be read", "put it there on every node") with { Prevents = Id };
+                $"the template {TemplateFile} of {Id} is missing or cannot be read", "put it there on every node") with { Prevents = Id, Missing = TemplateFile };
         }
         if (host.Look(InstallLocation) is not { IsDirectory: true })
         {

@@ -25,8 +25,17 @@ public static class OcfCheck
         Diagnostic[] found = [.. Parameters(agent, resource, metadata).Select(f => Diagnostic.Error(at, f.What, f.Remedy))];
         if (found.Length > 0 || host.Validate(agent.Path, OcfCall.Environment(agent, resource)) is not { Length: > 0 } problem) return found;
         // The disk with the files of the resource may be mounted on another node now.
-        return [Diagnostic.Warning(at, $"{agent} of {resource.Id} says: {problem}", "if that is not only so because another node has it now, correct the row or this host")];
+        return
+        [
+            Diagnostic.Warning(at, $"{agent} of {resource.Id} says: {problem}", "if that is not only so because another node has it now, correct the row or this host")
+                with { Prevents = MissingProgram(problem) is null ? null : resource.Id, Missing = MissingProgram(problem) ?? "" },
+        ];
     }
+
+    /// <summary>The program in the message of <c>check_binary</c>, the function with which agents look for their
+    /// programs; null: the problem is another one.</summary>
+    private static string? MissingProgram(string problem) =>
+        problem.Split("couldn't find command: ") is [_, var rest] ? rest.Split(' ', '\n')[0].Trim('"') : null;
 
     /// <returns>The remedy; null if the agent is installed.</returns>
     private static string? Missing(OcfAgent agent, IHostFacts host)

@@ -9,7 +9,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Checks;
 
 /// <summary>What a host lacks for the resources that it may have to take over.</summary>
-public sealed class ReadinessMonitorTests : IDisposable
+public sealed class HostReadinessTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
 
@@ -35,11 +35,12 @@ public sealed class ReadinessMonitorTests : IDisposable
             keep_alive_ip = 127.0.0.2
             node_backup_services = n1:shop, n1:web
             """);
-        var monitor = new ReadinessMonitor(new NodeId("n2"), TestPrograms.Cli, file, new ScriptRunner());
+        var host = new HostReadiness(new NodeId("n2"), TestPrograms.Cli, file, _directory["run"], new ScriptRunner());
 
-        var unready = await monitor.LookAsync(TestContext.Current.CancellationToken);
+        var unready = await host.LookAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal([new UnfitReport("service:web", $"the script {missing} of service:web is missing or cannot be read")], unready);
+        Assert.Equal([new UnfitReport("service:web", $"the script {missing} of service:web is missing or cannot be read")],
+            unready!.Value.Where(u => !u.What.StartsWith("room:", StringComparison.Ordinal)));
     }
 
     public void Dispose() => _directory.Dispose();

@@ -1,0 +1,70 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text.Json;
+using Drcm.Cli.Programs;
+using Drcm.StateMachine.Cluster;
+
+namespace Drcm.Cli.Configuration;
+
+/// <summary>Has every node check its host now. <c>drcmd ready</c> asks them, which needs the auth key.</summary>
+internal static class ClusterCheck
+{
+    /// <summary>Longer than <c>drcmd ready</c> waits for a node.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+    /// <summary>What all nodes find with their own cm.cfg, and between each other.</summary>
+    /// <param name="config">The cm.cfg that names the nodes.</param>
+    /// <param name="here">The caller has the findings about this host already.</param>
+    public static IEnumerable<Diagnostic> Findings(string config, NodeId? here, ImmutableArray<Diagnostic> known)
+    {
+        var answers = Ask(config, "", out var whyNot);
+        if (whyNot.Length > 0) yield return Diagnostic.Warning(default, $"the nodes were not checked: {whyNot}", "run this as root on a node");
+        foreach (var answer in answers)
+        {
+            if (answer.WhyNot is { } why)
+                yield return Diagnostic.Warning(default, $"{answer.Node} was not checked: {why}", "see drcm status");
+            foreach (var (what, reason) in answer.Findings)
+            {
+                if (answer.Node == here?.Value && known.Any(d => d.What == reason)) continue;
+                yield return Diagnostic.Warning(
+                    default, $"{UnfitNode.TitleOf(answer.Node, what)}: {reason}", UnfitNode.RemedyOf(answer.Node, what));
+            }
+        }
+    }
+
+    /// <summary>What the nodes could not start with a file that is about to be applied, one line each.</summary>
+    /// <param name="config">The cm.cfg that names the nodes.</param>
+    /// <param name="errors">Receives a line for each node that is up and was not checked.</param>
+    public static ImmutableArray<string> Lacks(string config, string file, ClusterStatus status, TextWriter errors)
+    {
+        // Older releases do not answer the question.
+        if (status.Cluster.FeatureLevel < FeatureLevel.Third) return [];
+        var answers = Ask(config, file, out var whyNot)
+            .RemoveAll(a => !status.Nodes.Any(n => n.Name == a.Node && n.Status == NodeStatus.Up));
+        if (whyNot.Length > 0) errors.WriteLine($"The nodes were not checked for this file: {whyNot}");
+        foreach (var answer in answers.Where(a => a.WhyNot is not null))
+            errors.WriteLine($"{answer.Node} was not checked for this file: {answer.WhyNot}");
+        return [.. answers.SelectMany(a => a.Findings, (a, f) => $"{UnfitNode.TitleOf(a.Node, f.What)}: {f.Why}")];
+    }
+
+    private static ImmutableArray<ReadinessAnswer> Ask(string config, string file, out string whyNot)
+    {
+        try
+        {
+            var start = new ProcessStartInfo(DaemonProgram.Find(), ["ready", "--config", Path.GetFullPath(config)]);
+            var run = ProgramRun.ToEnd(start, Patience, file);
+            whyNot = run.Exit == 0 ? "" : run.Errors.Split('\n')[0] is { Length: > 0 } said ? said : "drcmd ready has failed";
+            return
+            [
+                .. run.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                    .Select(line => JsonSerializer.Deserialize(line, ReadinessJson.Default.ReadinessAnswer))
+                    .OfType<ReadinessAnswer>(),
+            ];
+        }
+        catch (Exception e) when (e is FileNotFoundException or Win32Exception or JsonException)
+        {
+            whyNot = e.Message;
+            return [];
+        }
+    }
+}

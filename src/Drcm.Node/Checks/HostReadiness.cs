@@ -1,0 +1,72 @@
+using System.Text.Json;
+using Drcm.Node.Scripts;
+using Drcm.Node.Storage;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.KeepAlive;
+
+namespace Drcm.Node.Checks;
+
+/// <summary>Finds what this host lacks for the resources that it may have to take over, secrets that it exposes, and
+/// full disks. <c>drcm config check</c> looks, in a process of its own, because agents and systemd may answer
+/// slowly.</summary>
+/// <param name="program">Path of <c>drcm</c>.</param>
+internal sealed class HostReadiness(NodeId self, string program, string configFile, string runDir, ScriptRunner runner)
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+
+    private const int OutputMax = 1024 * 1024;
+
+    /// <summary>With this node's cm.cfg. What the daemon watches all the time is left out.</summary>
+    /// <returns>Each finding with its first reason; null: the program has failed, or an upgrade is replacing it.</returns>
+    public Task<ImmutableArray<UnfitReport>?> LookAsync(CancellationToken cancellationToken) => RunAsync(
+        configFile, f => f.GetProperty("is_watched").GetBoolean() ? "" : Text(f, "prevents") + Text(f, "fault"),
+        cancellationToken);
+
+    /// <summary>The resources of another cm.cfg that this host could not start.</summary>
+    /// <exception cref="IOException">The run directory cannot be written.</exception>
+    public async Task<ImmutableArray<UnfitReport>?> TryAsync(string file, CancellationToken cancellationToken)
+    {
+        var path = Path.Combine(runDir, $"candidate-{Guid.NewGuid():N}.cfg");
+        try
+        {
+            DurableFile.Replace(path, Encoding.UTF8.GetBytes(file));
+            return await RunAsync(path, f => Text(f, "prevents"), cancellationToken);
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+
+    private static string Text(JsonElement finding, string field) => finding.GetProperty(field).GetString() ?? "";
+
+    /// <param name="nameOf">Name under which a finding is reported; empty: it is not.</param>
+    private async Task<ImmutableArray<UnfitReport>?> RunAsync(
+        string path, Func<JsonElement, string> nameOf, CancellationToken cancellationToken)
+    {
+        var result = await runner.RunAsync(
+            new ScriptCall
+            {
+                Resource = default, Action = ScriptAction.Status, Timeout = Limit,
+                OutputMax = OutputMax,
+                Context = new ScriptContext(self, LogIndex.None, "looks whether this host could take over"),
+                Words = [program, "config", "check", "--json", "--config", path, "--node", self.Value],
+            },
+            cancellationToken);
+        try
+        {
+            using var report = JsonDocument.Parse(result.Output);
+            return ImmutableArray.CreateRange(
+                from finding in report.RootElement.GetProperty("findings").EnumerateArray()
+                let name = nameOf(finding)
+                where name.Length > 0
+                group Text(finding, "what") by name into reasons
+                select new UnfitReport(reasons.Key, reasons.First()));
+        }
+        catch (Exception e) when (e is JsonException or KeyNotFoundException)
+        {
+            return null;
+        }
+    }
+}

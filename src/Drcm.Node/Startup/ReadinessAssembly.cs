@@ -1,0 +1,36 @@
+using Drcm.Consensus.Transport;
+using Drcm.Node.Checks;
+using Drcm.Node.Datagrams;
+using Drcm.Node.Identity;
+using Drcm.Node.Loop;
+using Drcm.Node.Scripts;
+using Drcm.StateMachine.KeepAlive;
+
+namespace Drcm.Node.Startup;
+
+/// <summary>Connects the parts that find out whether this node could take over.</summary>
+internal static class ReadinessAssembly
+{
+    public static ReadinessMonitor Assemble(NodeIdentity identity, NodeLoop loop, IPeerRequests requests, UdpLink udp)
+    {
+        var self = identity.Id;
+        var host = new HostReadiness(
+            self, Path.Combine(AppContext.BaseDirectory, "drcm"), identity.ConfigFile, identity.Local.RunDir, new ScriptRunner());
+        var visits = new PeerVisits(self, requests, udp, () => loop.AskAsync((core, _) => core.State.Definition));
+        var peers = new PeerReadiness(self, visits, () => loop.AskAsync((core, now) => core.SnapshotAt(now)));
+        var ofHost = ImmutableArray<UnfitReport>.Empty;
+        var monitor = new ReadinessMonitor(
+            async cancellationToken =>
+            {
+                ofHost = await host.LookAsync(cancellationToken) ?? ofHost;
+                var edit = UnappliedEdit.Of(loop.State, identity.ConfigFile);
+                return [.. edit, .. ofHost, .. await peers.LookAsync(cancellationToken)];
+            },
+            what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true)
+        {
+            Changed = found => loop.Notice((own, _) => own.ReadinessSeen(found)),
+        };
+        new LookRequests(self, monitor, host).Open(requests);
+        return monitor;
+    }
+}
