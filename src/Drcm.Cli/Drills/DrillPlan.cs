@@ -16,18 +16,21 @@ internal sealed record DrillPlan(
 
     /// <exception cref="ControlException">The daemon cannot be asked, or there is no such node.</exception>
     public static async Task<DrillPlan> MakeAsync(
-        ControlClient client, DrillOptions options, CancellationToken cancellationToken)
+        ControlClient client, DrillOptions options, CancellationToken cancellationToken) => await MakeAsync(
+            await client.StatusAsync(cancellationToken), options, r => client.ForecastAsync(r, cancellationToken));
+
+    public static async Task<DrillPlan> MakeAsync(
+        ClusterStatus status, DrillOptions options, Func<ControlRequest, Task<ForecastAnswer>> foretell)
     {
-        var status = await client.StatusAsync(cancellationToken);
         var health = Health.Of(status);
         if (health.Level == HealthLevel.Critical) return new DrillPlan(status, null, [.. health.Sentences], []);
         if (WhyNot(status, options.Node) is { } whyNot) return new DrillPlan(status, null, [whyNot], []);
         var standby = options.OfNode(ControlProtocol.NodeStandby);
-        var ending = await client.ForecastAsync(options.Ending(standby), cancellationToken);
+        var ending = await foretell(options.Ending(standby));
         if (!ending.Refused.IsEmpty)
             return new DrillPlan(
                 status, null, [.. ending.Refused.Select(r => $"A drill needs a standby that ends: {r}.")], []);
-        var forecast = await client.ForecastAsync(standby, cancellationToken);
+        var forecast = await foretell(standby);
         var findings = health.Level == HealthLevel.Good ? [] : health.Sentences;
         return new DrillPlan(
             status, forecast, [.. ObstaclesIn(forecast, options)],

@@ -64,12 +64,10 @@ public sealed class DrillPlanTests
         Assert.StartsWith(why, Assert.Single(plan.Refusals(isForced: true)), StringComparison.Ordinal);
     }
 
-    private static async Task<DrillPlan> PlanAsync(ClusterStatus status, ForecastAnswer forecast)
+    private static Task<DrillPlan> PlanAsync(ClusterStatus status, ForecastAnswer forecast)
     {
-        await using var served = await ServedSocket.StartAsync();
-        (served.Source.Shown, served.Source.Forecast) = (status, forecast);
         var options =
             new DrillOptions("n1", [], TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromMinutes(10), IsForced: false);
-        return await DrillPlan.MakeAsync(served.Client, options, TestContext.Current.CancellationToken);
+        return DrillPlan.MakeAsync(status, options, _ => Task.FromResult(forecast));
     }
 }
