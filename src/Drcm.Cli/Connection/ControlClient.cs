@@ -127,11 +127,13 @@ internal sealed class ControlClient(string socketPath)
     private async IAsyncEnumerable<ControlAnswer> AskAsync(
         ControlRequest request, TimeSpan? patience, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        // Before connecting: the daemon waits only seconds for the request, and a busy host may need them for this.
+        var line = ControlLines.Of(request);
         using var socket = await ConnectAsync(cancellationToken);
         await using var stream = new NetworkStream(socket);
         try
         {
-            await stream.WriteAsync(ControlLines.Of(request), cancellationToken);
+            await stream.WriteAsync(line, cancellationToken);
         }
         catch (IOException)
         {
