@@ -21,6 +21,12 @@ has_more() { (($(acknowledged "$1") > $2)); }
 until_writes() { until_true "$patience" "h$1 acknowledges blocks" has_more "$1" $(($(acknowledged "$1") + 3)); }
 until_said() { until_true "$patience" "status says: $1" prints "$1" witness status; }
 
+# After its third death within an hour, a host gets nothing back before an operator says so.
+power_on() {
+    "$hosts" start 1 >&2
+    witness node activate h1 >/dev/null 2>&1 || true
+}
+
 configuration() {
     cat <<CFG
 [CM_SERVER]
@@ -131,7 +137,7 @@ row "planned move, and back"
 "$hosts" crash 1
 until_writes 2
 takeover=$(witness events tail -n 30 | grep -E 'node\.down|disk\.outdated|resource\.started')
-"$hosts" start 1 >&2
+power_on
 row "power cut, and return with a resynchronisation"
 
 "$hosts" cut 1
@@ -141,15 +147,17 @@ before=$(acknowledged 2)
 "$hosts" crash 1
 until_said 'h1 is down'
 "$hosts" heal 1
-"$hosts" start 1 >&2
+power_on
 until_writes 1
 (($(acknowledged 2) == before)) || fail "h2 took over with its older copy"
 row "cable between the hosts, then a power cut of the one that wrote alone"
 
 on 1 ip link set eth0 down
 until_writes 2
+on 1 ip link set eth0 up
+until_said 'h1 has frozen writes'
 "$hosts" crash 1
-"$hosts" start 1 >&2
+power_on
 on 2 drbdadm connect r0 || true
 row "owner cut off from all others, then reset"
 
