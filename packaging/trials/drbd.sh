@@ -125,8 +125,9 @@ wait "$first"
 version=$(on 1 sed -En 's/^version: ([0-9.]+).*/\1/p' /proc/drbd)
 until_true "$patience" "both hosts have joined" prints 'node\.up.*node\.up.*node\.up' witness events tail -n 100
 on 1 drcm drbd init r0 --disk /dev/vdb --nodes h1,h2 --yes >&2
-on 1 sync
-on 2 sync
+for k in 1 2; do
+    on $k sh -ec 'sed -i "/^common/,/^}/s/^\s*disk {/& c-min-rate 20M;/" /etc/drbd.d/global_common.conf; drbdadm adjust r0; sync'
+done
 row "\`drcm drbd init\`"
 
 witness resource move group:data h2 --wait >&2
