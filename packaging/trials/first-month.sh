@@ -150,8 +150,16 @@ sql 'insert into t values (42)' || fail "the database takes no row"
 typed 2 'drcm postgres status' 'n2'
 
 job Rehearse
+typed 3 "drcm drill n1 --probe \"curl -fsS -m 1 http://$net.50/\" --yes" 'passed'
 typed 1 'drcm demo --config /etc/drcm/cm.cfg' 'takeover after'
 typed 3 'drcm simulate --fail n1' 'start +service:web +n2'
+until_healthy
+
+job A backup node that could not take over
+on 2 mv /etc/drcm/resources/service.sh /root
+typed 1 'drcm config check --cluster' 'n2 could not take over service:web' 012
+on 2 mv /root/service.sh /etc/drcm/resources
+typed 1 'drcm config check --cluster' '' 02
 until_healthy
 
 job A night with a power cut
@@ -163,6 +171,11 @@ until_served_by n1
 until_healthy
 typed 3 'drcm audit --since 12h --outages' 'service:web@n1 .* death +n2'
 typed 3 'drcm resource move group:shop n1 --wait'
+
+job Send a report
+typed 3 'drcm report' 'n1: [0-9]+ files.*n2: [0-9]+ files'
+typed 3 'drcm audit --db drcm-report-*.tar.gz --outages' 'death'
+typed 3 'drcm simulate --state drcm-report-*.tar.gz --each' 'if n1 is lost'
 
 job Add a node
 install_on 4
