@@ -19,7 +19,9 @@ internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, I
         var lines = new List<EventLine>();
         await foreach (var line in events.EventsAsync(0, follow: false, cancellationToken)) lines.Add(line);
         var facts = new WhyFacts(view, StatusReport.HasQuorum(identity, seen, seen.State.Definition ?? identity.Definition, log.Leadership), isLeading);
-        return (Why.Of(seen.State, facts, lines, name, out var whyNot), whyNot);
+        var answers = Why.Of(seen.State, facts, lines, name, out var whyNot);
+        var status = await events.StatusAsync(cancellationToken);
+        return ([.. answers.Select(a => a with { Findings = Health.About(status, a.Subject) })], whyNot);
     }
 
     /// <summary>The state after the newest entry that is not stamped later than <paramref name="at"/>, rebuilt from the beginning of this node's

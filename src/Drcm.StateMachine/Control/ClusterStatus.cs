@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.KeepAlive;
@@ -15,7 +16,7 @@ public sealed record ClusterStatus(
     ImmutableArray<CounterLine> Counters)
 {
     /// <summary>True if the answering node is a witness: it runs nothing, and so needs no lease.</summary>
-    [System.Text.Json.Serialization.JsonIgnore]
+    [JsonIgnore]
     public bool IsOfWitness => Nodes.Any(n => n.Name == Cluster.Node && n.IsWitness);
 
     /// <summary>Nodes because of which the newest features cannot be used; empty if there are none.</summary>
@@ -65,6 +66,10 @@ public sealed record ClusterStatus(
 
     /// <summary>DRBD resources of file systems.</summary>
     public ImmutableArray<DiskLine> Disks { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>What <see cref="Health"/> finds in the other fields. Only <c>drcm status --json</c> fills it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Finding>? Findings { get; init; }
 
     /// <summary>What operators want until somebody ends it: standbys, moves, stops, maintenance and silences.</summary>
     public ImmutableArray<WishLine> Wishes { get => field.IsDefault ? [] : field; init; } = [];
@@ -291,7 +296,7 @@ public sealed record SlotLine(
     public Halt? Halted { get; init; }
 
     /// <summary>True if the slot runs, as far as its owner knows.</summary>
-    [System.Text.Json.Serialization.JsonIgnore]
+    [JsonIgnore]
     public bool IsRunning => this is { Phase: SlotPhase.Started, IsFailing: false, Halted: null };
 
     /// <summary>The node, slot or group whose maintenance covers the slot; null if there is none, or only that of the whole cluster.</summary>

@@ -14,12 +14,13 @@ public static class DatabaseFindings
     /// <summary>Bytes as PostgreSQL writes them: <c>12 MB</c>.</summary>
     public static string Size(long bytes) => Words.Size(bytes);
 
-    internal static IEnumerable<(HealthLevel Level, string Sentence)> Of(ClusterStatus status)
+    internal static IEnumerable<Finding> Of(ClusterStatus status)
     {
         foreach (var line in status.Databases)
         {
-            if (line.WhyNoPrimary is { } why) yield return (HealthLevel.Critical, $"{why}.");
-            else if (line.WhyNoSuccessor is not null) yield return (HealthLevel.Degraded, Takeover(line));
+            var slots = FindingWords.Slots(status, slot => $"{slot.Kind}:{slot.Nickname}" == line.Database);
+            if (line.WhyNoPrimary is { } why) yield return new(HealthLevel.Critical, "not-running", slots, why);
+            else if (line.WhyNoSuccessor is not null) yield return new(HealthLevel.Degraded, "no-standby", slots, Takeover(line).TrimEnd('.'));
         }
     }
 

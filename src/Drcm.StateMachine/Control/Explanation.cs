@@ -14,6 +14,9 @@ public sealed record Explanation(
     /// <summary>What operators want of it, of its nodes and of the whole cluster.</summary>
     public ImmutableArray<WishLine> Wishes { get => field.IsDefault ? [] : field; init; } = [];
 
+    /// <summary>What <c>drcm status</c> says about it, with the remedies.</summary>
+    public ImmutableArray<Finding> Findings { get => field.IsDefault ? [] : field; init; } = [];
+
     /// <summary>For a slot: where each of its checks is good.</summary>
     public ImmutableArray<string> Checks { get => field.IsDefault ? [] : field; init; } = [];
 }

@@ -3,20 +3,25 @@ using Drcm.StateMachine.Decisions;
 
 namespace Drcm.StateMachine.Control;
 
-/// <summary>Health sentences about exclusive file systems that are mounted without drcm.</summary>
+/// <summary>Findings about exclusive file systems that are mounted without drcm.</summary>
 internal static class MountFindings
 {
-    public static IEnumerable<(HealthLevel Level, string Sentence)> Of(ClusterStatus status)
+    public static IEnumerable<Finding> Of(ClusterStatus status)
     {
         foreach (var mount in status.Mounts)
         {
             var owner = status.Slots.FirstOrDefault(s => IsOf(mount, s) && s.Owner is not null && !IsOccupied(status, s))?.Owner;
             var place = mount.Point.Length > 0 ? $"on {mount.Point}" : "with others";
+            ImmutableArray<string> subjects = [mount.Node, .. FindingWords.Slots(status, s => IsOf(mount, s))];
+            var has = $"{mount.Node} has {mount.Filesystem} mounted {place}";
             yield return owner switch
             {
-                null => (HealthLevel.Critical, $"{mount.Node} has {mount.Filesystem} mounted {place}, not by drcm, so no other node mounts it; {Remedy(mount)}."),
-                _ when owner == mount.Node => (HealthLevel.Good, $"{mount.Node} has {mount.Filesystem} mounted {place} as well, not by drcm; before it can move to another node, {Remedy(mount)}."),
-                _ => (HealthLevel.Critical, $"{mount.Filesystem} is mounted twice, which destroys it: {owner} has it by drcm, {mount.Node} {place} without; {Remedy(mount)} at once, then check the file system."),
+                null => new(HealthLevel.Critical, "unknown", subjects, $"{has}, not by drcm, so no other node mounts it", Remedy(mount)),
+                _ when owner == mount.Node => new(HealthLevel.Good, "foreign", subjects, $"{has} as well, not by drcm",
+                    $"before it can move to another node, {Remedy(mount)}"),
+                _ => new(HealthLevel.Critical, "unknown", subjects,
+                    $"{mount.Filesystem} is mounted twice, which destroys it: {owner} has it by drcm, {mount.Node} {place} without",
+                    $"{Remedy(mount)} at once, then check the file system"),
             };
         }
     }

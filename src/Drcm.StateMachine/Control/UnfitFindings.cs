@@ -5,7 +5,7 @@ namespace Drcm.StateMachine.Control;
 /// <summary>Findings about what nodes cannot serve.</summary>
 internal static class UnfitFindings
 {
-    public static IEnumerable<(HealthLevel Level, string Sentence)> Of(ClusterStatus status)
+    public static IEnumerable<Finding> Of(ClusterStatus status)
     {
         foreach (var line in status.Unfit.Where(line => !DiskFindings.Cover(status, line)))
         {
@@ -13,15 +13,15 @@ internal static class UnfitFindings
             var problem = UnfitNode.ProblemOf(line.Node, line.What, line.Why);
             if (!line.Slots.IsEmpty)
             {
-                yield return (HealthLevel.Critical,
-                    $"{problem}. No other node is better, so {Health.Names([.. line.Slots])} "
-                    + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there.");
+                yield return new(HealthLevel.Critical, "checks-bad", [line.Node, .. line.Slots],
+                    $"{problem}. No other node is better, so {FindingWords.Names(line.Slots)} "
+                    + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there");
             }
             // The node reports at once that its file is in force again, and this finding ends later.
             else if (fault?.Kind != HostFaultKind.Edit || status.Nodes.Any(n => n.Name == line.Node && n.ConfigMatches == false))
             {
-                yield return (fault?.Kind == HostFaultKind.File ? HealthLevel.Good : HealthLevel.Degraded,
-                    $"{(fault is null || problem.StartsWith(line.Node, StringComparison.Ordinal) ? problem : Capital(problem))}.");
+                yield return new(fault?.Kind == HostFaultKind.File ? HealthLevel.Good : HealthLevel.Degraded, "check-bad", [line.Node],
+                    fault is null || problem.StartsWith(line.Node, StringComparison.Ordinal) ? problem : Capital(problem));
             }
         }
     }

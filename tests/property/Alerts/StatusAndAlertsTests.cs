@@ -38,6 +38,11 @@ public sealed class StatusAndAlertsTests
             Assert.True((health.Level == HealthLevel.Critical) == critical.Length > 0,
                 $"after '{input[^1]}', the status is {health.Level}:\n{string.Join('\n', health.Sentences)}\n"
                 + $"critical alerts:\n{string.Join('\n', critical)}");
+            // Programs that read both find a dead node, a lost link and the like under the same word.
+            var kinds = LeaderSight.IncidentsOf(seen).Where(i => i.Severity == AlertSeverity.Critical).Select(i => i.Kind.Word());
+            var codes = health.Findings.Where(f => f.Severity == HealthLevel.Critical).Select(f => f.Code);
+            Assert.True(critical.Length == 0 || kinds.Intersect(codes, StringComparer.Ordinal).Any(),
+                $"after '{input[^1]}', alerts have {string.Join(' ', kinds)}, status has {string.Join(' ', codes)}");
         }
     }
 

@@ -36,6 +36,19 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public void About_OneNodeIsDown_OnlyThatNodeHasAFindingWithItsRemedy()
+    {
+        var status = Good with { Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down }] };
+
+        var finding = Assert.Single(Health.About(status, "n2"));
+
+        Assert.Equal((HealthLevel.Degraded, "node-down", "1 node down: n2", "start its host and drcmd there"),
+            (finding.Severity, finding.Code, finding.Sentence, finding.Remedy));
+        Assert.Equal("1 node down: n2; start its host and drcmd there.", finding.Text);
+        Assert.Empty(Health.About(status, "n1"));
+    }
+
+    [Fact]
     public void Margin_NodeReachesNoMajority_PromisesNothingByTheLog()
     {
         Assert.Equal("2 of 2 voters are up: neither may fail; a small third machine with witness = 1 changes that", StatusTables.Margin(Good));
