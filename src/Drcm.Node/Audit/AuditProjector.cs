@@ -14,6 +14,9 @@ internal sealed class AuditProjector : IDisposable
 {
     public const string AppliedKey = "applied_index";
 
+    /// <summary>From this entry on, the log has the end of each repair.</summary>
+    public const string RepairsKey = "repairs_from";
+
     private readonly AuditDatabase _database;
     private readonly TimeProvider _wallClock;
     private readonly AuditRows _rows;
@@ -115,6 +118,7 @@ internal sealed class AuditProjector : IDisposable
         // The tables contain everything that the former trail knew, including the rows of this transaction.
         _trail = AuditTrail.Resume(state, OpenRowsReader.Read(_database.Connection), _rows);
         KeepNeeds(state, state.Version);
+        NoteRepairs(state);
         Applied = state.Version;
         Gaps++;
     }
@@ -128,9 +132,10 @@ internal sealed class AuditProjector : IDisposable
         }
         if (entry.Index <= Applied.Value) return;
         Begin();
-        var former = _trail.State.Definition;
+        var (former, level) = (_trail.State.Definition, _trail.State.Level);
         _trail.Apply(new LogIndex(entry.Index), new Term(entry.Term), EventCodec.Decode(entry.Payload), _rows);
         Applied = _trail.State.Version;
+        if (level < FeatureLevel.Third) NoteRepairs(_trail.State);
         if (!ReferenceEquals(former, _trail.State.Definition)) KeepNeeds(_trail.State, Applied);
     }
 
@@ -150,6 +155,12 @@ internal sealed class AuditProjector : IDisposable
         // Earlier releases stored no needs. Those of today are the best guess for their part of the history.
         KeepNeeds(_replayed, StoredNeeds.IsEmpty(_database) ? LogIndex.None : Applied);
         _replayed = ClusterState.Empty;
+    }
+
+    private void NoteRepairs(ClusterState state)
+    {
+        if (state.Level >= FeatureLevel.Third && _database.Number(RepairsKey) == 0) _database.Set(
+            RepairsKey, state.Version.Value);
     }
 
     private void KeepNeeds(ClusterState state, LogIndex from)

@@ -51,13 +51,21 @@ internal sealed class AuditQueries : IDisposable
             r.GetString(0), r.GetString(1), r.GetBoolean(2), r.GetInt64(3), r.IsDBNull(4) ? null : r.GetInt64(4)),
         span.After, span.Before);
 
-    /// <summary>Failures in the entries between two indexes, in the order of the log.</summary>
+    /// <summary>From this entry on, the log has the end of each repair; 0: it does not yet.</summary>
+    public long RepairsFrom => Number($"select value from meta where key = '{AuditProjector.RepairsKey}'");
+
+    /// <summary>Failures and repairs in the entries between two indexes, in the order of the log.</summary>
     public IEnumerable<FailureRow> Failures(long after, long upTo) => _connection.Rows(
-        "select s.name, e.token, e.id / 2048, e.at_ms, coalesce(e.detail, ''), e.reason "
-        + "from event_rows e cross join names s on s.id = e.slot where e.id >= ($1 + 1) * 2048 and e.id < ($2 + 1) * 2048 "
-        + "and e.event = (select id from names where name = 'resource.failed') and e.is_effective order by e.id",
+        "select s.name, e.token, e.id / 2048, e.at_ms, coalesce(e.detail, ''), e.reason, k.name = 'resource.repaired' "
+        + "from event_rows e cross join names s on s.id = e.slot cross join names k on k.id = e.event "
+        + "where e.id >= ($1 + 1) * 2048 and e.id < ($2 + 1) * 2048 "
+        + "and e.event in (select id from names where name in ('resource.failed', 'resource.repaired')) "
+        + "and e.is_effective order by e.id",
         r => new FailureRow(
-            r.GetString(0), r.GetInt64(1), r.GetInt64(2), Time(r.GetInt64(3)), r.GetString(4), r.GetString(5)),
+            r.GetString(0), r.GetInt64(1), r.GetInt64(2), Time(r.GetInt64(3)), r.GetString(4), r.GetString(5))
+        {
+            IsRepaired = r.GetBoolean(6),
+        },
         after, upTo);
 
     /// <summary>The scripts that this node ran for an assignment, and that ended between two times.</summary>

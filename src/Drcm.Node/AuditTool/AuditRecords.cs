@@ -62,9 +62,11 @@ internal sealed record OutageRow(
 /// <summary>One row of <c>needs</c>.</summary>
 internal sealed record NeedRow(string Subject, string Slot, bool IsCopy, long FromIndex, long? UntilIndex);
 
-/// <summary>An event <c>resource.failed</c> that took effect.</summary>
+/// <summary>An event <c>resource.failed</c> or <c>resource.repaired</c> that took effect.</summary>
 internal sealed record FailureRow(string Slot, long Token, long Index, DateTimeOffset At, string Detail, string Reason)
 {
+    public bool IsRepaired { get; init; }
+
     /// <summary>A start has failed, so the resource did not run before either.</summary>
     public bool IsOfStart => Detail.StartsWith("start ", StringComparison.Ordinal);
 }

@@ -7,8 +7,9 @@ internal sealed class Repairs
     /// <summary>The cause of an outage that ended with a new start on the same node.</summary>
     public const string Cause = "repair";
 
-    /// <summary>A repair may have begun before the reported time. This many entries before it are searched.</summary>
-    private const long EntriesBefore = 10_000;
+    /// <summary>A repair may begin before the reported time, or end after it. This many entries around it are
+    /// searched.</summary>
+    private const long EntriesAround = 10_000;
 
     /// <summary>Most time from a failure on a node to its event, and from that event to the decision to move.</summary>
     private static readonly TimeSpan Lag = TimeSpan.FromSeconds(2);
@@ -18,11 +19,14 @@ internal sealed class Repairs
 
     private readonly AuditQueries _history;
     private readonly ILookup<string, FailureRow> _failures;
+    private readonly long _upTo;
+    private readonly long _loggedFrom;
 
     public Repairs(AuditQueries history, AuditSpan span)
     {
-        _history = history;
-        _failures = history.Failures(span.After - EntriesBefore, span.Before)
+        (_history, _upTo, _loggedFrom) =
+            (history, span.Before, history.RepairsFrom is > 0 and var from ? from : long.MaxValue);
+        _failures = history.Failures(span.After - EntriesAround, Math.Min(span.Before, history.Applied) + EntriesAround)
             .ToLookup(f => f.Slot, StringComparer.Ordinal);
     }
 
@@ -39,7 +43,7 @@ internal sealed class Repairs
             var next = Array.Find(byIndex, o => o.StoredIndex > owned.Token);
             FailureRow[] running = [.. failures.Where(f => f.At > started && !(f.Index > next?.StoredIndex))];
             var ranSince = started;
-            foreach (var chain in Chains(running))
+            foreach (var chain in Chains(running).Where(c => c[0].Index <= _upTo))
             {
                 var repair = Of(owned, chain, ranSince);
                 if (repair.IsExact) ranSince = repair.Until ?? ranSince;
@@ -50,26 +54,32 @@ internal sealed class Repairs
         return [.. all.OrderBy(o => o.FromIndex)];
     }
 
-    /// <summary>A failure of a running resource, with the failed starts after it.</summary>
-    private static List<List<FailureRow>> Chains(FailureRow[] failures)
+    /// <summary>A failure of a running resource, with the failed starts after it, and with the end of the
+    /// repair.</summary>
+    private List<List<FailureRow>> Chains(FailureRow[] failures)
     {
         var chains = new List<List<FailureRow>>();
         foreach (var failure in failures)
         {
-            if (chains.Count == 0 || !failure.IsOfStart) chains.Add([]);
+            var continues = chains.Count > 0 && chains[^1][^1] is { IsRepaired: false } last
+                && (last.Index > _loggedFrom || failure.IsOfStart);
+            if (!continues && failure.IsRepaired) continue;
+            if (!continues) chains.Add([]);
             chains[^1].Add(failure);
         }
         return chains;
     }
 
     /// <summary>The owner has not repaired the slot: it had to give it away.</summary>
-    private static bool LeadsTo(OutageRow repair, FailureRow last, OutageRow next) =>
-        next.From - last.At <= Lag && (next.Cause == "failures" || !repair.IsExact || repair.Until >= next.Since);
+    private bool LeadsTo(OutageRow repair, FailureRow last, OutageRow next) => last.Index > _loggedFrom
+        ? !last.IsRepaired
+        : next.From - last.At <= Lag && (next.Cause == "failures" || !repair.IsExact || repair.Until >= next.Since);
 
     private static OutageRow Joined(OutageRow repair, OutageRow next) => repair.From >= next.Since ? next
         : next with { FromIndex = repair.FromIndex, From = repair.From, Silence = TimeSpan.Zero };
 
-    /// <summary>Only the node that ran the scripts knows when the slot ran again.</summary>
+    /// <summary>The node that ran the scripts knows more than the log. Below feature level 3, only that node knows
+    /// when the slot ran again.</summary>
     /// <param name="ranSince">Its start before these failures.</param>
     private OutageRow Of(OwnershipRow owned, List<FailureRow> chain, DateTimeOffset ranSince)
     {
@@ -77,13 +87,18 @@ internal sealed class Repairs
         var repair = new OutageRow(
             owned.Slot, first.Index, first.At, TimeSpan.Zero, Cause, first.Reason, last.Index, last.At, owned.Owner)
         {
-            IsExact = false,
+            IsExact = last.Index > _loggedFrom,
         };
-        var runs = _history.Runs(owned, first.At - Confirmation, last.At + AuditQueries.RepairMax)
+        if (repair.IsExact && !last.IsRepaired)
+            return repair with { UntilIndex = owned.UntilIndex, Until = owned.Until, Owner = null };
+        var failed = chain.FindLast(f => !f.IsRepaired)!;
+        var runs = _history.Runs(
+            owned, first.At - Confirmation, last.At + (repair.IsExact ? Lag : AuditQueries.RepairMax))
             .Where(r => r.Ended > ranSince).ToArray();
-        var start = Array.FindIndex(runs, r => r.IsGoodStart && r.Ended >= last.At - Lag);
+        var start = Array.FindIndex(runs, r => r.IsGoodStart && r.Ended >= failed.At - Lag);
         if (start < 0) return repair;
         var began = runs[Array.FindLastIndex(runs[..start], r => r.IsGoodStart) + 1].Began;
-        return repair with { From = began < first.At ? began : first.At, Until = runs[start].Ended, IsExact = true };
+        var until = repair.IsExact ? last.At : runs[start].Ended;
+        return repair with { From = began < first.At ? began : first.At, Until = until, IsExact = true };
     }
 }

@@ -24,7 +24,7 @@ public static class Availability
     /// <summary>An address, a disk or a crontab works until it is stopped, which takes no time.</summary>
     private static bool Runs(SlotState slot, SlotReport? report) => slot.Phase switch
     {
-        SlotPhase.Started => report is null or { Phase: RunPhase.Started, Halt: null },
+        SlotPhase.Started => !slot.IsInRepair && report is null or { Phase: RunPhase.Started, Halt: null },
         SlotPhase.Revoked => !ClientNeeds.Answers(slot.Id.Resource.Kind),
         _ => false,
     };

@@ -260,6 +260,10 @@ public sealed record SlotState
     /// command.</summary>
     public LogIndex RestartQueuedAt { get; init; }
 
+    /// <summary>The slot has failed after its start, and does not run again yet. Only for the history and the metrics:
+    /// no placement depends on it.</summary>
+    public bool IsInRepair { get; init; }
+
     /// <summary>The node that had to release the slot during a maintenance, and gets it back before the end of the maintenance. Null: there is none, or
     /// it has the slot again.</summary>
     public NodeId? ReservedFor { get; init; }

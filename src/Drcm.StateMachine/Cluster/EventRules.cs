@@ -11,6 +11,7 @@ internal static class EventRules
         ResourceStarted e => ResourceReports.Started(state, context, e),
         ResourceStopped e => ResourceReports.Stopped(state, context, e),
         ResourceFailed e => ResourceReports.Failed(state, e),
+        ResourceRepaired e => ResourceReports.Repaired(state, e),
         ResourceUnknown e => ResourceReports.Unknown(state, context, e),
 
         SlotAssigned e => Assignment.Assigned(state, context, e),

@@ -37,8 +37,14 @@ internal static class ResourceReports
             Failures = e.IsConflict ? slot.Failures : slot.Failures.SetItem(owner, (int)Math.Min(total, FailuresMax)),
             FailuresCounted = e.FailureNumber,
             LastFailure = e.Detail,
+            IsInRepair = slot.Phase == SlotPhase.Started && state.Level >= FeatureLevel.Third,
         });
     }
+
+    public static Outcome Repaired(ClusterState state, ResourceRepaired e) =>
+        WhyStale(state, e.Slot, e.Token, e.Incarnation, out var slot) is { } why ? why
+        : slot.IsInRepair ? SlotChanges.Put(state, slot with { IsInRepair = false })
+        : $"{e.Slot} has not failed since its start";
 
     public static Outcome Unknown(ClusterState state, EventContext context, ResourceUnknown e)
     {

@@ -27,6 +27,7 @@ internal static class SlotChanges
             var slot = next.IsPlaced || next.RestartQueuedAt == LogIndex.None
                 ? next
                 : next with { RestartQueuedAt = LogIndex.None };
+            if (slot is { IsInRepair: true, Phase: not SlotPhase.Started }) slot = slot with { IsInRepair = false };
             holders = Hold(holders, slots.GetValueOrDefault(slot.Id), slot);
             state = CrontabRecords.Note(state, slots.GetValueOrDefault(slot.Id), slot, IsGone(slot));
             if (IsGone(slot)) slots.Remove(slot.Id);

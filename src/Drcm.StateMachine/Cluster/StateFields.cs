@@ -124,6 +124,7 @@ internal static class StateFields
             StopNote = Note(ref f, s.StopNote),
             IsWithheld = f.HasMore(s.IsWithheld) && f.Flag(s.IsWithheld),
             RestartQueuedAt = f.HasMore(s.RestartQueuedAt != LogIndex.None) ? f.Index(s.RestartQueuedAt) : LogIndex.None,
+            IsInRepair = f.HasMore(s.IsInRepair) && f.Flag(s.IsInRepair),
         };
     }
 

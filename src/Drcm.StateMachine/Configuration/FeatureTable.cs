@@ -43,6 +43,7 @@ public static class FeatureTable
         new(FeatureLevel.Third, "resources that stay with a node while drcm is stopped there"),
         new(FeatureLevel.Third, "parts of the cluster in the state that are in maintenance"),
         new(FeatureLevel.Third, "slots in the state that wait for their restart"),
+        new(FeatureLevel.Third, "slots in the state that their owner repairs"),
         new(FeatureLevel.Third, "replicated databases in the state"),
         new(FeatureLevel.Third, "copies of DRBD resources in the state"),
         new(FeatureLevel.Third, "a file system on drbd:RESOURCE", d => d.Resources.Any(r => r is FilesystemDefinition { Drbd: not null })),

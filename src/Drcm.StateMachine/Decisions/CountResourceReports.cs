@@ -9,7 +9,8 @@ internal static class CountResourceReports
 {
     public static void Run(Plan plan, LeaderView view)
     {
-        var starting = plan.Slots.Where(s => s.Phase == SlotPhase.Assigned).Select(s => s.Owner).ToHashSet();
+        var starting = plan.Slots.Where(s => s.Phase == SlotPhase.Assigned || s.IsInRepair).Select(s => s.Owner)
+            .ToHashSet();
         foreach (var (id, heard) in view.Reports)
         {
             if (!plan.State.Nodes.TryGetValue(id, out var node) || CurrentReports.Of(view, node) is null) continue;
@@ -19,6 +20,7 @@ internal static class CountResourceReports
                 if (report is { Phase: RunPhase.Started, Failures: 0 } && !starting.Contains(id)) continue;
                 if (plan.IsFull) return;
                 Count(plan, node, report);
+                if (report.Phase == RunPhase.Started && !plan.IsFull) CountRepair(plan, node, report, heard.Report);
             }
         }
     }
@@ -46,6 +48,21 @@ internal static class CountResourceReports
             case RunPhase.Starting or RunPhase.Started or RunPhase.Stopping or RunPhase.Unknown:
                 break;
         }
+    }
+
+    /// <summary>A repair ends when the resources that were stopped for it have started too, or have failed
+    /// themselves.</summary>
+    private static void CountRepair(Plan plan, NodeState node, SlotReport report, NodeReport all)
+    {
+        if (plan.State.Slots.GetValueOrDefault(report.Slot) is not { IsInRepair: true } slot) return;
+        // A new leader may have a report from before the failure.
+        if (slot.Owner != node.Id || slot.Token != report.Token || report.Failures < slot.FailuresCounted) return;
+        var order = Topology.Of(plan.State.Definition!).After;
+        if (all.Slots.Any(
+            other => other is { Phase: RunPhase.Starting or RunPhase.Stopping, IsFailing: false, Halt: null }
+            && (other.WaitsFor is null || other.WaitsFor == slot.Id.Resource)
+            && order.GetValueOrDefault(other.Slot.Resource, []).Contains(slot.Id.Resource))) return;
+        plan.Emit(new ResourceRepaired(slot.Id, slot.Token, node.Incarnation), $"{slot.Id} runs again on {node.Id}");
     }
 
     private static void Failed(Plan plan, NodeState node, SlotState slot, SlotReport report)

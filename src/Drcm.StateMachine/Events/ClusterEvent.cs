@@ -60,6 +60,10 @@ public sealed record SlotReleased(SlotId Slot, LogIndex Token) : ClusterEvent(Ev
 
 public sealed record ResourceStarted(SlotId Slot, LogIndex Token, Incarnation Incarnation) : ClusterEvent(EventTable.ResourceStarted);
 
+/// <summary>A slot that failed after its start runs again on the same node, with what starts after it.</summary>
+public sealed record ResourceRepaired(SlotId Slot, LogIndex Token, Incarnation Incarnation)
+    : ClusterEvent(EventTable.ResourceRepaired);
+
 /// <summary>The slot is stopped under this token, and will never run under it again (O10). Frees the slot.</summary>
 public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation Incarnation) : ClusterEvent(EventTable.ResourceStopped);
 

@@ -284,6 +284,10 @@ internal static class EventTable
         "database.loss_accepted", (ref f, e) => new(f.Name(e?.Database), f.Index(e?.After), f.Node(e?.Node), f.Name(e?.Copy)),
         (e, _) => EventAbout.Of(e.Database, e.Node), FeatureLevel.Third);
 
+    public static readonly EventType ResourceRepaired = Add<ResourceRepaired>(
+        "resource.repaired", (ref f, e) => new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation)),
+        (e, _) => new(null, e.Slot, e.Token.Value), FeatureLevel.Third);
+
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 
     /// <summary>All events, in the order in which they were introduced.</summary>

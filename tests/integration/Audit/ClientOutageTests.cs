@@ -13,7 +13,7 @@ public sealed class ClientOutageTests : IDisposable
     private const int End = 1000;
 
     private readonly AuditFile _file = new();
-    private readonly ShopLog _log = new();
+    private ShopLog _log = new();
 
     public void Dispose() => _file.Dispose();
 
@@ -52,6 +52,20 @@ public sealed class ClientOutageTests : IDisposable
             ("start", "succeeded", 104, 110), ("start", "succeeded", 200, 202)));
 
         Assert.Equal([$"{Address} 200-202 repair {Service}", $"{Address} 97-110 repair {Service}"], outages);
+    }
+
+    [Fact]
+    public void Outages_RepairsWithTheirEndInTheLog_AreKnownToEveryNode()
+    {
+        _log = new ShopLog(FeatureLevel.Third);
+        _log.Fail(100, Service);
+        _log.Fail(103, Service, "start");
+        _log.Repair(110, Service);
+        _log.Fail(990, Service);
+
+        Assert.Equal(
+            [$"{Address} 100-110 repair {Service}", $"{Address} 990- repair {Service}"], Outages("--resource=ip:shop"));
+        Assert.Equal([20, 20], Sums("group:shop", Address));
     }
 
     [Fact]

@@ -55,13 +55,14 @@ internal sealed class ShopLog
 
     private readonly List<CommittedEntry> _entries = [];
 
-    public ShopLog()
+    /// <param name="level">Feature level of the cluster.</param>
+    public ShopLog(int level = FeatureLevel.Second)
     {
         Configure(0, Text.Replace("[CM_GROUPS]\nshop, ip:shop, service:shop, cron:shop\n", "", StringComparison.Ordinal)
             .Replace("ip:proxy, with=service:proxy", "", StringComparison.Ordinal)
             .Replace("node_groups = shop\n", "", StringComparison.Ordinal)
             .Replace("node_backup_groups = n1:shop\n", "", StringComparison.Ordinal));
-        At(0, new FeaturesEnabled(FeatureLevel.Newest));
+        At(0, new FeaturesEnabled(level));
         Configure(0, Text);
         foreach (var node in State.Nodes.Keys) At(0, new NodeStarted(node, Run, "boot"), new NodeUp(node, Run));
         foreach (var slot in State.Slots.Keys) Start(0, $"{slot}", slot.Home.Value);
@@ -83,6 +84,9 @@ internal sealed class ShopLog
 
     public void Fail(double second, string slot, string what = "monitor") => At(second, new ResourceFailed(
         this[slot].Id, this[slot].Token, Run, this[slot].FailuresCounted + 1, $"{what} failed: exit 1"));
+
+    public void Repair(double second, string slot) =>
+        At(second, new ResourceRepaired(this[slot].Id, this[slot].Token, Run));
 
     public void Revoke(double second, CauseCode cause, params string[] slots) => Commit(second,
     [

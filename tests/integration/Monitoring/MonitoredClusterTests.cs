@@ -41,7 +41,7 @@ public sealed class MonitoredClusterTests
         await UntilScrapedAsync(client, "drcm_group_available{group=\"group:shop\"} 0");
         await File.WriteAllTextAsync(files["may-start"], "", Ended);
         await UntilScrapedAsync(client, "drcm_group_available{group=\"group:shop\"} 1");
-        await UntilRepairAsync(cluster, 1);
+        await UntilRepairAsync(cluster, 2);
 
         await SeePlansAsync(cluster, client.BaseAddress).WaitAsync(TestContext.Current.CancellationToken);
     }
