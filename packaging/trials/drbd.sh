@@ -30,7 +30,7 @@ power_on() {
 configuration() {
     cat <<CFG
 [CM_SERVER]
-keep_alive_interval_ms = 500
+keep_alive_interval_ms = 1000
 http_port = 0
 [CM_FILESYSTEMS]
 data, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh --type ext4
@@ -162,7 +162,7 @@ power_on
 on 2 drbdadm connect r0 || true
 row "owner cut off from all others, then reset"
 
-on 1 sh -c 'cat /dev/zero >/srv/data/filling; sync' 2>/dev/null
+on 1 sh -c 'fallocate -l 1G /srv/data/filling; cat /dev/zero >>/srv/data/filling; sync' 2>/dev/null
 until_true "$patience" "the writer finds the disk full" prints 'No space' on 1 journalctl -u blocks -n 5
 witness resource move group:data h2 --wait >&2
 on 2 rm /srv/data/filling

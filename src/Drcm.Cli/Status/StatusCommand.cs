@@ -32,7 +32,7 @@ internal static class StatusCommand
 
     private static void Show(ClusterStatus status, bool json)
     {
-        if (json) Console.Out.WriteLine(JsonSerializer.Serialize(status with { Findings = Health.Of(status).Findings }, ControlJson.Default.ClusterStatus));
+        if (json) Console.Out.WriteLine(JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus));
         else if (Terminal.IsPerson) Terminal.Draw().Write(StatusPage.Drawn(status, Console.WindowWidth));
         else Console.Out.Write(StatusPage.Plain(status));
     }

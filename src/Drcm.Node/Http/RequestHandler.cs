@@ -62,7 +62,7 @@ internal sealed class RequestHandler(HttpOptions options, IControlHandler handle
                 await TellAsync(context, NodeHealth.Ready);
                 break;
             case "/api/v1/status":
-                if (await StatusAsync(context.RequestAborted) is { } status) await WriteAsync(context, "application/json", JsonSerializer.Serialize(status, ControlJson.Default.ClusterStatus));
+                if (await StatusAsync(context.RequestAborted) is { } status) await WriteAsync(context, "application/json", JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus));
                 else await RefuseAsync(context, StatusCodes.Status503ServiceUnavailable, NodeHealth.Hung.Reasons[0], "see the log of drcmd");
                 break;
             case "/api/v1/ownership":

@@ -57,7 +57,10 @@ internal static class HistoryExcerpt
         database.Execute("begin");
         var dropped = sql.Number($"select id / 2048 from kept.event_rows order by id desc limit 1 offset {events}")
             ?? 0;
-        foreach (var table in Texts(sql, "select name from main.sqlite_master where type = 'table'"))
+        // The history of an earlier release lacks the newer tables.
+        const string tables =
+            "select name from main.sqlite_master where type = 'table' and name in (select name from kept.sqlite_master)";
+        foreach (var table in Texts(sql, tables))
         {
             var columns = Texts(sql, $"select name from pragma_table_info('{table}', 'main')");
             var values = string.Join(", ", columns.Select(column => Hidden(column, dropped)));

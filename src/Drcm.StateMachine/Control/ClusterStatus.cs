@@ -67,9 +67,12 @@ public sealed record ClusterStatus(
     /// <summary>DRBD resources of file systems.</summary>
     public ImmutableArray<DiskLine> Disks { get => field.IsDefault ? [] : field; init; } = [];
 
-    /// <summary>What <see cref="Health"/> finds in the other fields. Only <c>drcm status --json</c> fills it.</summary>
+    /// <summary>What <see cref="Health"/> finds in the other fields. Null until <see cref="Judged"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Finding>? Findings { get; init; }
+
+    /// <summary>With its findings, for programs that cannot derive them.</summary>
+    public ClusterStatus Judged() => this with { Findings = Health.Of(this).Findings };
 
     /// <summary>What operators want until somebody ends it: standbys, moves, stops, maintenance and silences.</summary>
     public ImmutableArray<WishLine> Wishes { get => field.IsDefault ? [] : field; init; } = [];

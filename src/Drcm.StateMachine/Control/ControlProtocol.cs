@@ -307,6 +307,7 @@ internal sealed class WordOf<T>() : JsonStringEnumConverter<T>(System.Text.Json.
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,
     Converters = [typeof(WordOf<NodeStatus>), typeof(WordOf<StandbyKind>), typeof(WordOf<SlotPhase>), typeof(WordOf<CommandOutcome>), typeof(WordOf<KeyStep>),
+        typeof(WordOf<HealthLevel>),
         typeof(WordOf<Protector>), typeof(WordOf<ProtectionState>), typeof(WordOf<AlertStep>), typeof(WordOf<AlertSeverity>),
         typeof(WordOf<Forecasts.StepKind>), typeof(WordOf<KeepAlive.HaltCause>), typeof(WordOf<WishKind>),
         typeof(WordOf<SyncMode>), typeof(WordOf<Databases.CopyRole>), typeof(WordOf<DiskStep>)])]

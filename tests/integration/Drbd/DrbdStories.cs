@@ -104,6 +104,8 @@ public sealed class DrbdStories : IDisposable
         Assert.Equal(HealthLevel.Critical, Health.Of(status).Level);
         Assert.True(Says(status, "node1 has written 36 KiB alone") && Says(status, "node2 has written 40 KiB alone"));
         Assert.Contains("r0 is StandAlone", await MoveAsync(cluster, "node2"), StringComparison.Ordinal);
+        var why = await cluster.Daemons[0].Control.WhyAsync("disk1", null, Test).SingleAsync(Test);
+        Assert.Contains(why.Findings, finding => finding.Code == "split-brain");
         Assert.Equal((token, "Primary"), (Disk(status)!.Token, _drbd["node1/role"]));
     }
 
