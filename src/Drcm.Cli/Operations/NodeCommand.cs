@@ -23,7 +23,7 @@ internal static class NodeCommand
     private static Command Activate()
     {
         var node = Name();
-        return new Command("activate", "end a standby: the node may run resources again") { node }
+        return new Command("activate", "end a standby, or the wait for failback after repeated deaths") { node }
             .Moving(parsed => Of(ControlProtocol.NodeActivate, parsed.GetRequiredValue(node)));
     }
 

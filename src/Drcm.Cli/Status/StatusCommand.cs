@@ -14,7 +14,7 @@ internal static class StatusCommand
         var watch = new Option<bool>("--watch") { Description = "redraw until q or Ctrl-C" };
         var json = new Option<bool>("--json") { Description = "one JSON object (with --watch: one per line)" };
         var check = new Option<bool>("--check") { Description = "one line and a Nagios plugin's exit code: 0 good, 1 degraded, 2 critical, 3 unreachable" };
-        var state = new Option<bool>("--state") { Description = "the state of the cluster for drcm simulate, without secrets" };
+        var state = new Option<bool>("--state") { Description = "the state of the cluster for drcm simulate, with the rows of its resources" };
         return new Command("status", "where each resource runs and why, what is wrong, and what to do") { watch, json, check, state }.Asking(async (parsed, client, cancellationToken) =>
         {
             if (parsed.GetValue(state))

@@ -64,7 +64,7 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets)
         catch (Exception e) when (e is PeerUnreachableException or IOException or OperationCanceledException)
         {
             result = packed.Length > 0 ? ReportNode.Incomplete : ReportNode.NoAnswer;
-            why = asking.Refused.Newest.FirstOrDefault() is { Reason.Length: > 0 } refused ? refused.Reason
+            why = asking.Refused.Newest is [{ Reason.Length: > 0 } refused, ..] ? refused.Reason
                 : e is OperationCanceledException ? "it was too slow"
                 : e.Message;
         }

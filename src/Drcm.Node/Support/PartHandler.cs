@@ -59,7 +59,7 @@ internal sealed class PartHandler(ReportPlace place, IControlHandler daemon)
     private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
     {
         var request = PieceRequest.Read(asked.Body.Span);
-        var making = PartOf(request);
+        var making = PartOfAsync(request);
         await ((Task)making).WaitAsync(Patience, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!making.IsCompleted) return new[] { PieceRequest.More };
@@ -70,7 +70,7 @@ internal sealed class PartHandler(ReportPlace place, IControlHandler daemon)
         return (byte[])[PieceRequest.Last, .. rest.Span];
     }
 
-    private Task<byte[]> PartOf(PieceRequest request)
+    private Task<byte[]> PartOfAsync(PieceRequest request)
     {
         lock (_lock)
         {

@@ -3,8 +3,9 @@ using Drcm.StateMachine.Forecasts;
 
 namespace Drcm.StateMachine.Control;
 
-/// <summary>The state of a cluster in a file, for <c>drcm simulate</c> on any machine. It has no secrets: passwords of
-/// fence agents are masked, and rows of [CM_ALERTS] are left out.</summary>
+/// <summary>The state of a cluster in a file, for <c>drcm simulate</c> on any machine. Passwords of fence
+/// agents are masked, and rows of [CM_ALERTS] are left out. Rows of resources stay, so that a new file can be compared
+/// with them.</summary>
 /// <param name="Format">Number of this format; a later one is refused.</param>
 /// <param name="Release">Release of the node that wrote it.</param>
 /// <param name="State">The state as in a snapshot of the log.</param>
