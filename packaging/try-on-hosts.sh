@@ -49,7 +49,11 @@ node_backup_services = node1:web
 CFG
 }
 
-healthy() { on 3 drcm status --check; }
+# node1 dies more often than three times an hour, so an operator has to allow its failback.
+healthy() {
+    ! prints 'ends the wait' on 3 drcm status --check || on 3 drcm node activate node1
+    on 3 drcm status --check
+}
 index() { on 3 drcm events tail -n 1 --json | sed 's/.*"index": *\([0-9]*\).*/\1/'; }
 moves() { on 3 drcm events tail --after "$1" --type slot.assigned --json 2>/dev/null | grep -c . || true; }
 daemon_of() { on "$1" systemctl show --property=MainPID --value drcm; }

@@ -235,7 +235,7 @@ public sealed class ChaosRun : IAsyncDisposable
     {
         foreach (var daemon in _cluster.Daemons.Where(d => d.Host.Number != _file.Away))
         {
-            if (!daemon.IsRunning || await ClusterOfHosts.TryStatusAsync(daemon, cancellationToken) is not { } status || !ClusterOfHosts.IsAtHome(status)) return false;
+            if (!daemon.IsRunning || await ClusterOfHosts.AttendAsync(daemon, cancellationToken) is not { } status || !ClusterOfHosts.IsAtHome(status)) return false;
         }
         return true;
     }

@@ -152,7 +152,7 @@ public sealed class CopiesRun : IAsyncDisposable
     private async Task<bool> AreAllBackAsync(CopyFaults faults, CancellationToken cancellationToken)
     {
         await faults.KeepRunningAsync(cancellationToken);
-        var status = await ClusterOfHosts.TryStatusAsync(_cluster.Daemons[0], cancellationToken);
+        var status = await ClusterOfHosts.AttendAsync(_cluster.Daemons[0], cancellationToken);
         return status?.Databases is [{ Primary: not null } line] && line.Successors.Length == _cluster.Daemons.Length - 1;
     }
 

@@ -108,6 +108,11 @@ public sealed class FencingStories
         {
             world.Hosts[Owner].PowerOff(TimeSpan.FromSeconds(15));
             Assert.True(world.RunUntil(() => world.Fenced.Count == i, Soon), ClusterStories.Failure(world));
+            if (world.Truth.Nodes[Owner].DelaysFailback)
+            {
+                Assert.True(world.RunUntil(() => world.Truth.Nodes[Owner].Status == NodeStatus.Up, TimeSpan.FromMinutes(1)));
+                world.Log.Ask(new Activate(Owner));
+            }
             Assert.True(world.RunUntil(() => world.Truth.Slots[App] is { Phase: SlotPhase.Started, Owner.Value: "n3" }, TimeSpan.FromMinutes(1)), ClusterStories.Failure(world));
         }
         var other = world.Hosts.Keys.First(h => h != Owner && h != world.Log.Leader);

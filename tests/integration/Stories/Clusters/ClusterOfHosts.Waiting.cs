@@ -1,5 +1,8 @@
 using System.Diagnostics;
+using Drcm.Cli.Connection;
+using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Events;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
 
@@ -55,6 +58,27 @@ internal sealed partial class ClusterOfHosts
             cancellationToken);
     }
 
+    /// <summary>Asks for the status, and ends each wait for failback in it as an operator would: hosts of tests die
+    /// much more often than three times an hour.</summary>
+    /// <returns>Null: the daemon does not answer.</returns>
+    public static async Task<ClusterStatus?> AttendAsync(HostDaemon daemon, CancellationToken cancellationToken)
+    {
+        var status = await TryStatusAsync(daemon, cancellationToken);
+        var waiting = status?.Nodes.FirstOrDefault(
+            n => n is { DelaysFailback: true, Status: NodeStatus.Up, Standby: StandbyKind.None });
+        if (waiting is null || !status!.Cluster.HasQuorum) return status;
+        try
+        {
+            var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.NodeActivate, Node: waiting.Name);
+            _ = await daemon.Control.CommandAsync(request, cancellationToken);
+        }
+        catch (ControlException)
+        {
+            // The next look repeats it.
+        }
+        return status;
+    }
+
     private async Task<ClusterStatus> WaitAsync(
         HostDaemon[] daemons, string what, Func<ClusterStatus, bool> condition, CancellationToken cancellationToken)
     {
@@ -64,7 +88,7 @@ internal sealed partial class ClusterOfHosts
             ClusterStatus? good = null;
             foreach (var daemon in daemons)
             {
-                good = await TryStatusAsync(daemon, cancellationToken) is { } status && condition(status) ? status : null;
+                good = await AttendAsync(daemon, cancellationToken) is { } status && condition(status) ? status : null;
                 if (good is null) break;
             }
             if (good is not null) return good;
