@@ -6,6 +6,7 @@ internal sealed partial class EntryStore
     /// that are not in memory are read from their file.</summary>
     /// <returns>False if the first entry was compacted: the snapshot has replaced it.</returns>
     /// <exception cref="LogDamagedException">The file no longer contains what was written.</exception>
+    /// <exception cref="ObjectDisposedException">The store is closed.</exception>
     public bool TryRead(long startIndex, long endIndex, int entriesMax, int bytesMax, List<StoredEntry> into)
     {
         while (true)
@@ -35,6 +36,7 @@ internal sealed partial class EntryStore
                 return true;
             }
 
+            ObjectDisposedException.ThrowIf(Volatile.Read(ref _isClosed), this);
             lock (_sync)
             {
                 if (FindSegment(startIndex) == segment && segment.LastIndex >= startIndex && segment.PositionOf(startIndex) == from && IsUsable)

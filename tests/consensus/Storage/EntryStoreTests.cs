@@ -23,6 +23,16 @@ public sealed class EntryStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task TryRead_StoreIsClosed_ThrowsInsteadOfTryingAgain()
+    {
+        using (var filled = _directory.Open()) await StoreDirectory.FillAsync(filled, 100);
+        var store = _directory.Open();
+        store.Dispose();
+
+        Assert.Throws<ObjectDisposedException>(() => store.TryRead(1, 100, 10, 1000, []));
+    }
+
+    [Fact]
     public async Task AppendFromLeader_SameEntriesAgain_KeepsWhatFollows()
     {
         using var store = _directory.Open();

@@ -29,16 +29,24 @@ public sealed partial class DotNextLog
             }
 
             List<StoredEntry> batch = [];
-            for (var last = 0L; last < store.LastIndex; last = batch[^1].Index)
+            try
             {
-                batch.Clear();
-                if (!store.TryRead(last + 1, store.LastIndex, LookEntries, LogLimits.EntryBytesMax, batch) || batch.Exists(IsOfCaller))
+                for (var last = 0L; last < store.LastIndex; last = batch[^1].Index)
                 {
-                    return true;
+                    batch.Clear();
+                    if (!store.TryRead(last + 1, store.LastIndex, LookEntries, LogLimits.EntryBytesMax, batch) || batch.Exists(IsOfCaller))
+                    {
+                        return true;
+                    }
                 }
-            }
 
-            return false;
+                return false;
+            }
+            catch (ObjectDisposedException)
+            {
+                // A new generation has closed this log meanwhile. Nothing proves that it was empty.
+                return true;
+            }
         }
     }
 
