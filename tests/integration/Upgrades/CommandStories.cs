@@ -18,6 +18,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [
         (1, 0, "version"), (1, 0, "ping"), (1, 0, "ping --json"), (1, 0, "status"), (1, 0, "status --check"), (1, 0, "status --json"), (3, 0, "status --state"),
         (1, 0, "why app1"), (1, 0, "why n1 --json"), (1, 0, "events tail -n 5"), (1, 0, "events tail -n 5 --json"),
+        (3, 0, "drill n1 --dry-run --force"),
         (1, 0, "alerts list"), (1, 0, "alerts list --json"), (1, 0, "alerts test"), (1, 0, "alerts silence n2 1h"),
         (1, 0, "sync status"), (1, 2, "sync run nothing"), (1, 0, "sync begin nothing n1 n2"), (1, 1, "sync end nothing n1 n2 --token 1"),
         (1, 0, "config apply "), (3, 0, "config apply --dry-run "),
