@@ -23,7 +23,6 @@ public static class CommandedCopies
     {
         await using var cluster = await CopiesRun.StartAsync(cancellationToken);
         var moves = ImmutableArray.CreateBuilder<CommandedMove>();
-        moves.Add(await DrillAsync(cluster, cancellationToken));
         foreach (var (command, simulated) in Commands)
         {
             await ReadyAsync(cluster, cancellationToken);
@@ -32,6 +31,7 @@ public static class CommandedCopies
             var given = await DrcmAsync(cluster, $"{command} --wait", cancellationToken);
             moves.Add(new CommandedMove(command, said, imagined, OwnersIn(await cluster.StatusAsync(cluster.Daemons[1], cancellationToken)), given.ExitCode, given.Output));
         }
+        moves.Add(await DrillAsync(cluster, cancellationToken));
         // The address stays on the backup node with its primary, and nobody has to mend that.
         await cluster.UntilAllAsync("the cluster is healthy", s => Health.Of(s).Level == HealthLevel.Good, cancellationToken);
         var events = await ClusterOfHosts.EventsAsync(cluster.Daemons[1], cancellationToken);
@@ -44,11 +44,11 @@ public static class CommandedCopies
     /// <summary>A drill moves the primary away and back. The old primary has to catch up before it can take over again.</summary>
     private static async Task<CommandedMove> DrillAsync(ClusterOfHosts cluster, CancellationToken cancellationToken)
     {
-        const string Drill = "drill node1 --yes --force --hold 0";
-        var before = OwnersIn(await ReadyAsync(cluster, cancellationToken));
-        var drill = await DrcmAsync(cluster, Drill, cancellationToken);
+        var ready = await ReadyAsync(cluster, cancellationToken);
+        var (before, command) = (OwnersIn(ready), $"drill {ready.Databases[0].Primary} --yes --force --hold 0");
+        var drill = await DrcmAsync(cluster, command, cancellationToken);
         var after = OwnersIn(await cluster.StatusAsync(cluster.Daemons[1], cancellationToken));
-        return new CommandedMove(Drill, before, before, after, drill.ExitCode, drill.Output);
+        return new CommandedMove(command, before, before, after, drill.ExitCode, drill.Output);
     }
 
     /// <summary>The daemon beside the primary is stopped (<c>systemctl stop drcm</c>). When it has ended, another node serves.</summary>

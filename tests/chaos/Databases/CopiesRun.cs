@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Drcm.Cli.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
@@ -210,15 +209,8 @@ public sealed class CopiesRun : IAsyncDisposable
     /// <summary>Every acknowledged row is on a standby, under the newest promotion.</summary>
     private async Task<bool> MayBeReplacedAsync()
     {
-        try
-        {
-            var events = await ClusterOfHosts.EventsAsync(_cluster.DaemonOf(_writer.Newest!.Host), CancellationToken.None);
-            return events.LastOrDefault(e => e.Event.StartsWith("database.", StringComparison.Ordinal))?.Event == "database.secured";
-        }
-        catch (ControlException)
-        {
-            return false;
-        }
+        var primary = _cluster.DaemonOf(_writer.Newest!.Host);
+        return await LineOfAsync(primary, CancellationToken.None) is { WhyNoSuccessor: null } line && line.Primary == primary.Name;
     }
 
     private async Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.Node.Netlink;
+using Drcm.StateMachine.Events;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -91,6 +92,12 @@ public sealed class AddressStories(HostsFixture hosts)
     {
         var cluster = await hosts.HealthyAsync();
         var (owner, other) = (cluster.Daemons[0], cluster.Daemons[1]);
+        // For a minute, a daemon reports what earlier stories have done to the address, and nothing else about it.
+        foreach (var node in (await cluster.StatusAsync(other, Test)).Disturbances.Select(d => d.Node).Distinct(StringComparer.Ordinal))
+        {
+            await cluster.DaemonOf(node).TerminateAsync(Test);
+            await cluster.BeHealthyAsync(Test);
+        }
         foreach (var daemon in (HostDaemon[])[owner, other]) Assert.Equal(0, (await daemon.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", "lo"], Test)).ExitCode);
         try
         {
@@ -106,7 +113,7 @@ public sealed class AddressStories(HostsFixture hosts)
             await cluster.BeHealthyAsync(Test);
             foreach (var daemon in (HostDaemon[])[owner, other]) await daemon.Host.RunAsync(["ip", "addr", "del", $"{Front1}/32", "dev", "lo"], Test);
         }
-        await cluster.UntilAsync(other, "nothing is left of it", s => s.Disturbances.IsEmpty, Test);
+        await cluster.UntilAsync(other, "nothing is left of it", s => s.Disturbances.All(d => d.Trouble != AddressTrouble.OwnOfHost), Test);
     }
 
     /// <summary>A floating address is on the interface of a node that does not own it, which must not last.</summary>
