@@ -27,7 +27,7 @@ internal readonly record struct InterfaceAddress(string Interface, IPAddress Add
     public PlacedAddress Placed => new(Link, Address, PrefixLength);
 }
 
-/// <summary>Reads all addresses of this network namespace with one question to the kernel (RTM_GETADDR). This takes well below a millisecond, and needs neither a
+/// <summary>Reads all addresses of this network namespace with two questions to the kernel (RTM_GETADDR). This takes well below a millisecond, and needs neither a
 /// process nor /sys, which may show another namespace.</summary>
 internal static unsafe partial class NetlinkAddresses
 {
@@ -35,6 +35,8 @@ internal static unsafe partial class NetlinkAddresses
     internal const ushort DeletedAddress = 21;
 
     private const int AddressHeaderBytes = 8;
+    private const byte FamilyIPv4 = 2;
+    private const byte FamilyIPv6 = 10;
     private const ushort GetAddress = 22;
     private const ushort AttributeAddress = 1;
     private const ushort AttributeLocal = 2;
@@ -46,12 +48,20 @@ internal static unsafe partial class NetlinkAddresses
     internal static List<InterfaceAddress> List()
     {
         using var socket = NetlinkSocket.Open();
+        var names = new Dictionary<uint, string>();
+        // Asked for all families at once, the kernel may omit the last addresses of a changing one without saying so.
+        return [.. List(socket, FamilyIPv4, names), .. List(socket, FamilyIPv6, names)];
+    }
+
+    private static List<InterfaceAddress> List(NetlinkSocket socket, byte family, Dictionary<uint, string> names)
+    {
         Span<byte> buffer = stackalloc byte[NetlinkRequest.BytesMax];
         Span<byte> header = stackalloc byte[AddressHeaderBytes];
         header.Clear();
-        var names = new Dictionary<uint, string>();
-        return socket.Dump(
-            new NetlinkRequest(buffer, GetAddress, NetlinkRequest.Request | NetlinkRequest.Dump, header).Finish(), NewAddress, message => Read(message, names));
+        header[0] = family;
+        var request = new NetlinkRequest(buffer, GetAddress, NetlinkRequest.Request | NetlinkRequest.Dump, header);
+        // A kernel without this family answers with the others.
+        return socket.Dump(request.Finish(), NewAddress, m => m.StartsWith(family) ? Read(m, names) : null);
     }
 
     /// <summary>Index of an interface of this namespace; 0 if the name does not exist.</summary>
