@@ -12,7 +12,9 @@ public static class WhyText
     {
         yield return $"{explanation.Now[0]}.";
         foreach (var sentence in explanation.Now.Skip(1)) yield return $"  {sentence}";
-        var wrong = explanation.Findings.Where(finding => finding.Severity > HealthLevel.Good).ToArray();
+        // A finding that refers to this command says nothing new here.
+        var wrong = explanation.Findings
+            .Where(f => f.Severity > HealthLevel.Good && !f.Remedy.Contains("drcm why", StringComparison.Ordinal)).ToArray();
         if (wrong.Length > 0) yield return "What is wrong, and what to do:";
         foreach (var finding in wrong) yield return $"  {finding.Text}";
         if (!explanation.Wishes.IsEmpty) yield return "What operators want:";
