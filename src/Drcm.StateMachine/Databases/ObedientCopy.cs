@@ -3,6 +3,9 @@ namespace Drcm.StateMachine.Databases;
 /// <summary>A copy for forecasts: it does at once what the log demands, and a standby has all rows, unless it is still being copied.</summary>
 public static class ObedientCopy
 {
+    /// <summary>Beyond every real position.</summary>
+    private const long AllWal = long.MaxValue / 2;
+
     /// <summary>What the copy reports after it has obeyed.</summary>
     /// <param name="own">Its last report.</param>
     public static CopyReport After(CopyReport own, DatabaseState? database, NodeId node)
@@ -19,6 +22,9 @@ public static class ObedientCopy
             IsInForce = order is Serve,
             Flushed = order is Serve serve ? [.. serve.List.Copies] : [],
         };
+        // A primary hands over only when its target has all WAL, however far behind the target's last report was.
+        if (own.IsSilent && database!.Move?.Node == node)
+            return own with { End = Newest(own.End, database.Last.From) with { Position = AllWal } };
         return order is Serve or Follow ? own with { End = Newest(own.End, database!.Last.From) } : own;
     }
 

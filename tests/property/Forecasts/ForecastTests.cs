@@ -84,6 +84,20 @@ public sealed class ForecastTests
     }
 
     [Fact]
+    public void After_StandbyWhileTheDatabaseIsWrittenTo_MovesItAlthoughItsTargetHasReportedLess()
+    {
+        var state = StillView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var view = StillView.Of(state, DateTimeOffset.UnixEpoch);
+        var primary = view.Reports[N1].Report;
+        var ahead = primary with { Databases = [primary.Databases[0] with { End = new WalEnd(2, 4096) }] };
+        view = view with { Reports = view.Reports.SetItem(N1, new HeardReport(ahead, IsFresh: true)) };
+
+        var result = new Forecast(state, view, RunTimes.None).After(new WhatIf.Commanded(new SetStandby(N1)));
+
+        Assert.All(result.Owners, owner => Assert.Equal("n2", owner.After?.Value));
+    }
+
+    [Fact]
     public void After_StandbyThatEndsByItself_ShowsTheWayThereAndBack()
     {
         var lasts = TimeSpan.FromDays(2);
