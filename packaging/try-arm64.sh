@@ -2,6 +2,7 @@
 # try-arm64.sh [PACKAGE.deb]: starts the arm64 package under qemu-user, as one node of three, beside the programs that
 # make has built for this machine (DRCM_PROGRAMS names another folder). MIRROR: as for make image.
 # Without PACKAGE.deb, it builds one from the assemblies of make, without optimisation and symbols.
+# Exit code 77: nothing was tested, because the mirror did not answer.
 set -euo pipefail
 
 root=$(readlink -f "$(dirname "$0")/..")
@@ -30,9 +31,14 @@ build() {
 
 package=${1:-$(build)}
 [[ $(dpkg-deb --field "$package" Architecture) = arm64 ]] || { echo "try-arm64.sh: not for arm64" >&2; exit 1; }
-# Debian's C library and OpenSSL for arm64.
-mmdebstrap --quiet --variant=extract --architectures=arm64 --include=libssl3 --format=tar \
-    "${SUITE:-bookworm}" - ${MIRROR:+"$MIRROR"} | tar -x --exclude='./dev/*' --one-top-level="$work/debian"
+# Debian's C library and OpenSSL for arm64. In a session of its own: if mmdebstrap fails, it ends its process group.
+if ! setsid --fork --wait mmdebstrap --variant=extract --architectures=arm64 --include=libssl3 \
+    "${SUITE:-bookworm}" "$work/debian.tar" ${MIRROR:+"$MIRROR"} >"$work/answer" 2>&1 </dev/null; then
+    tail -n 15 "$work/answer" >&2
+    echo "try-arm64.sh: NOT TESTED: Debian's libraries for arm64 could not be fetched; check the network or MIRROR" >&2
+    exit 77
+fi
+tar -xf "$work/debian.tar" --exclude='./dev/*' --one-top-level="$work/debian"
 export QEMU_LD_PREFIX=$work/debian
 dpkg-deb -x "$package" "$work/root"
 emulated=$work/root/usr/lib/drcm
