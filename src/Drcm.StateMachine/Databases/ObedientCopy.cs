@@ -6,6 +6,16 @@ public static class ObedientCopy
     /// <summary>Beyond every real position.</summary>
     private const long AllWal = long.MaxValue / 2;
 
+    /// <summary><see cref="After"/> for a report of a running cluster. A primary hands over only when its target has all WAL,
+    /// however far behind the target's last report was.</summary>
+    public static CopyReport AfterCatchingUp(CopyReport own, DatabaseState? database, NodeId node)
+    {
+        var after = After(own, database, node);
+        return after.IsSilent && database is { Move: { } move } && move.Node == node
+            ? after with { End = Newest(after.End, database.Last.From) with { Position = AllWal } }
+            : after;
+    }
+
     /// <summary>What the copy reports after it has obeyed.</summary>
     /// <param name="own">Its last report.</param>
     public static CopyReport After(CopyReport own, DatabaseState? database, NodeId node)
@@ -22,9 +32,6 @@ public static class ObedientCopy
             IsInForce = order is Serve,
             Flushed = order is Serve serve ? [.. serve.List.Copies] : [],
         };
-        // A primary hands over only when its target has all WAL, however far behind the target's last report was.
-        if (own.IsSilent && database!.Move?.Node == node)
-            return own with { End = Newest(own.End, database.Last.From) with { Position = AllWal } };
         return order is Serve or Follow ? own with { End = Newest(own.End, database!.Last.From) } : own;
     }
 
