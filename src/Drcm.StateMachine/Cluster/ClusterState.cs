@@ -61,8 +61,15 @@ public sealed record ClusterState
     public ImmutableSortedDictionary<NodeId, NodeState> Nodes { get; init; } =
         ImmutableSortedDictionary<NodeId, NodeState>.Empty;
 
-    public ImmutableSortedDictionary<SlotId, SlotState> Slots { get; init; } =
-        ImmutableSortedDictionary<SlotId, SlotState>.Empty;
+    public ImmutableSortedDictionary<SlotId, SlotState> Slots { get => Table.All; init => Table = new(value); }
+
+    /// <summary>All slots in ascending order, except those at rest. A slot is at rest if it runs at home as it is
+    /// configured, without a wish, a failure or a finding, and depends on no database and on nothing outside of its
+    /// unit. Only news about its node can change what is decided for it.</summary>
+    internal IEnumerable<SlotState> Restless =>
+        (Definition is null ? Slots : Table.Restless(Topology.Of(Definition))).Values;
+
+    internal SlotTable Table { get; init; } = SlotTable.Empty;
 
     /// <summary>Records of the crontab slots that lost an owner or missed a run.</summary>
     public ImmutableSortedDictionary<SlotId, CrontabRecord> Crontabs { get; init; } =

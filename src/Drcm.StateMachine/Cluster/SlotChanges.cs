@@ -33,7 +33,8 @@ internal static class SlotChanges
             if (IsGone(slot)) slots.Remove(slot.Id);
             else slots[slot.Id] = slot;
         }
-        return state with { Slots = slots.ToImmutable(), Holders = holders };
+        var table = state.Table.With(slots.ToImmutable(), Array.ConvertAll(changed.ToArray(), s => s.Id));
+        return state with { Table = table, Holders = holders };
     }
 
     /// <summary>The same slot under another name, which no slot has yet.</summary>

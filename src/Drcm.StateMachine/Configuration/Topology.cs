@@ -9,6 +9,8 @@ public sealed class Topology
     private static readonly ConditionalWeakTable<ClusterDefinition, Topology> Known = new();
 
     private readonly ILookup<ResourceId, SlotId> _byResource;
+    private readonly ILookup<NodeId, SlotTopology> _byHome;
+    private readonly Dictionary<SlotId, SlotTopology> _byId;
     private ImmutableSortedDictionary<ResourceId, TimeSpan>? _usersTime;
     private ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>>? _order;
 
@@ -35,6 +37,10 @@ public sealed class Topology
         NeededBy = Relations.Reverse(Needs);
         Apart = Relations.Apart(Slots);
         _byResource = InOrder.Select(s => s.Id).ToLookup(s => s.Resource);
+        _byHome = InOrder.ToLookup(s => s.Id.Home);
+        _byId = InOrder.ToDictionary(s => s.Id);
+        Databases = [.. InOrder.Where(s => s.Resource.Id.Kind == ResourceKind.Postgres)];
+        Disks = [.. InOrder.Where(s => s.Resource is FilesystemDefinition { Drbd: not null })];
         foreach (var slot in InOrder) slot.Follow(Uses);
     }
 
@@ -48,6 +54,12 @@ public sealed class Topology
 
     /// <summary>The slots, sorted by identifier.</summary>
     public ImmutableArray<SlotTopology> InOrder { get; }
+
+    /// <summary>The slots of replicated databases, sorted.</summary>
+    public ImmutableArray<SlotTopology> Databases { get; }
+
+    /// <summary>The slots of file systems on DRBD, sorted.</summary>
+    public ImmutableArray<SlotTopology> Disks { get; }
 
     /// <summary><see cref="IpAddressDefinition.Link"/> of all addresses, each once.</summary>
     public ImmutableArray<string> Links { get; }
@@ -85,6 +97,12 @@ public sealed class Topology
 
     /// <summary>The slots of a resource, one for each of its homes.</summary>
     public IEnumerable<SlotId> SlotsOf(ResourceId resource) => _byResource[resource];
+
+    /// <summary>Null if the slot is not configured. Faster than <see cref="Slots"/>.</summary>
+    public SlotTopology? SlotOf(SlotId id) => _byId.GetValueOrDefault(id);
+
+    /// <summary>The slots whose home is the node.</summary>
+    public IEnumerable<SlotTopology> AtHomeOn(NodeId node) => _byHome[node];
 
     /// <summary>The checks that a node makes: those of everything that it may run.</summary>
     public ImmutableArray<CheckDefinition> ChecksOn(NodeId node) => Checks.IsEmpty ? []

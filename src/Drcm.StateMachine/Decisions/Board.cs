@@ -16,7 +16,6 @@ internal sealed class Board
     private readonly Leftovers _left;
     private readonly StaleCopies _stale;
     private readonly LeaderView _view;
-    private int _cursor;
 
     public Board(ClusterState state, LeaderView view)
     {
@@ -59,32 +58,27 @@ internal sealed class Board
 
     public Board At(ClusterState state) => new(this, state);
 
-    /// <summary>The slots about which there may be something to decide, in ascending order. In a large cluster, nearly all
-    /// of them run at home, and nothing has to be asked about them.</summary>
-    public IEnumerable<SlotTopology> Unsettled(ImmutableArray<SlotState> slots)
+    /// <summary>The slots about which there may be something to decide, in ascending order.</summary>
+    public IEnumerable<SlotTopology> Unsettled()
     {
-        if (Outsiders.HasOriginals) return _topology.InOrder;
-        var unsettled = new HashSet<Unit>();
-        foreach (var slot in slots)
-        {
-            if (slot.Stop is not null) return _topology.InOrder;
-            if (SlotOf(slot.Id) is { } topology && !IsSettled(topology, slot)) unsettled.Add(topology.Unit);
-        }
-        return unsettled.SelectMany(u => u.Members).OrderBy(s => s.Id);
+        if (Outsiders.HasOriginals || _state.Restless.Any(s => s.Stop is not null)) return _topology.InOrder;
+        return Doubtful().Where(s => SlotOf(s.Id) is { } topology && !IsSettled(topology, s))
+            .Select(s => SlotOf(s.Id)!.Unit).Distinct().SelectMany(u => u.Members).OrderBy(s => s.Id);
     }
+
+    /// <summary>A slot at rest is settled unless something is wrong with its home node.</summary>
+    private IEnumerable<SlotState> Doubtful() => !_links.AreWhole || !_left.AreNone || !_checks.AreNone
+        ? _state.Slots.Values
+        : _state.Restless.Concat(Enumerable.Range(0, _fitness.Length).Where(n => _fitness[n] != Fitness.Fit)
+            .SelectMany(n => _topology.AtHomeOn(Id(n))).Select(s => _state.Slots.GetValueOrDefault(s.Id))
+            .OfType<SlotState>());
 
     private bool IsSettled(SlotTopology topology, SlotState slot) =>
         slot.IsPlaced && slot.Owner == slot.Id.Home && slot.MoveTarget is null && !topology.UsesOthers
         && !Primaries.IsMoving(topology.Unit) && slot.HeldIdentity == topology.Identity && Of(topology.Candidates[0], topology, slot) == Fitness.Fit;
 
-    /// <summary>The slot in the definition; null if it is not there. Ask in ascending order: both sides are sorted, so that a pass over
-    /// ten thousand slots needs no search.</summary>
-    public SlotTopology? SlotOf(SlotId id)
-    {
-        var slots = _topology.InOrder;
-        while (_cursor < slots.Length && slots[_cursor].Id.CompareTo(id) < 0) _cursor++;
-        return _cursor < slots.Length && slots[_cursor].Id == id ? slots[_cursor] : null;
-    }
+    /// <summary>The slot in the definition; null if it is not there.</summary>
+    public SlotTopology? SlotOf(SlotId id) => _topology.SlotOf(id);
 
     public NodeId Id(int node) => _topology.Definition.Nodes[node].Id;
 

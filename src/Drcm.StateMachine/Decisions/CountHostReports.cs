@@ -16,7 +16,7 @@ internal static class CountHostReports
             foreach (var resource in report.Foreign)
                 FoundForeign(plan, topology, node.Id, resource, TriggerReport.Of(report.Triggers, resource));
         }
-        foreach (var slot in plan.Slots)
+        foreach (var slot in plan.State.Restless)
         {
             if (slot.Foreign.IsEmpty) continue;
             foreach (var node in slot.Foreign.Keys)
@@ -93,7 +93,7 @@ internal static class CountHostReports
         {
             foreach (var address in report.Addresses) Disturbed(plan, node.Id, address);
         }
-        foreach (var slot in plan.Slots)
+        foreach (var slot in plan.State.Restless)
         {
             if (slot.Disturbances.IsEmpty) continue;
             foreach (var node in slot.Disturbances.Keys)

@@ -28,7 +28,7 @@ internal static class Handovers
     {
         var board = plan.BoardOf(view);
         if (board.Primaries.AreNone) return;
-        foreach (var topology in Topology.Of(plan.State.Definition!).InOrder.Where(board.Primaries.IsToFollow))
+        foreach (var topology in Topology.Of(plan.State.Definition!).Databases.Where(board.Primaries.IsToFollow))
         {
             var leading = plan.State.Databases[topology.Unit.Databases[0].Nickname];
             if (plan.State.Databases.GetValueOrDefault(topology.Id.Resource.Nickname) is not { IsTakenOver: false } database || plan.IsMoving(database.Name)) continue;

@@ -9,7 +9,7 @@ internal static class MoveUnits
     {
         var board = plan.BoardOf(view);
         var before = plan.State.Slots;
-        foreach (var topology in board.Unsettled(plan.Slots))
+        foreach (var topology in board.Unsettled())
         {
             if (!before.TryGetValue(topology.Id, out var slot) || slot is { IsRetired: true } or { IsPlaced: false }) continue;
             if (plan.State.Slots != before && plan.State.Slots[slot.Id].Phase != slot.Phase) continue;

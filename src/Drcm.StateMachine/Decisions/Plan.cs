@@ -18,23 +18,9 @@ internal sealed class Plan(ClusterState state)
     private readonly SortedSet<string> _moving = new(StringComparer.Ordinal);
     private int _refusalsLeftOut;
     private (Board? Of, ImmutableSortedDictionary<NodeId, NodeState>? Nodes, LeaderView? View) _board;
-    private (ImmutableSortedDictionary<SlotId, SlotState>? Of, ImmutableArray<SlotState> InOrder) _slots;
 
     /// <summary>The state after this plan. Tokens, epochs and rounds are provisional, because the entry may get a greater index.</summary>
     public ClusterState State { get; private set; } = state;
-
-    /// <summary>The slots of <see cref="State"/> in order. Going through the dictionary takes several times as long, and every step of a decision does that.</summary>
-    public ImmutableArray<SlotState> Slots
-    {
-        get
-        {
-            if (ReferenceEquals(_slots.Of, State.Slots)) return _slots.InOrder;
-            var all = ImmutableArray.CreateBuilder<SlotState>(State.Slots.Count);
-            foreach (var (_, slot) in State.Slots) all.Add(slot);
-            _slots = (State.Slots, all.MoveToImmutable());
-            return _slots.InOrder;
-        }
-    }
 
     /// <summary>Which node can take which slot. The nodes are judged again only after one of them has changed.</summary>
     public Board BoardOf(LeaderView view)

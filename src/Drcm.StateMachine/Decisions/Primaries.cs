@@ -10,7 +10,7 @@ namespace Drcm.StateMachine.Decisions;
 internal sealed class Primaries(ClusterState state, LeaderView view)
 {
     /// <summary>There are no replicated databases, so nothing has to be asked for each slot.</summary>
-    public bool AreNone { get; } = !state.Definition!.Resources.Any(r => r.Id.Kind == ResourceKind.Postgres);
+    public bool AreNone { get; } = Topology.Of(state.Definition!).Databases.IsEmpty;
 
     /// <summary>The database that keeps the slot away from a node; null: there is none.</summary>
     public MissingPrimary? On(NodeId node, SlotTopology topology, SlotState slot)

@@ -11,7 +11,7 @@ internal static class ReplicatedDatabases
     public static void Run(Plan plan, LeaderView view)
     {
         if (plan.State.Level < FeatureLevel.Third) return;
-        foreach (var slot in Topology.Of(plan.State.Definition!).InOrder)
+        foreach (var slot in Topology.Of(plan.State.Definition!).Databases)
         {
             if (slot.Resource is PostgresDefinition postgres) Decide(plan, ViewOf(plan.State, view, slot, postgres), slot.Id);
         }
@@ -21,7 +21,7 @@ internal static class ReplicatedDatabases
     {
         var (state, name) = (plan.State, command.Database);
         var slot = state.Definition is null ? null
-            : Topology.Of(state.Definition).InOrder.FirstOrDefault(s => s.Resource is PostgresDefinition { Id: var id } && id.Nickname == name);
+            : Topology.Of(state.Definition).Databases.FirstOrDefault(s => s.Resource is PostgresDefinition { Id: var id } && id.Nickname == name);
         if (state.Level < FeatureLevel.Third) plan.Refuse(Upgrade.NeedsAll);
         else if (slot?.Resource is not PostgresDefinition postgres) plan.Refuse(RefusalCode.NotFound, $"postgres:{name} is not configured");
         else if (state.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot.Id);
@@ -38,7 +38,7 @@ internal static class ReplicatedDatabases
     {
         if (state.Definition is not { } definition) return [];
         var found = ImmutableArray.CreateBuilder<DatabaseOutlook>();
-        foreach (var slot in Topology.Of(definition).InOrder)
+        foreach (var slot in Topology.Of(definition).Databases)
         {
             if (slot.Resource is PostgresDefinition postgres && Stops.By(state, slot.Id) is null)
                 found.Add(Look(state, ViewOf(state, view, slot, postgres), slot));

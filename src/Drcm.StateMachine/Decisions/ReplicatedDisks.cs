@@ -11,7 +11,7 @@ internal static class ReplicatedDisks
     /// is needed.</summary>
     public static void Run(Plan plan, LeaderView view)
     {
-        foreach (var slot in plan.Slots)
+        foreach (var slot in plan.State.Restless)
         {
             if (slot.Phase is not (SlotPhase.Unknown or SlotPhase.Releasing) || slot.IsOccupied) continue;
             if (DiskRecords.Of(plan.State, slot.HeldIdentity) is not { } disk || disk.GuardedFor != slot.Token) continue;
@@ -28,8 +28,7 @@ internal static class ReplicatedDisks
         if (stale.AreNone) return [];
         return
         [
-            .. from slot in Topology.Of(definition).InOrder
-               where slot.Resource is FilesystemDefinition { Drbd: not null }
+            .. from slot in Topology.Of(definition).Disks
                let disk = ((FilesystemDefinition)slot.Resource).Drbd
                let owner = state.Slots.GetValueOrDefault(slot.Id)?.Owner
                select new DiskOutlook(disk, slot.Id, owner, [.. slot.Candidates.Select(c => CopyOn(definition.Nodes[c].Id, disk, owner, slot))]),
@@ -83,7 +82,7 @@ internal static class ReplicatedDisks
     public static void Run(Plan plan, AcceptLoss command)
     {
         var (state, disk, node) = (plan.State, command.Disk, command.Node);
-        var owner = plan.Slots.FirstOrDefault(s => FilesystemDefinition.DrbdIn(s.HeldIdentity) == disk)?.Owner;
+        var owner = state.Slots.Values.FirstOrDefault(s => FilesystemDefinition.DrbdIn(s.HeldIdentity) == disk)?.Owner;
         if (state.Disks.GetValueOrDefault(disk)?.Outdated.GetValueOrDefault(node) is not { Value: > 0 } at)
             plan.Refuse(RefusalCode.Unchanged, $"the copy of {disk} on {node} is not outdated: nothing is lost if {node} takes over");
         else if (owner is { } newest && state.Nodes.GetValueOrDefault(newest)?.Status == NodeStatus.Up)

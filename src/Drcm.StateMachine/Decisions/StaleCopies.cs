@@ -6,7 +6,7 @@ namespace Drcm.StateMachine.Decisions;
 internal sealed class StaleCopies(ClusterState state, LeaderView view)
 {
     /// <summary>No file system is on a DRBD resource, so nothing has to be asked for each slot.</summary>
-    public bool AreNone { get; } = !state.Definition!.Resources.Any(r => r is FilesystemDefinition { Drbd: not null });
+    public bool AreNone { get; } = Topology.Of(state.Definition!).Disks.IsEmpty;
 
     /// <summary>A clause; null: the node may.</summary>
     public string? On(NodeId node, SlotTopology topology)

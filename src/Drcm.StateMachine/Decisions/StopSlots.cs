@@ -9,7 +9,7 @@ internal static class StopSlots
     public static void Run(Plan plan, LeaderView view)
     {
         // A slot that has left the configuration is stopped, and then removed (O14).
-        foreach (var slot in plan.Slots.Where(s => s is { IsRetired: true, IsPlaced: true }))
+        foreach (var slot in plan.State.Restless.Where(s => s is { IsRetired: true, IsPlaced: true }))
         {
             if (Maintenance.Covers(plan.State, slot.Id)) continue;
             if (plan.IsFull) return;
@@ -20,7 +20,7 @@ internal static class StopSlots
         }
         var board = plan.BoardOf(view);
         var before = plan.State.Slots;
-        foreach (var topology in board.Unsettled(plan.Slots))
+        foreach (var topology in board.Unsettled())
         {
             if (!before.TryGetValue(topology.Id, out var slot) || slot is { IsRetired: true } or { IsPlaced: false } || Maintenance.Covers(plan.State, slot.Id)) continue;
             if (plan.IsFull) return;

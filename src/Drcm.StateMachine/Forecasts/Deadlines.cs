@@ -10,7 +10,7 @@ internal static class Deadlines
     /// <summary>Time until the next of them is due; <see cref="TimeSpan.MaxValue"/>: none is waited for.</summary>
     public static TimeSpan Next(ClusterState state, LeaderView view)
     {
-        var away = state.Slots.Values.Where(s => s.Owner is { } owner && (owner != s.Id.Home || !s.IsPlaced)).ToArray();
+        var away = state.Restless.Where(s => s.Owner is { } owner && (owner != s.Id.Home || !s.IsPlaced)).ToArray();
         return Releases(state, view, away).Concat(Agents(state, view)).Concat(Failbacks(state, view, away))
             .Where(t => t > TimeSpan.Zero).DefaultIfEmpty(TimeSpan.MaxValue).Min();
     }

@@ -90,8 +90,7 @@ public sealed class Forecast
             decision is { Events.IsEmpty: true } ? decision.Refusals : [],
             [.. _steps.Select(s => s with { At = s.At - began })],
             _service.Close(State, WhyDown),
-            [.. first.Slots.Keys.Union(State.Slots.Keys).Order()
-                .Select(s => new ForecastOwner(s, OwnerOf(first, s), OwnerOf(State, s)))],
+            Owners(first, State),
             HasQuorum,
             isSettled,
             _movedAt - began)
@@ -100,8 +99,14 @@ public sealed class Forecast
         };
     }
 
-    private static NodeId? OwnerOf(ClusterState state, SlotId id) =>
-        state.Slots.GetValueOrDefault(id) is { Phase: SlotPhase.Started or SlotPhase.Revoked } slot ? slot.Owner : null;
+    private static ImmutableArray<ForecastOwner> Owners(ClusterState first, ClusterState last) =>
+        first.Slots.Keys.SequenceEqual(last.Slots.Keys)
+            ? [.. first.Slots.Values.Zip(last.Slots.Values, (a, b) => new ForecastOwner(a.Id, OwnerOf(a), OwnerOf(b)))]
+            : [.. first.Slots.Keys.Union(last.Slots.Keys).Order().Select(s => new ForecastOwner(
+                s, OwnerOf(first.Slots.GetValueOrDefault(s)), OwnerOf(last.Slots.GetValueOrDefault(s))))];
+
+    private static NodeId? OwnerOf(SlotState? slot) =>
+        slot is { Phase: SlotPhase.Started or SlotPhase.Revoked } ? slot.Owner : null;
 
     private string WhyDown(SlotState slot) => !HasQuorum ? "no majority of the voters is left"
         : _leader.Refusals.FirstOrDefault(r => r.Slots.Contains(slot.Id))?.Sentence
@@ -246,8 +251,8 @@ public sealed class Forecast
     private bool Act()
     {
         var (isMoving, hasQuorum) = (false, HasQuorum);
-        var concerned = State.Slots.Values.Where(s => s.Phase != SlotPhase.Free
-            && (s.Phase != SlotPhase.Started || !hasQuorum));
+        var concerned = hasQuorum ? State.Restless.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Started))
+            : State.Slots.Values.Where(s => s.Phase != SlotPhase.Free);
         foreach (var owner in concerned.Select(s => s.Owner!.Value).Distinct().ToArray()) NodeOf(owner);
         foreach (var (slot, node) in _stoppedByHand)
         {

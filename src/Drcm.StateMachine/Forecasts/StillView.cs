@@ -37,7 +37,7 @@ public static class StillView
         leader.Ask(TimeSpan.Zero, new Configure(CanonicalText.Render(definition)) { Reports = view.Reports });
         var cluster = new Forecast(leader.State, view, RunTimes.None);
         cluster.Settle();
-        foreach (var slot in Topology.Of(definition).InOrder.Where(s => s.Resource is PostgresDefinition))
+        foreach (var slot in Topology.Of(definition).Databases)
             cluster.After(new WhatIf.Commanded(new BeginDatabase(slot.Id.Resource.Nickname, slot.Id.Home, FirstCopyOn(slot.Id.Home), 1)));
         return cluster.State;
     }
@@ -91,7 +91,7 @@ public static class StillView
     ];
 
     private static IEnumerable<SlotTopology> DatabasesOn(ClusterDefinition definition, NodeId node) =>
-        Topology.Of(definition).InOrder.Where(s => s.Resource is PostgresDefinition && s.Lists(definition, node));
+        Topology.Of(definition).Databases.Where(s => s.Lists(definition, node));
 
     /// <summary>The log names the copies that may take over. Each node has one copy.</summary>
     private static string NameIn(DatabaseState database, NodeId node) =>
