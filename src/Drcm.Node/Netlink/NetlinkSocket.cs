@@ -24,6 +24,9 @@ internal sealed unsafe class NetlinkSocket : IDisposable
 
     private const int PauseMilliseconds = 10;
 
+    /// <summary>So many entries fit into the smallest piece that the kernel sends.</summary>
+    private const int EntriesOfOnePiece = 32;
+
     private const int FamilyNetlink = 16;
     private const int RawCloseOnExec = 3 | 0x80000;
     private const int TruncateFlag = 0x20;
@@ -143,6 +146,16 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     /// <param name="read">Returns the entry of a message; null: the message has none.</param>
     /// <exception cref="IOException">The kernel refuses, or did not answer.</exception>
     internal List<T> Dump<T>(Span<byte> request, ushort type, Reader<T> read)
+        where T : struct
+    {
+        var found = Unmarked(request, type, read);
+        // The kernel notes a removal a moment after it is done. If that moment is between two pieces, the entry at their
+        // border is missing in an answer without a mark. In the next answer, another entry is at that border.
+        return found.Count <= EntriesOfOnePiece ? found : [.. found.Union(Unmarked(request, type, read))];
+    }
+
+    /// <summary>The first answer that the kernel does not mark as interrupted.</summary>
+    private List<T> Unmarked<T>(Span<byte> request, ushort type, Reader<T> read)
         where T : struct
     {
         var found = new List<T>();
