@@ -15,9 +15,12 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     private readonly LeadershipState _leadership = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _sync = new();
+    private readonly Restraint _restraint = new();
     private IReadOnlyList<LogMember> _members = [];
     private string? _source;
-    private int _turn;
+
+    /// <summary>Learners begin with different voters, so that these share the work.</summary>
+    private int _turn = self.Sum(c => c);
     private long _answeredAt;
     private bool _hasEntries;
     private (long Term, long Index) _tip;
@@ -144,7 +147,7 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     /// <summary>Asks a voter for the current position if no reader has done so for a while. Makes one attempt.</summary>
     public async Task LookAsync(CancellationToken cancellationToken)
     {
-        if (Source() is not { } source || Stopwatch.GetElapsedTime(Volatile.Read(ref _answeredAt)) < LookAfter)
+        if (Source() is not { } source || Stopwatch.GetElapsedTime(Volatile.Read(ref _answeredAt)) < LookAfter || _restraint.Left > TimeSpan.Zero)
         {
             return;
         }
@@ -186,7 +189,7 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
 
             Leave(source);
             _leadership.Publish(_leadership.Current with { Leader = null });
-            await WaitAsync(backOff, either, caller);
+            await WaitAsync(backOff + _restraint.Left, either, caller);
             backOff = Longer(backOff);
         }
     }
@@ -194,7 +197,7 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     /// <returns>Null: the answer is in an unknown format.</returns>
     private async ValueTask<FollowAnswer?> AskAsync(string source, FollowRequest request, CancellationToken cancellationToken)
     {
-        if (FollowAnswer.Read(await requests.AskAsync(source, RequestKinds.Follow, request.ToBytes(), cancellationToken)) is not { } answer)
+        if (FollowAnswer.Read(await SendAsync(source, request, cancellationToken)) is not { } answer)
         {
             return null;
         }
@@ -213,6 +216,22 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
         }
 
         return answer;
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>> SendAsync(string source, FollowRequest request, CancellationToken cancellationToken)
+    {
+        var began = Stopwatch.GetTimestamp();
+        try
+        {
+            var answer = await requests.AskAsync(source, RequestKinds.Follow, request.ToBytes(), cancellationToken);
+            _restraint.Answered();
+            return answer;
+        }
+        catch (Exception e) when (e is PeerUnreachableException or OperationCanceledException)
+        {
+            _restraint.Failed(Stopwatch.GetElapsedTime(began));
+            throw;
+        }
     }
 
     /// <summary>The voter that is asked now. All readers use the same one: after a read barrier, this voter has the entries that the barrier covers.</summary>

@@ -25,6 +25,12 @@ internal sealed class BorrowedTransport(ILogTransport owned, Action<IReadOnlyDic
         set => owned.Met = value;
     }
 
+    public Action<string>? Closed
+    {
+        get => owned.Closed;
+        set => owned.Closed = value;
+    }
+
     public string Generation
     {
         get => owned.Generation;
@@ -53,6 +59,7 @@ internal sealed class BorrowedTransport(ILogTransport owned, Action<IReadOnlyDic
     {
         owned.ReceivedInternal = null;
         owned.Met = null;
+        owned.Closed = null;
         return ValueTask.CompletedTask;
     }
 }

@@ -20,6 +20,9 @@ internal interface ILogTransport : IAsyncDisposable
     /// cref="IOException"/>, the connection is not used.</summary>
     Action<string>? Met { get; set; }
 
+    /// <summary>Called with the name of a member when a connection that its engine has opened to this one ends.</summary>
+    Action<string>? Closed { get; set; }
+
     /// <summary>Generation of the engine's connections; empty for the first one. Connections of other generations are refused. Change it only while no engine is
     /// running.</summary>
     string Generation { get; set; }

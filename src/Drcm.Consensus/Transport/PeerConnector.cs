@@ -11,9 +11,6 @@ namespace Drcm.Consensus.Transport;
 internal sealed class PeerConnector(PeerHandshake handshake, IPAddress? localAddress, TimeSpan connectTimeout, TimeSpan requestTimeout, TransportCounters counters)
     : IConnectionFactory
 {
-    /// <summary>Shorter than any election timeout, so that a peer that is back is found in time for the next election.</summary>
-    private static readonly TimeSpan SilenceMemory = TimeSpan.FromMilliseconds(250);
-
     /// <summary>A request without an answer counts as silence of the peer if it waited for at least this part of the request timeout. Otherwise it counts as
     /// cancelled.</summary>
     private const double SilentPart = 0.8;
@@ -23,6 +20,9 @@ internal sealed class PeerConnector(PeerHandshake handshake, IPAddress? localAdd
 
     /// <summary>Called with the name of each member to which a connection was opened, before the engine sends anything.</summary>
     public Action<string>? Met { get; set; }
+
+    /// <summary>Shorter than any election timeout, so that a peer that is back is found in time for the next election.</summary>
+    private TimeSpan SilenceMemory => requestTimeout * 0.6;
 
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {

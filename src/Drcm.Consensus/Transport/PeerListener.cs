@@ -32,6 +32,9 @@ internal sealed class PeerListener(
     /// <summary>Called with the name of each member that opens a connection of the engine, before any of its bytes are read.</summary>
     public Action<string>? Met { get; set; }
 
+    /// <summary>Called with the name of that member when the engine has released the connection.</summary>
+    public Action<string>? Closed { get; set; }
+
     private string Generation => handshake.Generation;
 
     private EndPoint MainEndPoint
@@ -174,7 +177,7 @@ internal sealed class PeerListener(
             case ({ } stream, { Kind: Preamble.Raft } preamble):
                 stream.Generation = preamble.Generation;
                 Met?.Invoke(preamble.Name);
-                HandToEngine(stream);
+                HandToEngine(stream, preamble.Name);
                 return;
             case ({ } stream, { Kind: Preamble.Peer }):
                 counters.CountAccepted();
@@ -199,7 +202,7 @@ internal sealed class PeerListener(
         return stream.DisposeAsync();
     }
 
-    private void HandToEngine(PeerStream stream)
+    private void HandToEngine(PeerStream stream, string member)
     {
         var connection = new SocketConnection(stream)
         {
@@ -208,6 +211,7 @@ internal sealed class PeerListener(
                 _open.TryRemove(closed, out _);
                 _accepted.TryRemove(stream, out _);
                 Interlocked.Decrement(ref _connections);
+                Closed?.Invoke(member);
             },
         };
         _open.TryAdd(connection, 0);

@@ -50,6 +50,12 @@ internal sealed class TcpTransport : ILogTransport
         set => (_listener.Met, _connector.Met) = (value, value);
     }
 
+    public Action<string>? Closed
+    {
+        get => _listener.Closed;
+        set => _listener.Closed = value;
+    }
+
     public string Generation
     {
         get => _handshake.Generation;

@@ -71,6 +71,30 @@ public sealed class SilentMemberTests
         Assert.Equal(["a", "c", "d"], leaders);
     }
 
+    /// <summary>The timeouts of b and c are longer than the test waits for the second election.</summary>
+    [Fact]
+    public async Task Elect_ProcessOfTheLeaderEnds_NobodyWaitsForATimeout()
+    {
+        using var limit = new Limit();
+        static ElectionTimes After(int seconds) => new(
+            TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(seconds + 3), Heartbeat: TimeSpan.FromSeconds(0.2),
+            Request: TimeSpan.FromSeconds(2), Connect: TimeSpan.FromSeconds(1));
+        await using var cluster = new DotNextLogCluster("a", "b", "c")
+        {
+            Adjust = o => o with { Times = After(o.Self == "a" ? 3 : 60) },
+        };
+        await Task.WhenAll(cluster.Members.Keys.Select(n => cluster.RestartAsync(n, limit.Token)));
+        Assert.Equal("a", await cluster.LeaderAsync(limit.Token));
+        var appended = await cluster["a"].AppendAsync(LogVersion.Any, new byte[] { 1 }, limit.Token);
+        foreach (var name in cluster.Running) await cluster[name].ReadUpToAsync(appended.Index, limit.Token);
+
+        using var beforeTimeouts = new CancellationTokenSource(TimeSpan.FromSeconds(50));
+        await cluster.StopAsync("a");
+
+        Assert.NotEqual("a", await cluster.LeaderAsync(beforeTimeouts.Token));
+        await AppendTwentyAsync(cluster, limit.Token);
+    }
+
     [Fact]
     public async Task Freeze_Leader_AnotherLeads()
     {

@@ -27,6 +27,12 @@ internal abstract class WatchedTransport(ILogTransport inner) : ILogTransport, I
         set => inner.Met = value;
     }
 
+    public Action<string>? Closed
+    {
+        get => inner.Closed;
+        set => inner.Closed = value;
+    }
+
     public string Generation
     {
         get => inner.Generation;

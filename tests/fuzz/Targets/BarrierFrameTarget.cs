@@ -69,6 +69,8 @@ internal sealed class BarrierFrameTarget : FuzzTarget
 
         public Action<string>? Met { get; set; }
 
+        public Action<string>? Closed { get; set; }
+
         public string Generation { get; set; } = "";
 
         public void GiveUp(IPEndPoint member) => throw new NotSupportedException();

@@ -32,6 +32,8 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
 
     public Action<string>? Met { get; set; }
 
+    public Action<string>? Closed { get; set; }
+
     public string Generation { get; set; } = "";
 
     public EndPoint EndPoint => network.Members[self];
@@ -124,6 +126,7 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
     {
         await _stop.CancelAsync();
         network.Leave(self);
+        foreach (var other in network.Members.Keys) network.At(other)?.Closed?.Invoke(self);
         _incoming.Writer.TryComplete();
     }
 

@@ -13,9 +13,8 @@ public sealed partial class DotNextLog
         await former;
         while (_transport.CloseRetired())
         {
-            // The first request fails because the connection is closed. The second one opens a new connection.
-            await _engine!.WarmAsync(_stop.Token);
-            await _engine.WarmAsync(_stop.Token);
+            _warm.Clear();
+            await WarmAsync(_engine!);
             await Task.Delay(_options.Times.Upper, _stop.Token);
         }
     }

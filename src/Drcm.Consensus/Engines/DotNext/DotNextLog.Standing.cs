@@ -95,6 +95,8 @@ public sealed partial class DotNextLog
                 return;
             }
 
+            if (await HasLeaderEndedAsync()) await engine.GiveUpLeaderAsync(!StandsBy, _stop.Token);
+            else if (_warming.IsCompleted && !Leadership.IsSelf) _warming = WarmAsync(engine);
             var isAsWanted = engine.Standby == StandsBy || !engine.IsMember
                 || await (StandsBy ? engine.EnableStandbyModeAsync(_stop.Token) : engine.RevertToNormalModeAsync(_stop.Token));
             await Task.WhenAny(changed, isAsWanted ? CommonPause.EndAsync(LookInterval, _stop.Token) : Task.Delay(_options.Times.Heartbeat, _stop.Token));

@@ -36,6 +36,7 @@ public sealed partial class DotNextLog : IReplicatedLog
         RefusedPeers.Reported = (address, reason) => LogRefused(_logger, address, reason);
         _transport = options.Transport?.Invoke(options) ?? new TcpTransport(options, RefusedPeers, Counters);
         _transport.ReceivedInternal = OnBarrierFrame;
+        _transport.Closed = OnClosed;
         _requests = new(_transport.Requests, () => options.Generation);
     }
 
@@ -173,7 +174,6 @@ public sealed partial class DotNextLog : IReplicatedLog
 
         _leading = LeadUntilStoppedAsync();
         _standing = KeepStandingAsWantedAsync();
-        _warming = _engine.WarmAsync(_stop.Token);
         _options.Keys.Replaced += RenewConnections;
     }
 

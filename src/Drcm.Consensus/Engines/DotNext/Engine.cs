@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DotNext.Diagnostics;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Drcm.Consensus.Transport;
@@ -57,10 +58,39 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
         }
     }
 
-    /// <summary>Connects to the others and exchanges one request with each before the first election, so that connecting and compiling do not
-    /// count against an election's time.</summary>
-    public Task WarmAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(Members.Where(m => m.IsRemote).Select(m => WarmAsync(m, cancellationToken)));
+    /// <summary>Exchanges one request with another member, so that connecting and compiling do not count against an
+    /// election's time.</summary>
+    /// <returns>False: it has not answered.</returns>
+    public static async Task<bool> WarmAsync(RaftClusterMember member, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await member.GetMetadataAsync(refresh: true, cancellationToken);
+            return true;
+        }
+        catch (Exception e) when (e is MemberUnavailableException or OperationCanceledException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Acts as if the leader had been silent for a whole election timeout. This holds for one election.</summary>
+    /// <param name="mayStand">False: this member only votes.</param>
+    public async Task GiveUpLeaderAsync(bool mayStand, CancellationToken cancellationToken)
+    {
+        Timestamp.VolatileWrite(ref EngineTimers<RaftClusterMember>.HeardAt(this), default);
+        // The timer of a follower starts again when it leaves the standby mode.
+        if (!mayStand || !await EnableStandbyModeAsync(cancellationToken)) return;
+        var usual = Interlocked.Exchange(ref EngineTimers<RaftClusterMember>.Timeout(this), 1);
+        try
+        {
+            await RevertToNormalModeAsync(cancellationToken);
+        }
+        finally
+        {
+            Interlocked.CompareExchange(ref EngineTimers<RaftClusterMember>.Timeout(this), usual, 1);
+        }
+    }
 
     /// <summary>Starts another replication round soon. Has no effect if this member does not lead.</summary>
     public void ForceReplicationSoon() => _ = HurryAsync(LifecycleToken);
@@ -75,18 +105,6 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
         catch (Exception e) when (e is NotLeaderException or OperationCanceledException or ObjectDisposedException)
         {
             // This member no longer leads, so no round is needed.
-        }
-    }
-
-    private static async Task WarmAsync(RaftClusterMember member, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await member.GetMetadataAsync(refresh: true, cancellationToken);
-        }
-        catch (Exception e) when (e is MemberUnavailableException or OperationCanceledException or ObjectDisposedException)
-        {
-            // The listener has not started, or is being stopped.
         }
     }
 }
