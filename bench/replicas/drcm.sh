@@ -43,11 +43,12 @@ on_any() { # on the first host that answers
 }
 
 peer_timing() { # fast: dead after 0.2 s instead of 1.5 s
-    local lines=()
+    local k lines=()
     [[ $1 = default ]] || lines=("keep_alive_interval_ms = 20" "dead_node_count = 10" "election_timeout_ms = 100")
     drcm_configuration "${lines[@]}" >"$STATE/cm.cfg"
     hosts push 1 "$STATE/cm.cfg" /etc/drcm/cm.cfg
     hosts exec 1 drcm config apply /etc/drcm/cm.cfg --yes >&2
+    for k in 1 2 3; do sleep 2; hosts exec "$k" /usr/lib/drcm/renew >&2; done # for the times of elections
     sleep 5
 }
 

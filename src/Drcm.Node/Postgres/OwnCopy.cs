@@ -8,7 +8,8 @@ namespace Drcm.Node.Postgres;
 /// <summary>This node's copy of one database: passes the orders of the log to its driver, and looks at the result.</summary>
 internal sealed class OwnCopy : IAsyncDisposable
 {
-    private static readonly TimeSpan LookIntervalMin = TimeSpan.FromMilliseconds(5);
+    /// <summary>The steps of a takeover announce themselves. More looks would only slow them down.</summary>
+    private static readonly TimeSpan LookIntervalMin = TimeSpan.FromMilliseconds(25);
 
     /// <summary>The end of the server is noticed without looks.</summary>
     private static readonly TimeSpan LookIntervalMax = TimeSpan.FromSeconds(1);

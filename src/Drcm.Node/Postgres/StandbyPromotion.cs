@@ -5,7 +5,7 @@ namespace Drcm.Node.Postgres;
 /// <summary>Makes a standby the primary.</summary>
 internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings settings)
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Ends the sessions of clients if replay waits for one of their queries. Otherwise it could wait for
     /// <c>max_standby_streaming_delay</c>, by default 30 s.</summary>
