@@ -81,7 +81,7 @@ internal sealed class CommandForwarder
 
     private static CommandAnswer Vouched(ConfirmFenced command) => new(
         CommandOutcome.Committed, 0,
-        [$"{command.Node} counts as switched off, confirmed by {command.By}. This node continues alone, also without an arbitrator, after D without a message from {command.Node}; drcm status shows it"]);
+        [$"{command.Node} counts as switched off, confirmed by {command.By}. This node continues alone, also without an arbitrator, as soon as {command.Node} counts as dead; drcm status shows it"]);
 
     private async Task<CommandAnswer> SendAsync(
         string leader, string actor, ControlRequest request, Command command, CancellationToken cancellationToken)

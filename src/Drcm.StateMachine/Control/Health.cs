@@ -53,7 +53,8 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
             HealthLevel.Critical => "CRITICAL",
         };
         return $"{word}: {active.Count(node => node.Status == NodeStatus.Up)} of {Count(active.Count, "node")} up, {running} of {Count(slots.Count, "resource")} running"
-            + (away > 0 ? $", {away} of them on a backup node" : "");
+            + (away > 0 ? $", {away} of them on a backup node" : "")
+            + (status.Cluster.HasQuorum || active.Count == 0 ? "" : "; no quorum, so this may be out of date");
     }
 
     /// <summary>The slot continues on a node that is down, because drcm has left it running there.</summary>

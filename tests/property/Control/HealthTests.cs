@@ -71,6 +71,11 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public void Summary_WithoutAQuorum_SaysThatItsNumbersMayBeOld() => Assert.EndsWith(
+        " running; no quorum, so this may be out of date",
+        Health.Summary(Good with { Cluster = Good.Cluster with { HasQuorum = false } }));
+
+    [Fact]
     public void Of_ResourceThatFailsWhereItRan_IsCriticalAndCountsAsNotRunning()
     {
         var status = Good with { Slots = [new SlotLine("service:db@n1", "service", "db", "n1", "n1", SlotPhase.Started, 7, null, "", [new FailureLine("n1", 2)], "", true, false, null, ["n2"], "") { IsFailing = true }] };
