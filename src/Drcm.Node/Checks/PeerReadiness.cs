@@ -19,6 +19,12 @@ internal sealed class PeerReadiness(NodeId self, PeerVisits visits, Func<Task<No
     /// <summary>No takeover waits for these questions, so slow machines get more time to answer.</summary>
     private readonly NeighbourProbe _neighbours = new() { Interval = TimeSpan.FromMilliseconds(50) };
 
+    /// <summary>Every node visits the voters. In a large cluster, they do that one after the other, two seconds apart:
+    /// a start or a new cm.cfg reaches all of them at the same moment.</summary>
+    public static TimeSpan TurnOf(NodeId node, ClusterDefinition definition) => definition.Nodes.Length <= PeersMax
+        ? TimeSpan.Zero
+        : TimeSpan.FromSeconds(2 * definition.Nodes.TakeWhile(n => n.Id != node).Count());
+
     public async Task<ImmutableArray<UnfitReport>> LookAsync(CancellationToken cancellationToken)
     {
         var before = await look().WaitAsync(cancellationToken);

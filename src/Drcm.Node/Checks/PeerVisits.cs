@@ -161,7 +161,7 @@ internal sealed class PeerVisits
     {
         var file = File.ResolveLinkTarget(path, returnFinalTarget: true) as FileInfo ?? new FileInfo(path);
         if (file.Length > FileBytesMax) return "";
-        // A pipe or a device has no length either, and opening it may wait for ever.
+        // A pipe or a device has no length either, and opening it may never return.
         var content = file.Length == 0 ? [] : File.ReadAllBytes(path);
         return content.AsSpan().StartsWith("\u007fELF"u8) ? "" : Convert.ToHexStringLower(SHA256.HashData(content), 0, 8);
     }

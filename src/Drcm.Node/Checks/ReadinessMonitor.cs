@@ -28,6 +28,9 @@ internal sealed class ReadinessMonitor(
     /// <summary>Receives all findings after each look.</summary>
     public Action<ImmutableArray<UnfitReport>>? Changed { get; set; }
 
+    /// <summary>A further pause before each look that nobody has asked for.</summary>
+    public Func<TimeSpan> Stagger { get; init; } = () => TimeSpan.Zero;
+
     /// <summary>cm.cfg has changed.</summary>
     public void LookAgain() => Volatile.Read(ref _woken).TrySetResult();
 
@@ -36,6 +39,7 @@ internal sealed class ReadinessMonitor(
         await Task.Delay(FirstDelay, cancellationToken);
         while (true)
         {
+            await Task.Delay(Stagger(), cancellationToken);
             Volatile.Write(ref _woken, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
             var found = await LookAsync(isAsked: false, cancellationToken);
             using var pause = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -49,7 +49,8 @@ internal sealed class SecondPath
     private SecondPathReason? Why(ConcurrentDictionary<NodeId, TimeSpan> heard, TimeSpan now, NodeId peer, TimeSpan pace)
     {
         var span = pace * PacesOfSilence;
-        if (!Within(_datagramAt, peer, now, span)) return SecondPathReason.Unheard;
+        // Silence counts from the first message to the peer. Otherwise each start would open a connection to each voter.
+        if (now - _datagramAt.GetOrAdd(peer, now) > span) return SecondPathReason.Unheard;
         return Within(heard, peer, now, span * EchoSilences) ? SecondPathReason.Asked : null;
     }
 

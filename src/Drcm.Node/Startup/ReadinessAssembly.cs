@@ -29,6 +29,7 @@ internal static class ReadinessAssembly
             what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true)
         {
             Changed = found => loop.Notice((own, _) => own.ReadinessSeen(found)),
+            Stagger = () => PeerReadiness.TurnOf(self, loop.State.Definition ?? identity.Definition),
         };
         new LookRequests(self, monitor, host).Open(requests);
         return monitor;

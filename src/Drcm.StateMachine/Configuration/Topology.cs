@@ -41,6 +41,7 @@ public sealed class Topology
         _byId = InOrder.ToDictionary(s => s.Id);
         Databases = [.. InOrder.Where(s => s.Resource.Id.Kind == ResourceKind.Postgres)];
         Disks = [.. InOrder.Where(s => s.Resource is FilesystemDefinition { Drbd: not null })];
+        Filesystems = [.. Resources.Keys.Where(r => r.Kind == ResourceKind.Filesystem)];
         foreach (var slot in InOrder) slot.Follow(Uses);
     }
 
@@ -57,6 +58,9 @@ public sealed class Topology
 
     /// <summary>The slots of replicated databases, sorted.</summary>
     public ImmutableArray<SlotTopology> Databases { get; }
+
+    /// <summary>All file systems, sorted.</summary>
+    public ImmutableArray<ResourceId> Filesystems { get; }
 
     /// <summary>The slots of file systems on DRBD, sorted.</summary>
     public ImmutableArray<SlotTopology> Disks { get; }

@@ -13,6 +13,9 @@ internal sealed class LeaseView
     private const int CalmIntervals = 3;
     private const int PacesInLease = 3;
 
+    /// <summary>Largest cluster in which every node sends to every other one.</summary>
+    private const int FullMeshNodesMax = 9;
+
     /// <summary>Peers and timing come from the node's own cm.cfg until the log has a definition.</summary>
     public LeaseView(LeaseCoreOptions node, TimeSpan now)
     {
@@ -46,6 +49,10 @@ internal sealed class LeaseView
     public ImmutableSortedSet<NodeId> Voters { get; private set; } = ImmutableSortedSet<NodeId>.Empty;
 
     public bool IsWitness { get; private set; }
+
+    /// <summary>Nodes send only to voters and the leader, so that the work of the others does not grow with the
+    /// cluster.</summary>
+    public bool IsLarge { get; private set; }
 
     /// <summary>The leader of the log, if known.</summary>
     public NodeId? Leader { get; set; }
@@ -163,6 +170,7 @@ internal sealed class LeaseView
         }
         foreach (var node in Definition.Nodes) Peers[node.Id].IsWitness = node.IsWitness;
         IsWitness = Peers[Node.Self].IsWitness;
+        IsLarge = Definition.Nodes.Count(n => n.IsActive) > FullMeshNodesMax;
     }
 
     private static LogIndex Before(LogIndex told, LogIndex change) => told < change ? told : new LogIndex(change.Value - 1);

@@ -6,9 +6,6 @@ namespace Drcm.StateMachine.KeepAlive;
 /// and a witness receives fewer messages.</summary>
 internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, TimeSpan start)
 {
-    /// <summary>Largest cluster in which every node sends to every other one. In larger clusters, nodes send to voters and the leader.</summary>
-    private const int FullMeshNodesMax = 9;
-
     private TimeSpan _next = start;
     private TimeSpan _last = TimeSpan.MinValue;
 
@@ -48,7 +45,9 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
             // A node that gets an early message from a witness answers with a keep-alive of its own; from then on, all nodes would send to the
             // witness at the same moments.
             var isEarly = view.IsWitness ? IsToldLately(now, peer) : now - peer.SentAt < view.PaceWith(peer.Id) - (view.Timing.KeepAliveInterval / 2);
-            if (!isCalm || !isEarly) messages.SendKeepAlive(now, peer, report, o);
+            // In a large cluster, one silent voter would otherwise triple the work of the others.
+            var isContent = isCalm || (view.IsLarge && !isNews && peer.AcknowledgedUs >= peer.SentAt);
+            if (!isContent || !isEarly) messages.SendKeepAlive(now, peer, report, o);
         }
         voter.AcknowledgeOneself(now, report, o);
     }
@@ -92,11 +91,10 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
 
     private IEnumerable<Peer> Audience()
     {
-        var active = view.Definition.Nodes.Count(n => n.IsActive);
         foreach (var node in view.Definition.Nodes)
         {
-            if (!node.IsActive || node.Id == view.Node.Self || view.Voters.Contains(node.Id)) continue;
-            if (active <= FullMeshNodesMax || node.Id == view.Leader || IsStillLost(node.Id)) yield return view.Peers[node.Id];
+            if (view.IsLarge && node.Id != view.Leader && !IsStillLost(node.Id)) continue;
+            if (node.IsActive && node.Id != view.Node.Self && !view.Voters.Contains(node.Id)) yield return view.Peers[node.Id];
         }
         // A voter may have left the definition, or be inactive in it, and counts until it is removed.
         foreach (var id in view.Voters)

@@ -17,6 +17,8 @@ internal class Voter(LeaseView view)
             if (!view.IsVoter) return next;
             foreach (var peer in view.Peers.Values)
             {
+                // Each message asks this, and most peers were acknowledged too recently to come first.
+                if (peer.LastAcknowledged + view.Timing.DeadAfter >= next) continue;
                 if (MayExpire(peer)) next = TimeOrder.Earliest(next, ExpiresAt(peer));
             }
             return next;

@@ -29,5 +29,5 @@ internal sealed class MountTable(NodeCoreOptions options, Reconciler reconciler)
     /// <summary>Exclusive file systems that are or may be mounted here. Until the table of mounts has been read for the newest configuration, that is all of them.</summary>
     public ImmutableArray<ResourceId> Mounted(ClusterState state) => SeenFor >= state.ConfiguredAt || state.Definition is not { } definition
         ? _filesystems
-        : [.. Topology.Of(definition).Resources.Keys.Where(r => r.Kind == ResourceKind.Filesystem)];
+        : Topology.Of(definition).Filesystems;
 }

@@ -24,12 +24,14 @@ internal sealed class OriginalHosts(LeaseView view, INodeEffects effects)
     /// <summary>The node sends messages of drcm, so its host does not run the old program.</summary>
     public void Forget(NodeId node) => _heardAt.Remove(node);
 
-    /// <summary>Asks every node that is not up and sends nothing to this one. Keep-alives of the old program reach this node too, but at times two minutes apart.</summary>
+    /// <summary>Asks every node that is not up and sends nothing to this one. Keep-alives of the old program reach this node too, but at times two minutes apart.
+    /// In a large cluster, only voters ask.</summary>
     public void Look(TimeSpan now, ClusterState state)
     {
         if (now - _askedAt < AskInterval) return;
         _askedAt = now;
         foreach (var node in _heardAt.Where(o => now - o.Value >= Memory).Select(o => o.Key).ToArray()) _heardAt.Remove(node);
+        if (view.IsLarge && !view.Definition.Nodes.Any(n => n.Id == view.Node.Self && n.IsVoter)) return;
         foreach (var node in (state.Definition ?? view.Node.Definition).Nodes)
         {
             if (node.Id == view.Node.Self || state.Nodes.GetValueOrDefault(node.Id)?.Status == NodeStatus.Up) continue;

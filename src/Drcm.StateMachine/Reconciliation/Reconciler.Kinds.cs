@@ -13,7 +13,7 @@ public partial class Reconciler
     {
         _arriving.Clear();
         if (state.Definition is not { } definition) return;
-        foreach (var slot in state.Slots.Values)
+        foreach (var slot in state.Restless)
         {
             if (slot.Phase != SlotPhase.Revoked || slot.Owner == _self || slot.IsRetired || slot.Failures.ContainsKey(_self)) continue;
             if ((slot.Stop is { } stop && stop.RestartOn != _self) || (slot.MoveTarget is { } target && target != _self)) continue;
@@ -27,7 +27,7 @@ public partial class Reconciler
         // Nothing has to start before resources of the first kind. With a thousand of them, the search would take longer than a lease.
         if (resource.Id.Kind.IsFirst() || resource.IsGrouped) return false;
         var home = wanted[resource.Id].Id.Home;
-        foreach (var other in _resources.Values)
+        foreach (var other in All)
         {
             if (!other.Id.Kind.StartsBefore(resource.Id.Kind) || other.IsGrouped || other.Uses.Contains(resource.Id)) continue;
             if (other.Phase == LocalPhase.Running || other.FailuresInRow + other.StopFailures > 0) continue;

@@ -25,10 +25,11 @@ public partial class Reconciler
             _adopted.Remove(id);
             return (definition, entry);
         }
-        foreach (var local in _resources.Values)
+        foreach (var local in All)
         {
             if (local.Phase != LocalPhase.Running || local.Token != token || local.Started is not FilesystemDefinition definition || definition.IsAnotherThan(row)) continue;
             _resources.Remove(local.Id);
+            _all = null;
             return (definition, new RunEntry(local.Slot, token, IsSettled: true));
         }
         return null;

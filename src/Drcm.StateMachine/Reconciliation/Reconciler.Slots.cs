@@ -24,6 +24,15 @@ public partial class Reconciler
         public bool IsConflict { get; set; }
     }
 
+    private (object? Of, SlotState[] Slots) _owned;
+
+    /// <summary>The slots that the log gives this node, sorted. In a large cluster, they are a hundredth of all.</summary>
+    private SlotState[] Own(ClusterState state)
+    {
+        if (!ReferenceEquals(_owned.Of, state.Slots)) _owned = (state.Slots, [.. state.Slots.Values.Where(s => s.Owner == _self)]);
+        return _owned.Slots;
+    }
+
     private SlotRecord Record(SlotState slot)
     {
         if (_slots.TryGetValue(slot.Id, out var record) && record.Token == slot.Token) return record;
@@ -36,9 +45,9 @@ public partial class Reconciler
     private void FinishRevoked(ReconcilerInput input, SortedDictionary<ResourceId, SlotState> wanted)
     {
         if (!IsIntroduced(input.State)) return;
-        foreach (var slot in input.State.Slots.Values)
+        foreach (var slot in Own(input.State))
         {
-            if (slot.Owner != _self || slot.Phase is not (SlotPhase.Revoked or SlotPhase.Unknown or SlotPhase.Releasing)) continue;
+            if (slot.Phase is not (SlotPhase.Revoked or SlotPhase.Unknown or SlotPhase.Releasing)) continue;
             if (IsOccupied(slot, input)) continue;
             if (IsGone(slot.Id.Resource) || wanted.ContainsKey(slot.Id.Resource)) Record(slot).IsFinished = true;
         }
@@ -50,7 +59,7 @@ public partial class Reconciler
     {
         var reports = System.Collections.Immutable.ImmutableArray.CreateBuilder<SlotReport>();
         var left = _unwanted.Where(r => r.Phase is LocalPhase.Stopping or LocalPhase.Unknown).ToArray();
-        foreach (var slot in state.Slots.Values)
+        foreach (var slot in left.Length > 0 ? state.Slots.Values : Own(state))
         {
             if (slot.Owner != _self)
             {

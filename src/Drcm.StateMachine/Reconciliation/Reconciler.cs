@@ -38,6 +38,7 @@ public partial class Reconciler
     /// <summary>Resources that this node must stop, according to the inputs of this step.</summary>
     private readonly List<LocalResource> _unwanted = [];
 
+    private LocalResource[]? _all;
     private UnitNames _units = UnitNames.None;
     private RunTable _saved;
     private LogIndex _configuredAt = LogIndex.None;
@@ -58,25 +59,29 @@ public partial class Reconciler
         _adopted = adopted.Entries.ToDictionary(e => e.Slot.Resource);
     }
 
+    /// <summary>The resources of the whole cluster, sorted. Each input asks something about all of them, and an array
+    /// is ten times as fast for that.</summary>
+    private LocalResource[] All => _all ??= [.. _resources.Values];
+
     /// <summary>Something exclusive runs here or may run (O5).</summary>
     public bool HoldsExclusive =>
-        _adopted.Count > 0 || _resources.Values.Any(r => r.Here.IsExclusive && r.MayBeHere);
+        _adopted.Count > 0 || All.Any(r => r.MayBeHere && r.Here.IsExclusive);
 
     /// <summary>Something exclusive was started here and has not been stopped, so its next monitor may acquire it again.</summary>
     public bool OwnsExclusive =>
-        _adopted.Values.Any(e => e.Definition is not { IsExclusive: false }) || _resources.Values.Any(r => r.Here.IsExclusive && r.Phase != LocalPhase.Absent);
+        _adopted.Values.Any(e => e.Definition is not { IsExclusive: false }) || All.Any(r => r.Phase != LocalPhase.Absent && r.Here.IsExclusive);
 
     /// <summary>A start or monitor of an exclusive resource is running, and may acquire the resource until it ends (O17).</summary>
-    public bool HasAcquirer => _resources.Values.Any(r =>
-        r.Here.IsExclusive && r.Action is { Kind: ActionKind.Start or ActionKind.Monitor });
+    public bool HasAcquirer => All.Any(r =>
+        r.Action is { Kind: ActionKind.Start or ActionKind.Monitor } && r.Here.IsExclusive);
 
     /// <summary>No action is running and nothing waits for one.</summary>
-    public bool IsIdle => _resources.Values.All(r => r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running);
+    public bool IsIdle => All.All(r => r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running);
 
-    public bool IsActing => _resources.Values.Any(r => r.Action is not null);
+    public bool IsActing => All.Any(r => r.Action is not null);
 
     /// <summary>Only stops are left that have failed several times: waiting longer will not help.</summary>
-    public bool IsStuck => _resources.Values.All(r =>
+    public bool IsStuck => All.All(r =>
         (r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running)
         || (r.Phase is LocalPhase.Stopping or LocalPhase.Unknown && r.StopFailures >= StopTriesMax));
 
@@ -96,12 +101,12 @@ public partial class Reconciler
         FindArriving(input.State);
         EndMaintenance(input, wanted);
         _unwanted.Clear();
-        foreach (var resource in _resources.Values) Mark(resource, input, wanted);
+        foreach (var resource in All) Mark(resource, input, wanted);
         LetQuickUsersGoOn(input.Now);
         var isBarred = IsBarred(input);
         AskBeforeTakeovers(input);
         // Databases come first, so that their addresses can start in the same step.
-        foreach (var resource in _resources.Values.Where(r => r.IsPromoted).Concat(_resources.Values.Where(r => !r.IsPromoted)))
+        foreach (var resource in All.Where(r => r.IsPromoted).Concat(All.Where(r => !r.IsPromoted)))
             Advance(resource, input, wanted, isBarred, effects);
         FinishRevoked(input, wanted);
         SaveIfChanged(effects);
@@ -142,7 +147,7 @@ public partial class Reconciler
         {
             if (!_resources.TryGetValue(resource.Id, out var local))
             {
-                _resources[resource.Id] = local = new LocalResource(resource.Id, resource, _self);
+                local = Add(resource.Id, resource);
                 if (_adopted.Remove(resource.Id, out var entry)) Adopt(local, entry, input);
                 else if (TakeRenamed(resource, input.State) is { } renamed) Adopt(local, renamed, input);
                 else if (_isFirstConfiguration && resource.IsExclusive && resource.Id.Kind != ResourceKind.Service) local.NeedsLook = true;
@@ -154,13 +159,19 @@ public partial class Reconciler
         AdoptWhatLeft(input);
     }
 
+    private LocalResource Add(ResourceId id, ResourceDefinition row)
+    {
+        _all = null;
+        return _resources[id] = new LocalResource(id, row, _self);
+    }
+
     /// <summary>Adopts running resources that are not in the present configuration. The run table contains how to stop them.</summary>
     private void AdoptWhatLeft(ReconcilerInput input)
     {
         foreach (var (id, entry) in _adopted)
         {
             if (entry.Definition is { } definition && !_resources.ContainsKey(id))
-                Adopt(_resources[id] = new LocalResource(id, definition, _self), entry, input);
+                Adopt(Add(id, definition), entry, input);
         }
         _adopted.Clear();
     }
@@ -173,7 +184,7 @@ public partial class Reconciler
         {
             if ((entry.Definition ?? _own?.Resources.FirstOrDefault(r => r.Id == id)) is not { } row) continue;
             _adopted.Remove(id);
-            Adopt(_resources[id] = new LocalResource(id, row, _self), entry, input);
+            Adopt(Add(id, row), entry, input);
             if (_own is not null) Relate(_resources[id], Topology.Of(_own));
         }
     }
@@ -203,9 +214,9 @@ public partial class Reconciler
     {
         var wanted = new SortedDictionary<ResourceId, SlotState>();
         if (input.IsRemoved) return wanted;
-        foreach (var slot in input.State.Slots.Values)
+        foreach (var slot in Own(input.State))
         {
-            if (slot.Owner != _self || slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started)) continue;
+            if (slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started)) continue;
             if (IsFinished(slot) || (input.IsClosing && !IsKept(slot.Id, input.State))) continue;
             wanted.TryAdd(slot.Id.Resource, slot);
         }
@@ -243,7 +254,7 @@ public partial class Reconciler
 
     private RunTable CurrentTable() => new([
         .. _adopted.Values.OrderBy(e => e.Slot),
-        .. _resources.Values.Where(r => r.Phase != LocalPhase.Absent || r.IsStoppedByHand).Select(r =>
+        .. All.Where(r => r.Phase != LocalPhase.Absent || r.IsStoppedByHand).Select(r =>
             new RunEntry(r.Slot, r.Token, r.Phase == LocalPhase.Running, r.Started ?? r.Row) { IsStoppedByHand = r.IsStoppedByHand }),
     ]);
 

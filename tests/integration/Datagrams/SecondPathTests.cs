@@ -15,16 +15,21 @@ public sealed class SecondPathTests
     private readonly SecondPath _ofB = new();
     private TimeSpan _now = TimeSpan.FromHours(1);
 
-    /// <summary>Both nodes start with frames over TCP, because no datagram has arrived yet. Receiving a frame must not be a reason to send frames, or they would never stop.</summary>
+    /// <summary>Both nodes use frames over TCP while no datagram arrives. Receiving a frame must not be a reason to send frames, or they would never stop.</summary>
     [Fact]
     public void Send_DatagramsArriveBothWays_EndsFrames()
     {
+        for (var i = 0; i < 3; i++) Round(fromA: false, fromB: false);
         Assert.Equal((true, true), Round(fromA: false, fromB: false));
 
         for (var i = 0; i < 12; i++) Round(fromA: true, fromB: true);
 
         Assert.Equal((false, false), Round(fromA: true, fromB: true));
     }
+
+    [Fact]
+    public void Send_HealthyFromTheStart_NeverUsesFrames() =>
+        Assert.All(Enumerable.Range(0, 10), _ => Assert.Equal((false, false), Round(fromA: true, fromB: true)));
 
     [Fact]
     public void Send_DatagramsOfOneAreLost_BothUseFramesUntilTheyArriveAgain()

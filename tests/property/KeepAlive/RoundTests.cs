@@ -163,10 +163,23 @@ public sealed class RoundTests
         Assert.DoesNotContain(bench.Sent.OfType<KeepAliveMessage>(), m => m.To == former);
     }
 
-    /// <returns>Number of keep-alives to two other nodes in twenty intervals. A few intervals before that are not counted.</returns>
-    private static (int First, int Second) Sent(NodeId self, NodeId first, NodeId[] answering, NodeId? second = null)
+    [Fact]
+    public void Tick_LargeClusterWithASilentVoter_OnlyThatOneIsAskedMoreOften()
     {
-        var bench = new Bench(self, ProtocolRules.All, state: Started(Witnessed));
+        var self = new NodeId("m1");
+        var calm = Sent(self, Cluster3.N1, [Cluster3.N1, Cluster3.N2, Cluster3.N3], Cluster3.N2, Large);
+
+        var (answering, silent) = Sent(self, Cluster3.N1, [Cluster3.N1, Cluster3.N3], Cluster3.N2, Large);
+
+        Assert.InRange(answering, calm.First - 1, calm.First + 1);
+        Assert.Equal(20, silent);
+    }
+
+    /// <returns>Number of keep-alives to two other nodes in twenty intervals. A few intervals before that are not counted.</returns>
+    private static (int First, int Second) Sent(
+        NodeId self, NodeId first, NodeId[] answering, NodeId? second = null, ClusterDefinition? cluster = null)
+    {
+        var bench = new Bench(self, ProtocolRules.All, state: Started(cluster ?? Witnessed));
         var counts = new Dictionary<NodeId, int>();
         Pass(4);
         counts.Clear();
