@@ -1,50 +1,49 @@
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.TestHosts;
 
 namespace Drcm.Bench;
 
-/// <summary>Measures what three idle daemons cost, with the default timing.</summary>
+/// <summary>Measures what three idle daemons and their guards cost, with the default timing and one address on
+/// each node.</summary>
 internal static class IdleBench
 {
     public const int SecondsDefault = 30;
 
-    private const double NanosecondsPerSecond = 1e9;
-
-    /// <summary>Time for the first garbage collections and compilations, which do not count as idle.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
+    /// <summary>A daemon has made its first checks by then, and has returned the memory of its start.</summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(25);
 
     public static async Task RunAsync(TimeSpan time)
     {
-        var timing = ClusterTiming.Default;
-        await using var cluster = await ClusterOfHosts.StartAsync(timing, ClusterConfiguration.Text(timing), _ => { }, CancellationToken.None);
-        await cluster.BeHealthyAsync(CancellationToken.None);
+        var (timing, none) = (ClusterTiming.Default, CancellationToken.None);
+        await using var cluster = await ClusterOfHosts.StartAsync(
+            timing, RingConfiguration.Text(ClusterConfiguration.Nodes, addresses: 1), _ => { }, none, program: OwnCopy);
+        await cluster.BeHealthyAsync(none);
+        var leader = await cluster.LeaderAsync(none);
         await Task.Delay(WarmUp);
-        var before = cluster.Daemons.Select(d => ProcessorSeconds(d.ProcessId)).ToArray();
-        var started = cluster.Network.Now;
-        await Task.Delay(time);
-        var elapsed = (cluster.Network.Now - started).TotalSeconds;
-        var leader = await cluster.LeaderAsync(CancellationToken.None);
-        Console.WriteLine($"{"daemon",-18}{"cpu, % of one",15}{"resident, MiB",15}");
-        for (var i = 0; i < before.Length; i++)
+        int[] processes = [.. cluster.Daemons.SelectMany(d => new[] { d.ProcessId, GuardOf(d) })];
+        var costs = await ProcessCost.EachSecondAsync(processes, time);
+        Console.WriteLine($"{"",-18}{"% of a core",12}{"wake-ups/s",12}{"resident MiB",14}{"its share",11}{"anonymous",11}");
+        foreach (var (i, process) in processes.Index())
         {
-            var daemon = cluster.Daemons[i];
-            var share = (ProcessorSeconds(daemon.ProcessId) - before[i]) / elapsed * 100;
-            var name = daemon.Name == leader ? $"{daemon.Name} (leader)" : daemon.Name;
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name,-18}{share,15:0.00}{ResidentMiB(daemon.ProcessId),15:0.0}"));
+            var node = cluster.Daemons[i / 2].Name;
+            var name = i % 2 == 1 ? "  its guard" : node == leader ? $"{node} (leader)" : node;
+            Console.WriteLine($"{name,-18}{costs[i].Seconds * 100,12:0.00}{costs[i].WakeUps,12:0.0}"
+                + $"{ProcessCost.MiB(process, "Rss"),14:0.0}{ProcessCost.MiB(process, "Pss"),11:0.0}"
+                + $"{ProcessCost.MiB(process, "Anonymous"),11:0.0}");
         }
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"over {elapsed:0} s; keep-alives every {timing.IntervalMs} ms"));
+        Console.WriteLine($"over {time.TotalSeconds:0} s; the shares of a daemon and its guard add up to their memory");
     }
 
-    /// <summary>Processor time of a process, to the nanosecond. /proc/PID/stat counts timer interrupts that hit the process, which is too coarse for one that wakes for
-    /// a fraction of a millisecond. The time of threads that have ended is missing.</summary>
-    internal static double ProcessorSeconds(int processId) =>
-        Directory.EnumerateDirectories($"/proc/{processId}/task").Sum(t => long.Parse(File.ReadAllText($"{t}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture)) / NanosecondsPerSecond;
-
-    private static double ResidentMiB(int processId) => MiB(processId, "VmRSS:");
-
-    /// <param name="field">A field of /proc/PID/status with a value in kB.</param>
-    internal static double MiB(int processId, string field)
+    /// <summary>Real hosts do not share the pages of their programs.</summary>
+    private static string OwnCopy(int host)
     {
-        var line = File.ReadLines($"/proc/{processId}/status").First(l => l.StartsWith(field, StringComparison.Ordinal));
-        return double.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^2], CultureInfo.InvariantCulture) / 1024;
+        var folder = Directory.CreateTempSubdirectory($"programs{host}-").FullName;
+        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(TestPrograms.Daemon)!))
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+        return Path.Combine(folder, Path.GetFileName(TestPrograms.Daemon));
     }
+
+    private static int GuardOf(HostDaemon daemon) => System.Diagnostics.Process.GetProcessesByName("drcmd")
+        .Select(p => p.Id).Single(id => new FileInfo($"/proc/{id}/exe").LinkTarget == daemon.Program
+            && File.ReadAllText($"/proc/{id}/cmdline").Split('\0') is [_, "guard", ..]);
 }

@@ -101,7 +101,7 @@ internal static class ManyAddresses
         {
             try
             {
-                return new FileInfo($"{process}/ns/pid").LinkTarget == space ? IdleBench.ProcessorSeconds(int.Parse(Path.GetFileName(process), CultureInfo.InvariantCulture)) : 0;
+                return new FileInfo($"{process}/ns/pid").LinkTarget == space ? ProcessCost.Of(int.Parse(Path.GetFileName(process), CultureInfo.InvariantCulture)).Seconds : 0;
             }
             catch (IOException)
             {

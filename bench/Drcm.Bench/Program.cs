@@ -15,6 +15,9 @@ const string usage = """
            Drcm.Bench move [--fast] [--runs N]            an address moved by an operator, and taken back: how long it does not answer
            Drcm.Bench shutdown [--fast] [--runs N]        the same when its owner's daemon is ended in order, and started again
            Drcm.Bench idle [--seconds N]           processor time and memory of daemons that have nothing to do (default 30 s)
+           Drcm.Bench scale [--nodes N]            first start, rest, a change, a new leader and the loss of a third, with ten addresses on each node (default 100 nodes)
+           Drcm.Bench slow-member                  what a voter with a slow disk, a bad link or a pause costs the others; needs strace
+           Drcm.Bench events [--events N]          memory of the daemons over many events (default 1000000)
            Drcm.Bench witness [--seconds N]        processor time, memory and traffic of a witness of two nodes
            Drcm.Bench hot-functions [--seconds N]  what idle daemons run, for src/Drcm.Node/hot-functions.txt; needs perf, and DRCM_PROGRAMS compiled by make (default 300 s)
            Drcm.Bench log [--etcd] [--rounds N]    throughput and latency of three members of the log, with --etcd beside three of etcd (default 3 rounds)
@@ -25,6 +28,7 @@ const string usage = """
            Drcm.Bench sight [--resources N]        a scrape of /metrics with many resources (default 1000), and an event's way to those who follow
            Drcm.Bench plan [--nodes N]             what a look ahead costs, with 100 resources on each node (default 100 nodes)
            Drcm.Bench audit [--events N]           a year's events into state, into audit.db, and asked for again (default 1000000)
+           Drcm.Bench compare OLD NEW BENCHMARK…   that benchmark with the programs in two folders, in turn, three times
 
     All but audit, plan, sight and the ones of the log need root: three hosts in network namespaces, as the tests use them.
     """;
@@ -33,6 +37,8 @@ if (args is [DrcmMember.Verb, .. var member])
 {
     return await DrcmMember.RunAsync(member);
 }
+
+if (args is ["compare", var old, var changed, _, ..]) return await Comparison.RunAsync([old, changed], args[3..]);
 
 await using var ownRun = await TestRun.BeginAsync(CancellationToken.None, isMeasured: true);
 if (args is ["takeover", "--addresses", var many, ..])
@@ -84,6 +90,15 @@ switch (words[0])
         return 0;
     case "idle":
         await IdleBench.RunAsync(TimeSpan.FromSeconds(count ?? IdleBench.SecondsDefault));
+        return 0;
+    case "scale" when count is null or (>= ClusterConfiguration.Nodes and <= TestNetwork.HostsMax):
+        await ScaleBench.RunAsync(count ?? ScaleBench.NodesDefault);
+        return 0;
+    case "slow-member":
+        await SlowMemberBench.RunAsync();
+        return 0;
+    case "events":
+        await EventsBench.RunAsync(count ?? EventsBench.EventsDefault);
         return 0;
     case "hot-functions":
         await HotFunctions.RunAsync(TimeSpan.FromSeconds(count ?? HotFunctions.SecondsDefault));

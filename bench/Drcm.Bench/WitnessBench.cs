@@ -21,16 +21,16 @@ internal static class WitnessBench
         await Task.Delay(WarmUp);
         var guard = await witness.Host.RunAsync(["pgrep", "-f", "drcmd guard"], none);
         if (guard.Output.Trim().Length > 0) throw new InvalidOperationException("the witness has a guard, which is not measured here");
-        var before = IdleBench.ProcessorSeconds(witness.ProcessId);
+        var before = ProcessCost.Of(witness.ProcessId).Seconds;
         var traffic = await TrafficAsync(witness);
         var started = cluster.Network.Now;
         await Task.Delay(time);
         var elapsed = (cluster.Network.Now - started).TotalSeconds;
-        var share = (IdleBench.ProcessorSeconds(witness.ProcessId) - before) / elapsed * 100;
+        var share = (ProcessCost.Of(witness.ProcessId).Seconds - before) / elapsed * 100;
         var after = await TrafficAsync(witness);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{share:0.00} % of a core, {IdleBench.MiB(witness.ProcessId, "VmRSS:"):0.0} MiB resident, {IdleBench.MiB(witness.ProcessId, "RssAnon:"):0.0} of them its own"));
+            $"{share:0.00} % of a core, {ProcessCost.MiB(witness.ProcessId, "Rss"):0.0} MiB resident, {ProcessCost.MiB(witness.ProcessId, "Anonymous"):0.0} of them its own"));
         var leader = await cluster.LeaderAsync(none);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,

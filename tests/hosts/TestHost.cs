@@ -125,9 +125,9 @@ public sealed class TestHost : IAsyncDisposable
     public Task CutLinkAsync(LinkDirection direction, CancellationToken cancellationToken) =>
         _network.CutAsync(this, direction, cancellationToken);
 
-    /// <summary>The switch drops this percentage of the host's frames in each direction. 0 ends the loss.</summary>
-    public Task LoseFramesAsync(int percent, CancellationToken cancellationToken) =>
-        _network.LoseAsync(this, percent, cancellationToken);
+    /// <summary>The switch drops this percentage of the host's frames in each given direction. 0 ends the loss.</summary>
+    public Task LoseFramesAsync(int percent, CancellationToken cancellationToken, LinkDirection direction = LinkDirection.Both) =>
+        _network.LoseAsync(this, percent, direction, cancellationToken);
 
     /// <summary>Ends every cut, partition and loss that affects this host.</summary>
     public Task RestoreLinkAsync(CancellationToken cancellationToken) => _network.RestoreAsync(this, cancellationToken);

@@ -60,16 +60,14 @@ public sealed partial class TestNetwork
         return ApplyRulesAsync(cancellationToken);
     }
 
-    internal Task LoseAsync(TestHost host, int percent, CancellationToken cancellationToken)
+    internal Task LoseAsync(TestHost host, int percent, LinkDirection direction, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(percent, 100);
         ArgumentOutOfRangeException.ThrowIfNegative(percent);
         _rules.RemoveWhere(r => r.Contains($" {host.Port} numgen", StringComparison.Ordinal));
-        if (percent > 0)
-        {
-            _rules.Add($"iifname {host.Port} numgen random mod 100 <= {percent - 1} drop");
-            _rules.Add($"oifname {host.Port} numgen random mod 100 <= {percent - 1} drop");
-        }
+        var some = $"{host.Port} numgen random mod 100 <= {percent - 1} drop";
+        if (percent > 0 && direction != LinkDirection.ToHost) _rules.Add($"iifname {some}");
+        if (percent > 0 && direction != LinkDirection.FromHost) _rules.Add($"oifname {some}");
         return ApplyRulesAsync(cancellationToken);
     }
 

@@ -6,8 +6,9 @@ namespace Drcm.TestHosts;
 /// Several networks can exist at once, with the same addresses. Not thread-safe for faults of one network.</summary>
 public sealed partial class TestNetwork : IAsyncDisposable
 {
-    /// <summary>Limited by the addresses .11 to .99; the rest of the /24 is free for floating addresses.</summary>
-    public const int HostsMax = 89;
+    /// <summary>Hosts have the addresses from .11 on. With more than 89 of them, floating addresses have to be of
+    /// <see cref="ManyNetwork"/>.</summary>
+    public const int HostsMax = 100;
 
     private const string Bridge = "br0";
 
@@ -107,13 +108,22 @@ public sealed partial class TestNetwork : IAsyncDisposable
     public Task ForwardOnAsync(TestHost sender, int processor, CancellationToken cancellationToken) =>
         Tool.MustAsync(["ip", "netns", "exec", _switch, "sh", "-c", $"echo {1 << processor:x} > /sys/class/net/{sender.Port}/queues/rx-0/rps_cpus"], "", cancellationToken);
 
+    /// <summary>Tells every host the hardware addresses of the others, until its next loss of power. All namespaces
+    /// share one table of learnt neighbours, which holds 1,024 of them by default; real hosts have one each.</summary>
+    public async Task IntroduceAsync(CancellationToken cancellationToken)
+    {
+        string[] all = [.. Hosts.Select(h => $"neigh replace {h.Address} lladdr {MacOf(10 + h.Number)} dev eth0")];
+        foreach (var host in Hosts) await Tool.IpAsync(host.Netns, cancellationToken, all);
+    }
+
+    private static string MacOf(int number) => $"02:00:00:88:00:{number:x2}";
+
     /// <summary>Connects <paramref name="netns"/> to the switch with a cable, whose end in the namespace is eth0.</summary>
     internal async Task PlugAsync(string netns, string port, int number, CancellationToken cancellationToken)
     {
-        var mac = $"02:00:00:88:00:{number:x2}";
         await Tool.IpAsync(
             _switch, cancellationToken,
-            $"link add {port} type veth peer name eth0 address {mac} netns {netns}",
+            $"link add {port} type veth peer name eth0 address {MacOf(number)} netns {netns}",
             $"link set {port} master {Bridge}", $"link set {port} up");
         await Tool.IpAsync(
             netns, cancellationToken,

@@ -38,18 +38,12 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
         int hosts = ClusterConfiguration.Nodes, int spoolMiB = 0, IReadOnlyList<string>? environment = null, bool isPair = false, string site = "",
         Func<int, string>? program = null)
     {
-        var network = await TestNetwork.CreateAsync(hosts, cancellationToken, spoolMiB, isPair);
-        var cluster = new ClusterOfHosts(network, timing);
+        var cluster = await CreateAsync(timing, configuration, hosts, cancellationToken, spoolMiB, isPair);
         foreach (var daemon in cluster.Daemons)
         {
             daemon.Environment = environment ?? [];
             if (program is not null) daemon.Program = program(daemon.Host.Number);
-        }
-        var key = RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);
-        foreach (var host in network.Hosts)
-        {
-            HostFiles.Write(host, configuration, key);
-            prepare(host);
+            prepare(daemon.Host);
         }
         foreach (var daemon in cluster.Daemons)
         {
@@ -57,6 +51,17 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
             await daemon.StartAsync(cancellationToken);
         }
         return cluster;
+    }
+
+    /// <summary>Hosts that are on and have their files. No daemon runs yet.</summary>
+    public static async Task<ClusterOfHosts> CreateAsync(
+        ClusterTiming timing, string configuration, int hosts, CancellationToken cancellationToken, int spoolMiB = 0,
+        bool isPair = false)
+    {
+        var network = await TestNetwork.CreateAsync(hosts, cancellationToken, spoolMiB, isPair);
+        var key = RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);
+        foreach (var host in network.Hosts) HostFiles.Write(host, configuration, key);
+        return new ClusterOfHosts(network, timing);
     }
 
     public HostDaemon DaemonOf(string name) => Daemons.First(d => d.Name == name);

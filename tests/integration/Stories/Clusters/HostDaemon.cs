@@ -26,6 +26,9 @@ internal sealed class HostDaemon(TestHost host)
     /// <summary>Further environment variables of the daemon, as <c>NAME=value</c>.</summary>
     public IReadOnlyList<string> Environment { get; set; } = [];
 
+    /// <summary>As for nice(1), from the next start on.</summary>
+    public int Niceness { get; set; } = -10;
+
     public ControlClient Control { get; } = new(Path.Combine(host.RunDirectory, ControlProtocol.SocketName));
 
     /// <summary>Path of the drcmd to start, which may be of another release. A change applies from the next start on.</summary>
@@ -38,7 +41,7 @@ internal sealed class HostDaemon(TestHost host)
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _process = await host.StartAsync(
-            ["env", "DOTNET_EnableDiagnostics=0", $"DOTNET_ROOT={DotnetRoot}", .. Environment, "nice", "-n", "-10", Program, "--config", "/etc/drcm/cm.cfg"],
+            ["env", "DOTNET_EnableDiagnostics=0", $"DOTNET_ROOT={DotnetRoot}", .. Environment, "nice", "-n", $"{Niceness}", Program, "--config", "/etc/drcm/cm.cfg"],
             cancellationToken);
     }
 

@@ -1,0 +1,59 @@
+using System.Diagnostics;
+using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine.Control;
+
+namespace Drcm.Bench;
+
+/// <summary>Real daemons of a <see cref="RingConfiguration"/>. It asks only one of them for its status, and not often:
+/// with a hundred nodes, the questions would otherwise cost more than what is measured.</summary>
+internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
+{
+    private const int Voters = 5;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(100);
+
+    public ImmutableArray<HostDaemon> Daemons => hosts.Daemons;
+
+    public ClusterOfHosts Hosts => hosts;
+
+    /// <summary>The hosts are on, and no daemon runs yet.</summary>
+    public static async Task<RingCluster> CreateAsync(int nodes, int addresses)
+    {
+        var hosts = await ClusterOfHosts.CreateAsync(
+            ClusterTiming.Default, RingConfiguration.Text(nodes, addresses), nodes, CancellationToken.None);
+        await hosts.Network.IntroduceAsync(CancellationToken.None);
+        // On real hosts, the voters do not share their processors with the other nodes.
+        foreach (var other in hosts.Daemons.Skip(Voters)) other.Niceness = 0;
+        return new RingCluster(hosts);
+    }
+
+    /// <summary>Returns when everything runs at home.</summary>
+    public Task<ClusterStatus> SettleAsync() => UntilAsync(Daemons[0], ClusterOfHosts.IsAtHome);
+
+    /// <summary>Meanwhile it starts daemons that do not run, as their systemd unit would.</summary>
+    /// <param name="spared">A daemon that is not started.</param>
+    /// <exception cref="TimeoutException">The condition is not reached.</exception>
+    public async Task<ClusterStatus> UntilAsync(HostDaemon by, Func<ClusterStatus, bool> condition, HostDaemon? spared = null)
+    {
+        var (began, none) = (Stopwatch.GetTimestamp(), CancellationToken.None);
+        while (true)
+        {
+            foreach (var daemon in Daemons.Where(d => d != spared && d is { Host.IsOn: true, IsRunning: false }))
+                await daemon.StartAsync(none);
+            var status = await ClusterOfHosts.AttendAsync(by, none);
+            if (status is not null && condition(status)) return status;
+            if (Stopwatch.GetElapsedTime(began) > Patience) throw new TimeoutException(Tell(by, status));
+            await Task.Delay(TimeSpan.FromMilliseconds(3 * Daemons.Length), none);
+        }
+    }
+
+    public ValueTask DisposeAsync() => hosts.DisposeAsync();
+
+    private static string Tell(HostDaemon by, ClusterStatus? status) => string.Join('\n',
+    [
+        $"not within {Patience.TotalSeconds} s; {by.Name} {by.Standing}, leader {status?.Cluster.Leader}",
+        .. status?.Nodes.CountBy(n => n.Status).Select(c => $"{c.Value} nodes {c.Key}") ?? [],
+        .. status?.Slots.CountBy(s => s.Phase).Select(c => $"{c.Value} resources {c.Key}") ?? [],
+        .. by.LastLines(30),
+    ]);
+}
