@@ -11,6 +11,7 @@ internal static class CopiesProgram
 
     private const string Usage = """
         Usage: Drcm.Chaos postgres [--minutes M] [--seed N]
+               Drcm.Chaos postgres --cuts N
 
         PostgreSQL with a copy on each of three hosts, without a shared disk. Random faults hit one host after the other: power, cable, frozen and killed processes, full disks;
         in between the primary moves, and sync changes. Four clients commit numbered rows all the time: one through the floating address, and one on each host as soon as
@@ -18,6 +19,7 @@ internal static class CopiesProgram
 
           --minutes M   default 10
           --seed N      of the faults (default: another one each time; it is printed)
+          --cuts N      no random faults: the primary loses its power N times
 
         Exit code: 0 every acknowledged row is there; 1 not so, or a copy did not return; 2 usage, no root or no PostgreSQL.
         """;
@@ -25,20 +27,24 @@ internal static class CopiesProgram
     public static async Task<int> RunAsync(ReadOnlyMemory<string> args, CancellationToken cancellationToken)
     {
         var (time, seed) = (TimeSpan.FromMinutes(10), Environment.TickCount & 0xffffff);
+        var cuts = 0;
         for (var i = 0; i < args.Length; i++)
         {
             if (args.Span[i] == "--minutes" && ++i < args.Length && double.TryParse(args.Span[i], CultureInfo.InvariantCulture, out var minutes) && minutes is > 0 and <= MinutesMax)
                 time = TimeSpan.FromMinutes(minutes);
             else if (args.Span[i] == "--seed" && ++i < args.Length && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var given))
                 seed = given;
+            else if (args.Span[i] == "--cuts" && ++i < args.Length && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var many) && many > 0)
+                cuts = many;
             else return await RefuseAsync(Usage);
         }
         if (TestNetwork.WhyUnavailable + PostgresProgram.WhyUnavailable is { Length: > 0 } why) return await RefuseAsync(why);
         await using var run = await TestRun.BeginAsync(cancellationToken);
-        await Console.Error.WriteLineAsync($"seed {seed}");
+        if (cuts == 0) await Console.Error.WriteLineAsync($"seed {seed}");
         try
         {
-            var report = await CopiesRun.RunAsync(time, new Random(seed), Console.Error.WriteLine, cancellationToken);
+            var report = cuts > 0 ? await CopiesRun.RunAsync(cuts, moves: 0, cancellationToken)
+                : await CopiesRun.RunAsync(time, new Random(seed), Console.Error.WriteLine, cancellationToken);
             Console.WriteLine($"{report.Acknowledged} rows acknowledged, {report.Lost.Count} of them lost");
             return report.Lost.Count == 0 ? 0 : 1;
         }

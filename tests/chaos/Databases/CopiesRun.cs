@@ -96,7 +96,7 @@ public sealed class CopiesRun : IAsyncDisposable
                 await faults.InjectAsync(fault, daemon, cancellationToken);
                 await Task.Delay(TimeSpan.FromSeconds(1 + (4 * random.NextDouble())), cancellationToken);
                 await faults.HealAsync(daemon, cancellationToken);
-                await UntilAsync("the next row", () => Task.FromResult(_writer.Newest!.At > _cluster.Network.Now - LookInterval * 100), cancellationToken);
+                await UntilAsync($"the next row after {fault} on {daemon.Name}", () => IsWrittenToAsync(faults, cancellationToken), cancellationToken);
                 progress($"{since.TotalSeconds,5:0} s  {fault,-18} {daemon.Name}{(newest.Host == daemon.Name ? " (primary)" : "")}, now {_writer.Newest!.Host}");
             }
             await UntilAsync("all copies are back", () => AreAllBackAsync(faults, cancellationToken), cancellationToken);
@@ -147,6 +147,13 @@ public sealed class CopiesRun : IAsyncDisposable
 
     private static async Task<DatabaseLine?> LineOfAsync(HostDaemon daemon, CancellationToken cancellationToken) =>
         (await ClusterOfHosts.TryStatusAsync(daemon, cancellationToken))?.Databases.SingleOrDefault();
+
+    /// <summary>With <c>sync=always</c>, commits may wait for a standby whose daemon has to be started again.</summary>
+    private async Task<bool> IsWrittenToAsync(CopyFaults faults, CancellationToken cancellationToken)
+    {
+        await faults.KeepRunningAsync(cancellationToken);
+        return _writer.Newest!.At > _cluster.Network.Now - TimeSpan.FromSeconds(1);
+    }
 
     private async Task<bool> AreAllBackAsync(CopyFaults faults, CancellationToken cancellationToken)
     {
