@@ -124,6 +124,8 @@ install_on 2
 wait "$first"
 version=$(on 1 sed -En 's/^version: ([0-9.]+).*/\1/p' /proc/drbd)
 until_true "$patience" "both hosts have joined" prints 'node\.up.*node\.up.*node\.up' witness events tail -n 100
+# The first handshakes of an emulated host may take longer than they are allowed to.
+until_true "$patience" "the hosts can ask each other" on 1 drcm drbd init r0 --disk /dev/vdb --nodes h1,h2 --dry-run
 on 1 drcm drbd init r0 --disk /dev/vdb --nodes h1,h2 --yes >&2
 for k in 1 2; do
     on $k sh -ec 'sed -i "/^common/,/^}/s/^\s*disk {/& c-min-rate 20M;/" /etc/drbd.d/global_common.conf; drbdadm adjust r0; sync'

@@ -1,45 +1,14 @@
 #!/usr/bin/env bash
 # first-month.sh PACKAGE.deb: the jobs of a site's first month, with the cm.cfg of README and the commands of README and
 # docs/howto.md as they stand there. It prints each command with its answer, and fails if one has not the effect that
-# the manual describes. The four hosts (see common.sh) have nginx and PostgreSQL.
-# Their program also knows: ip K | install K DEB | reboot K | start K --wipe.
+# the manual describes. The four hosts (see manual.sh) have nginx and PostgreSQL.
 set -euo pipefail
 package=$(readlink -f "${1:?first-month.sh PACKAGE.deb}")
-root=$(readlink -f "$(dirname "$0")/../..")
-# shellcheck source=packaging/trials/common.sh
-. "$root/packaging/trials/common.sh"
+# shellcheck source=packaging/trials/manual.sh
+. "$(dirname "$0")/manual.sh"
 
-patience=90
-
-job() { printf '\n## %s\n' "$*"; }
-
-# typed K LINE [PATTERN] [CODES]: root types the line on host K. Its answer matches PATTERN, its exit code one of CODES.
-typed() {
-    local answer code=0
-    printf '\nn%s$ %s\n' "$1" "$2"
-    answer=$(on "$1" bash -c "cd /root; $2" 2>&1 </dev/null) || code=$?
-    [[ -z $answer ]] || printf '%s\n' "$answer"
-    [[ $code = ["${4:-0}"] ]] || fail "exit code $code: $2"
-    [[ $answer =~ ${3:-.*} ]] || fail "the answer lacks '$3': $2"
-}
-
-# copy FROM TO FILE...: what scp -rp does with these files of /etc/drcm.
-copy() { on "$1" tar -C /etc/drcm -c "${@:3}" | on "$2" tar -C /etc/drcm -x; }
-# edit K FILE EXPRESSION...: what an editor does.
-edit() { on "$1" sed -i -E "$(printf '%s\n' "${@:3}")" "$2"; }
-
-is_on() { prints "\"slot\":\"$1@[^\"]*\",[^}]*\"owner\":\"$2\",\"phase\":\"started\"" on 3 drcm status --json; }
-until_on() { until_true $patience "$1 runs on $2" is_on "$@"; }
-until_healthy() { until_true $patience "health" on 3 drcm status --check; }
 until_up() { until_true $patience "$1 is up" prints "$1 +[^ ]+ +[^ ]+ +up " on 3 drcm status; }
-until_served_by() { until_true $patience "clients reach $1" prints "^$1\$" "$hosts" client curl -fsm 1 "http://$net.50/"; }
 sql() { "$hosts" client psql "host=$net.52 user=shop password=shop dbname=postgres connect_timeout=2" -Atc "$1"; }
-
-install_on() {
-    "$hosts" push "$1" "$package" /root/drcm_2.0.0_amd64.deb
-    typed "$1" 'apt-get install ./drcm_2.0.0_amd64.deb >/dev/null'
-    on "$1" sh -c "echo n$1 >/var/www/html/index.html"
-}
 
 # Begins a change as the manual does: with a copy of the file.
 change() {
@@ -51,13 +20,10 @@ change() {
 }
 
 "$hosts" up 4 >&2
-net=$("$hosts" ip 1)
-net=${net%.*}
 version=$(on 1 ls /usr/lib/postgresql)
 
 job Install
-sed -n '/^\[CM_SERVER\]/,/^```/p' "$root/README.md" | sed "/^\`\`\`/d; s/192\.168\.10\./$net./
-    s/alpha.example.com/$(on 1 uname -n)/; s/beta.example.com/$(on 2 uname -n)/; s/gamma.example.com/$(on 3 uname -n)/" >"$work/cm.cfg"
+shown README.md "A first configuration" >"$work/cm.cfg"
 for k in 1 2 3; do
     install_on $k
     "$hosts" push $k "$work/cm.cfg" /etc/drcm/cm.cfg
