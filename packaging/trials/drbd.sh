@@ -143,6 +143,10 @@ takeover=$(witness events tail -n 30 | grep -E 'node\.down|disk\.outdated|resour
 power_on
 row "power cut, and return with a resynchronisation"
 
+# Cut off from the leader as well, h1 could not write alone, and h2 would take over: that is the next fault.
+if prints 'leader h2' witness status; then on 2 /usr/lib/drcm/renew; fi
+until_said 'leader (h1|witness)'
+until_true "$patience" "health with another leader" healthy
 "$hosts" cut 1
 until_said 'h2.*(outdated|lacks)'
 until_writes 1

@@ -58,8 +58,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
             return $"{setup.File} cannot be written: {e.Message}";
         }
         _created = run;
-        // Not forced: DRBD itself refuses a disk with data.
-        return await DoAsync(["drbdadm", "create-md", setup.Name], cancellationToken)
+        return await DoAsync(MetadataCommand(setup.Name, await VersionAsync(cancellationToken)), cancellationToken)
             ?? await DoAsync(["drbdadm", "up", setup.Name], cancellationToken)
             ?? (Directory.Exists("/run/systemd/system") ? await DoAsync(["systemctl", "enable", "drbd"], cancellationToken) : null)
             ?? "";
@@ -102,6 +101,14 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         var state = await programs.StateAsync(setup.Name, cancellationToken);
         return new DiskHost(Node, "") { IsDone = state?.IsWhole == true, Synchronised = state?.ToReport(setup.Name, default).Synchronised ?? 0 };
     }
+
+    /// <summary>Not forced: DRBD itself refuses a disk with data.</summary>
+    /// <remarks>
+    /// With metadata for one peer, a secondary of DRBD 9 keeps its activity log in memory only, and a promotion does not write it.
+    /// What that host then writes alone can be missing from the resynchronisation after its crash.
+    /// </remarks>
+    internal static ImmutableArray<string> MetadataCommand(string name, int version) =>
+        version >= 9 ? ["drbdadm", "create-md", "--max-peers=2", name] : ["drbdadm", "create-md", name];
 
     private static string Undoing(DrbdSetup setup, string disk) =>
         $"to begin again, run there: drbdadm down {setup.Name}; wipefs --all {ShellWords.Quoted(disk)}; rm {setup.File}";
