@@ -7,6 +7,12 @@ internal static class CopiedDatabase
 
     private const string AsOwner = $"setpriv --reuid={PostgresProgram.Account} --regid={PostgresProgram.Account} --init-groups";
 
+    /// <summary>Prints what the processes of PostgreSQL do, and the end of its logs.</summary>
+    public const string Look = """
+        ps -u postgres -o args= | sed 's/([0-9]*)//; s/waiting for .*/waiting/' | sort | uniq -c
+        find /var/copied -name '*.log' -exec sh -c 'grep -v "the database system is" "$1" | tail -n 40' - {} ';'
+        """;
+
     /// <summary>Run on each host after it has booted. Each host has a PostgreSQL of its own at first, which runs; only that of the first host has a table.</summary>
     public static string Site => $$"""
         cd /

@@ -225,9 +225,17 @@ public sealed class CopiesRun : IAsyncDisposable
         var since = _cluster.Network.Now;
         while (!await condition())
         {
-            if (_cluster.Network.Now - since > TimeSpan.FromSeconds(60)) throw new TimeoutException(await _cluster.TellAsync($"not in time: {what}", cancellationToken));
+            if (_cluster.Network.Now - since > TimeSpan.FromSeconds(60)) throw new TimeoutException(await TellAsync(what, cancellationToken));
             await Task.Delay(LookInterval, cancellationToken);
         }
+    }
+
+    private async Task<string> TellAsync(string what, CancellationToken cancellationToken)
+    {
+        var text = await _cluster.TellAsync($"not in time: {what}", cancellationToken);
+        foreach (var daemon in _cluster.Daemons.Where(d => d.Host.IsOn))
+            text += $"== PostgreSQL on {daemon.Name}\n{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
+        return text;
     }
 
     private static string Configuration(string sync, string lastNode) => $"""

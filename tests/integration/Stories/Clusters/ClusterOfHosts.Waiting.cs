@@ -121,5 +121,10 @@ internal sealed partial class ClusterOfHosts
         if (cluster.Pair is { } pair) text.Append($"  {pair}\n");
         foreach (var node in status.Nodes) text.Append($"  {node.Name} {node.Status} {node.Standby} heard {node.HeardMs} ms: {node.Reason}\n");
         foreach (var slot in status.Slots) text.Append($"  {slot.Slot} {slot.Phase} on {slot.Owner}: {slot.Reason} {slot.LastFailure}\n");
+        foreach (var database in status.Databases)
+        {
+            text.Append($"  {database.Database} on {database.Primary}, needs {database.Needed}, in force {database.IsListInForce}: {database.WhyNoPrimary} {database.WhyNoSuccessor}\n");
+            foreach (var copy in database.Copies) text.Append($"    {copy}\n");
+        }
     }
 }

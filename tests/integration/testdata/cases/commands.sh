@@ -77,7 +77,7 @@ with_daemon() {
 installed() { grep -r . /etc/cron.d | sed 's, [^ ]*/drcmd cron-exec [^ ]*, drcmd cron-exec,' | sort; }
 
 # demo FILE: the demonstration with the nodes and resources of FILE.
-demo() { drcm demo --config "$1" >/run/demo.log 2>&1; echo "exit code $?"; }
+demo() { drcm demo --config "$1" >/run/demo.log 2>&1; local code=$?; [ "$code" = 0 ] || cat /run/demo.log; echo "exit code $code"; }
 
 # list FILE: the installed script reads it. Its folder has a random name. What it prints about a push is left out, because it comes before or after what rsync prints.
 list() { bash lists/try.sh "$1" | sed 's,/[^ ]*/my_cluster_conf/,,g; / replicated to /d'; }
