@@ -76,8 +76,15 @@ with_daemon() {
 # installed: the lines in /etc/cron.d.
 installed() { grep -r . /etc/cron.d | sed 's, [^ ]*/drcmd cron-exec [^ ]*, drcmd cron-exec,' | sort; }
 
-# demo FILE: the demonstration with the nodes and resources of FILE.
-demo() { drcm demo --config "$1" >/run/demo.log 2>&1; local code=$?; [ "$code" = 0 ] || cat /run/demo.log; echo "exit code $code"; }
+# demo FILE: the demonstration with the nodes and resources of FILE. Its timing allows for the tests that run at the same time:
+# a daemon that stands still until its lease ends is killed by its guard.
+demo() {
+    sed '/^\[CM_SERVER\]/a keep_alive_interval_ms = 200\ndead_node_count = 30' "$1" >/run/demo.cfg
+    drcm demo --config /run/demo.cfg >/run/demo.log 2>&1
+    local code=$?
+    [ "$code" = 0 ] || cat /run/demo.log
+    echo "exit code $code"
+}
 
 # list FILE: the installed script reads it. Its folder has a random name. What it prints about a push is left out, because it comes before or after what rsync prints.
 list() { bash lists/try.sh "$1" | sed 's,/[^ ]*/my_cluster_conf/,,g; / replicated to /d'; }
