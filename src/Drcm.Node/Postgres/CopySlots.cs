@@ -38,7 +38,15 @@ internal sealed class CopySlots
     /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
     public static async Task PrepareAsync(DatabaseSession session, string slot, CancellationToken cancellationToken)
     {
-        foreach (var statement in (string[])[Free, RemoveLost, Create]) _ = await session.AskAsync(statement, cancellationToken, slot);
+        _ = await session.AskAsync(Free, cancellationToken, slot);
+        await KeepAsync(session, slot, cancellationToken);
+    }
+
+    /// <summary>Makes the slot again if it is gone, and leaves its connection alone.</summary>
+    /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
+    public static async Task KeepAsync(DatabaseSession session, string slot, CancellationToken cancellationToken)
+    {
+        foreach (var statement in (string[])[RemoveLost, Create]) _ = await session.AskAsync(statement, cancellationToken, slot);
     }
 
     /// <summary>Removes the slots of copies that have left the list. A standby makes its slot just before it connects, so only one that

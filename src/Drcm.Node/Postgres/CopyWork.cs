@@ -144,11 +144,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
             }
         }
         site.Memory.Follow(order.Loss);
-        if (_server.Running is null)
-        {
-            new StandbyStream(site, _settings).Write(primary);
-            await _server.StartAsync(cancellationToken);
-        }
+        if (_server.Running is null) await new StandbyStream(site, _settings).StartAsync(primary, _server, cancellationToken);
         await StreamAsync(order, cancellationToken);
         Trouble = "";
         way.Complete();
@@ -174,8 +170,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
             Progress = Progress with { Followed = null, IsReturning = true };
             await new CopyReturn(site, _server, part => Copied = part).ReplaceAsync(primary, cancellationToken);
-            stream.Write(primary);
-            await _server.StartAsync(cancellationToken);
+            await stream.StartAsync(primary, _server, cancellationToken);
         }
     }
 

@@ -11,6 +11,8 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     /// <summary>A receiver tries to connect ten times a second.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan SlotInterval = TimeSpan.FromSeconds(1);
+
     /// <summary>Where the receiver continues, once the WAL on the own disk is replayed.</summary>
     private const string Position = """
         select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) from pg_stat_activity
@@ -26,12 +28,18 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
 
     private string Slot => CopySlots.Of(site.Memory.Memory.Name);
 
-    /// <summary>Stores that the server follows that primary, for its next start.</summary>
-    /// <exception cref="IOException">Not stored.</exception>
-    public void Write(PrimaryAddress primary)
+    /// <summary>Starts the server as a standby of that primary. A rewound copy accepts no session before it has received WAL, so
+    /// it needs its slot during the start.</summary>
+    /// <exception cref="DatabaseException">It did not start.</exception>
+    public async Task StartAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
     {
-        if (site.LacksSlot) site.Memory.TakeSlot();
-        settings.Write(primary.ConnInfo(site.Memory.Memory.Name), SyncList.Closed, Slot);
+        Write(primary);
+        await AskForSlotAsync(primary, CopySlots.PrepareAsync, cancellationToken);
+        var start = server.StartAsync(cancellationToken);
+        // The primary removes a slot that stays unused while a slow start replays its own WAL.
+        while (await Task.WhenAny(start, Task.Delay(SlotInterval, CancellationToken.None)) != start)
+            await AskForSlotAsync(primary, CopySlots.KeepAsync, cancellationToken);
+        await start;
     }
 
     /// <summary>Has the server follow that primary.</summary>
@@ -39,7 +47,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     public async Task ConnectAsync(PrimaryAddress primary, LocalSession local, CancellationToken cancellationToken)
     {
         Write(primary);
-        if (Slot.Length > 0) await PrepareSlotAsync(primary, cancellationToken);
+        await AskForSlotAsync(primary, CopySlots.PrepareAsync, cancellationToken);
         await DatabaseSettings.ReloadAsync(await local.GetAsync(), cancellationToken);
     }
 
@@ -65,16 +73,24 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         }
     }
 
-    private async Task PrepareSlotAsync(PrimaryAddress primary, CancellationToken cancellationToken)
+    private void Write(PrimaryAddress primary)
     {
+        if (site.LacksSlot) site.Memory.TakeSlot();
+        settings.Write(primary.ConnInfo(site.Memory.Memory.Name), SyncList.Closed, Slot);
+    }
+
+    private async Task AskForSlotAsync(
+        PrimaryAddress primary, Func<DatabaseSession, string, CancellationToken, Task> ask, CancellationToken cancellationToken)
+    {
+        if (Slot.Length == 0) return;
         try
         {
             await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
-            await CopySlots.PrepareAsync(session, Slot, cancellationToken);
+            await ask(session, Slot, cancellationToken);
         }
-        catch (DatabaseException)
+        catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
-            // It is repeated until the standby receives, and says why it does not.
+            // It is repeated until the standby receives, and says why it does not. The next step notices a cancellation.
         }
     }
 
