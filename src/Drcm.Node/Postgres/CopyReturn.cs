@@ -43,6 +43,7 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Action<do
             {
                 await rewind.RunAsync(primary, cancellationToken);
                 site.Memory.Forget();
+                new RewindMark(site.Files).Set(history[^1].At);
                 return;
             }
             catch (DatabaseException e)
@@ -62,7 +63,9 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Action<do
         await _backup.CopyAsync(primary, progress, cancellationToken);
         await server.StopAtOnceAsync();
         site.Memory.Replace();
-        if (await _backup.UseAsync(isKept) is { } kept)
+        var kept = await _backup.UseAsync(isKept);
+        new RewindMark(site.Files).Remove();
+        if (kept is not null)
             site.Notice($"{site.Database}: the former data of this node stays in {kept} for {KeptData.Age.TotalDays:0} days");
     }
 

@@ -38,6 +38,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     private readonly DatabaseServer _server = new(site.Files);
     private readonly DatabaseSettings _settings = new(site.Files, site.Nodes);
     private readonly CopySlots _slots = new();
+    private readonly RewindMark _rewound = new(site.Files);
 
     /// <summary>Set before a promotion, because the server may have become a primary although an answer is
     /// missing.</summary>
@@ -132,6 +133,12 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
             Progress = Progress with { IsReturning = true };
             await way.ReplaceAsync(primary, cancellationToken);
         }
+        else if (_rewound.IsSet)
+        {
+            Progress = Progress with { IsReturning = true };
+            // Its first start was interrupted. The WAL that it needs may be in the history of no later promotion.
+            await (_rewound.IsFor(order.Entry) ? _server.StopAtOnceAsync() : way.ReplaceAsync(primary, cancellationToken, IsGivenUp(order)));
+        }
         else if (!way.IsNew)
         {
             var end = await ReachSilenceAsync(cancellationToken);
@@ -145,6 +152,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
         }
         site.Memory.Follow(order.Loss);
         if (_server.Running is null) await new StandbyStream(site, _settings).StartAsync(primary, _server, cancellationToken);
+        _rewound.Remove();
         await StreamAsync(order, cancellationToken);
         Trouble = "";
         way.Complete();
@@ -200,6 +208,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
         if (_server.Running is null) await _server.StartAsync(cancellationToken);
         var end = await new StandbySilence(site.Files)
             .ReachAsync(_server.Running!, await local.GetAsync(), cancellationToken);
+        _rewound.Remove();
         // Somebody has restored a backup.
         if (end < site.Memory.Memory.Known) site.Memory.ReplaceRestored();
         return end;

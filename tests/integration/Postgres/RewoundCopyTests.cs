@@ -1,0 +1,90 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Databases;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Postgres;
+
+/// <summary>A copy that is rewound while the primary writes needs WAL from there before it accepts a session.</summary>
+public sealed class RewoundCopyTests
+{
+    private const string TakeAllSlots = """
+        select count(pg_create_physical_replication_slot('other' || i)) from generate_series(1, current_setting('max_replication_slots')::int) i
+        """;
+
+    private const string FreeAllSlots = "select count(pg_drop_replication_slot(slot_name)) from pg_replication_slots";
+
+    private static readonly NodeId Former = DatabaseTrio.Names[0];
+    private static readonly NodeId Primary = DatabaseTrio.Names[1];
+
+    [Fact]
+    public async Task Start_NeedsASlot_StreamsThroughIt()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await DivergeAsync(trio);
+
+        trio.Boot(Former);
+        var back = await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming);
+
+        Assert.True(CopyName.HasSlot(back.Copy));
+        Assert.Equal("1", await trio[Primary].Database.AskAsync("select count(*) from pg_replication_slots where active"));
+    }
+
+    [Fact]
+    public async Task Start_EndedByAPowerCut_BeginsAgainWithTheSameData()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var rewound = await StallInTheStartAsync(trio);
+
+        await trio.CutAsync(Former);
+        await trio[Primary].Database.AskAsync(FreeAllSlots);
+        trio.Boot(Former);
+
+        Assert.Equal(rewound, (await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming)).Copy);
+    }
+
+    [Fact]
+    public async Task Start_AnotherPromotionComesFirst_CopiesAllData()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var rewound = await StallInTheStartAsync(trio);
+
+        trio.PromoteTo(Primary, (await trio.StopAsync(Primary)).End, SyncList.Nobody);
+        await trio.UntilAsync(Primary, r => r.IsInForce && r.Used == trio.State.Last.At);
+        await trio[Primary].Database.AskAsync(FreeAllSlots);
+
+        Assert.NotEqual(rewound, (await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming)).Copy);
+    }
+
+    /// <summary>The first node is off, and has WAL that the new primary lacks.</summary>
+    private static async Task DivergeAsync(DatabaseTrio trio)
+    {
+        await trio[Former].Database.AskAsync("create table t (i int)");
+        await trio[Primary].Database.UntilAsync("select count(*) from pg_tables where tablename = 't'", "1");
+        foreach (var node in DatabaseTrio.Names[1..]) await trio.CutAsync(node);
+        await trio[Former].Database.AskAsync("select txid_current(), set_config('synchronous_commit', 'local', true), pg_switch_wal()");
+        await trio.CutAsync(Former);
+        trio.HasSlots = true;
+        trio.BeginTakeover();
+        trio.Boot(Primary);
+        trio.PromoteTo(Primary, (await trio.UntilAsync(Primary, r => r.IsSilent)).End, SyncList.Nobody);
+        await trio.UntilAsync(Primary, r => r.IsInForce);
+    }
+
+    /// <summary>Without a free slot, the rewound copy receives nothing.</summary>
+    /// <returns>Its name.</returns>
+    private static async Task<string> StallInTheStartAsync(DatabaseTrio trio)
+    {
+        await DivergeAsync(trio);
+        await trio[Primary].Database.AskAsync(TakeAllSlots);
+        trio.Boot(Former);
+        var files = trio[Former].Database.Files;
+        return (await WriteUntilAsync(trio, r => CopyName.HasSlot(r.Copy) && !File.Exists(files.BackupLabel))).Copy;
+    }
+
+    private static async Task<CopyReport> WriteUntilAsync(DatabaseTrio trio, Func<CopyReport, bool> isReached)
+    {
+        var reached = trio.UntilAsync(Former, isReached);
+        while (!reached.IsCompleted) await trio[Primary].Database.AskAsync("insert into t values (1)");
+        return await reached;
+    }
+}
