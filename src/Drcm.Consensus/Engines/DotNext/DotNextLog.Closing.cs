@@ -11,17 +11,19 @@ public sealed partial class DotNextLog
     /// <summary>The kernel closes the sockets of a process one after the other.</summary>
     private static readonly TimeSpan ClosingTime = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>A leader that is being stopped on a busy host may keep its port for a moment. It is asked again at the next looks.</summary>
+    private const int ProbesMax = 3;
+
     /// <summary>Members that have answered this one since their last connection to it has closed.</summary>
     private readonly ConcurrentDictionary<string, bool> _warm = new(StringComparer.Ordinal);
 
-    /// <summary>The member whose connection to this one has closed while it was the leader.</summary>
-    private IPEndPoint? _closedLeader;
+    private ClosedLeader? _closedLeader;
 
     private void OnClosed(string member)
     {
         _warm.TryRemove(member, out _);
         if (_engine?.Leader is not { IsRemote: true } leader || NameOf(leader) != member) return;
-        Volatile.Write(ref _closedLeader, (IPEndPoint)leader.EndPoint);
+        Volatile.Write(ref _closedLeader, new ClosedLeader((IPEndPoint)leader.EndPoint, ProbesMax));
         _standingChanged.Raise();
     }
 
@@ -34,17 +36,27 @@ public sealed partial class DotNextLog
 
     private async Task<bool> HasLeaderEndedAsync()
     {
-        if (Interlocked.Exchange(ref _closedLeader, null) is not { } leader) return false;
+        if (Interlocked.Exchange(ref _closedLeader, null) is not { } closed) return false;
         await Task.Delay(ClosingTime, _stop.Token);
+        var isRefused = await IsRefusedAsync(closed.EndPoint);
+        if (!closed.EndPoint.Equals(_engine!.Leader?.EndPoint)) return false;
+        if (!isRefused && closed.ProbesLeft > 1) Interlocked.CompareExchange(ref _closedLeader, closed with { ProbesLeft = closed.ProbesLeft - 1 }, null);
+        return isRefused;
+    }
+
+    private async Task<bool> IsRefusedAsync(IPEndPoint member)
+    {
         try
         {
-            await using var connection = await _transport.Outgoing.ConnectAsync(leader, _stop.Token);
+            await using var connection = await _transport.Outgoing.ConnectAsync(member, _stop.Token);
             return false;
         }
         catch (Exception e) when (e is SocketException or IOException)
         {
-            return e is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
-                && leader.Equals(_engine!.Leader?.EndPoint);
+            return e is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
         }
     }
+
+    /// <summary>The member whose connection to this one has closed while it was the leader.</summary>
+    private sealed record ClosedLeader(IPEndPoint EndPoint, int ProbesLeft);
 }
