@@ -13,6 +13,9 @@ public sealed class RewoundCopyTests
 
     private const string FreeAllSlots = "select count(pg_drop_replication_slot(slot_name)) from pg_replication_slots";
 
+    /// <summary>Without a commit, only full pages are flushed. So pg_rewind never finds the newest WAL in the files.</summary>
+    private const string Write = "select pg_logical_emit_message(false, 'test', repeat('x', 2000))";
+
     private static readonly NodeId Former = DatabaseTrio.Names[0];
     private static readonly NodeId Primary = DatabaseTrio.Names[1];
 
@@ -58,8 +61,6 @@ public sealed class RewoundCopyTests
     /// <summary>The first node is off, and has WAL that the new primary lacks.</summary>
     private static async Task DivergeAsync(DatabaseTrio trio)
     {
-        await trio[Former].Database.AskAsync("create table t (i int)");
-        await trio[Primary].Database.UntilAsync("select count(*) from pg_tables where tablename = 't'", "1");
         foreach (var node in DatabaseTrio.Names[1..]) await trio.CutAsync(node);
         await trio[Former].Database.AskAsync("select txid_current(), set_config('synchronous_commit', 'local', true), pg_switch_wal()");
         await trio.CutAsync(Former);
@@ -84,7 +85,7 @@ public sealed class RewoundCopyTests
     private static async Task<CopyReport> WriteUntilAsync(DatabaseTrio trio, Func<CopyReport, bool> isReached)
     {
         var reached = trio.UntilAsync(Former, isReached);
-        while (!reached.IsCompleted) await trio[Primary].Database.AskAsync("insert into t values (1)");
+        while (!reached.IsCompleted) await trio[Primary].Database.AskAsync(Write);
         return await reached;
     }
 }
