@@ -216,7 +216,8 @@ internal sealed class Board
         if (slot.Phase == SlotPhase.Unknown && slot.Owner == Id(node) && !slot.IsOccupied) return Fitness.Unstopped;
         if (!slot.IsPlacedOn(Id(node)) && Outsiders.Original(topology) is not null) return Fitness.Yielding;
         if (!_stale.AreNone && !slot.IsPlacedOn(Id(node)) && _stale.On(Id(node), topology) is not null) return Fitness.Stale;
-        if (slot.Failures.IsEmpty || topology.IsOnlyReported) return Fitness.Fit;
+        // A takeover chooses by the rows, whatever has failed there before. Anywhere else, the slot would be of no use.
+        if (slot.Failures.IsEmpty || topology.IsOnlyReported || Primaries.IsAhead(Id(node), topology, slot)) return Fitness.Fit;
         return slot.Failures.GetValueOrDefault(Id(node)) >= Math.Max(1, topology.Resource.MigrationThreshold)
             ? Fitness.Failing
             : Fitness.Fit;

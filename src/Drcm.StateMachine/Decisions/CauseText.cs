@@ -40,6 +40,7 @@ internal static class CauseText
     {
         CauseCode.Standby => Sentences.Standby(cause.Owner),
         CauseCode.Trouble => Sentences.Troubled(cause.Owner),
+        CauseCode.Maintenance => $"{cause.Owner} is in maintenance",
         CauseCode.Link => LinkFaults.Of(cause.Owner, cause.Of, (LinkFault)cause.Amount),
         CauseCode.Check => $"{cause.Of} {(cause.Of.Contains(' ', StringComparison.Ordinal) ? "are" : "is")} bad on {cause.Owner}",
         CauseCode.Primary => $"{cause.Owner} no longer has the primary of {cause.Of}",
@@ -70,7 +71,7 @@ internal static class CauseText
         return cause.Code switch
         {
             CauseCode.Operator => $"an operator wants {slots} on {target}: {owner} stops {them}, then {target} starts {them}",
-            CauseCode.Failures or CauseCode.Standby or CauseCode.Trouble or CauseCode.Link or CauseCode.Check or CauseCode.Primary => $"{Clause(cause)}: {owner} stops {slots}, then {target} starts {them}",
+            CauseCode.Failures or CauseCode.Standby or CauseCode.Trouble or CauseCode.Link or CauseCode.Check or CauseCode.Primary or CauseCode.Maintenance => $"{Clause(cause)}: {owner} stops {slots}, then {target} starts {them}",
             CauseCode.Failback => $"{target} can take {cause.Of} home, and it fails back at once: {home}",
             CauseCode.DelayedFailback => $"{target} has been up for {Words.Seconds(TimeSpan.FromMilliseconds(cause.Amount))}, and {cause.Of} fails back: {home}",
             CauseCode.Shutdown => $"{owner} is shutting down: it stops {slots}",

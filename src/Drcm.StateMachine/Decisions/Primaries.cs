@@ -27,6 +27,10 @@ internal sealed class Primaries(ClusterState state, LeaderView view)
         return null;
     }
 
+    /// <summary>The node has the primary with which the slot runs, and does not have the slot yet.</summary>
+    public bool IsAhead(NodeId node, SlotTopology topology, SlotState slot) =>
+        topology.Unit.Databases is [var first, ..] && Of(first)?.Seat == node && !slot.IsPlacedOn(node);
+
     /// <summary>Why the first database of the unit cannot stay on its node, even if nothing else of the unit is there; null: it can.</summary>
     public Cause? WhyLeave(SlotTopology topology)
     {
@@ -42,7 +46,9 @@ internal sealed class Primaries(ClusterState state, LeaderView view)
                 StandbyKind.Operator => new Cause(CauseCode.Standby, node.Id),
                 StandbyKind.Trouble => new Cause(CauseCode.Trouble, node.Id),
                 StandbyKind.Shutdown => new Cause(CauseCode.Shutdown, node.Id),
-                StandbyKind.None => null,
+                StandbyKind.None => state.Slots.TryGetValue(topology.Id, out var slot) && Maintenance.Bars(state, node.Id, slot)
+                    ? new Cause(CauseCode.Maintenance, node.Id)
+                    : null,
             },
         };
     }

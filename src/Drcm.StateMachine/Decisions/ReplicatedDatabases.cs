@@ -72,7 +72,8 @@ internal static class ReplicatedDatabases
         // A node that cannot keep the primary gets it only if no other has the newest rows. The last primary may have left the list.
         NodeId[] listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
         NodeId[] all = state.Databases.TryGetValue(postgres.Id.Nickname, out var database) ? [.. listed.Union([database.Last.Node])] : listed;
-        NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>().OrderBy(n => n.Standby != StandbyKind.None || !listed.Contains(n.Id))];
+        NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>()
+            .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))];
         return new DatabaseView
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, postgres.Id.Nickname)).OfType<HeardCopy>()],

@@ -73,4 +73,7 @@ public enum CauseCode
 
     /// <summary>The primary of a replicated database, <see cref="Cause.Of"/>, has moved to <see cref="Cause.Target"/>.</summary>
     Primary,
+
+    /// <summary>A takeover has promoted a node in maintenance, which takes no slots. Only a reason for a handover: never stored.</summary>
+    Maintenance,
 }

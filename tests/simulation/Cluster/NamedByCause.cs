@@ -62,6 +62,7 @@ internal sealed class NamedByCause
         CauseCode.Group => _after.Definition!.Groups.Any(g => g.Name == cause.Of && g.Members.Contains(slot.Id.Resource)),
         CauseCode.Original => _after.Nodes[cause.Target!.Value].OriginalSince is not null,
         CauseCode.Retired => slot.IsRetired,
+        CauseCode.Maintenance => false,
         CauseCode.Redefined or CauseCode.Unlisted or CauseCode.Inactive or CauseCode.Witness => slot.Token < _after.ConfiguredAt,
     };
 
