@@ -177,7 +177,11 @@ public sealed class CopiesRun : IAsyncDisposable
             await BootAsync(owner, cancellationToken);
         }
         await UntilAsync("a standby may take over", MayBeReplacedAsync, cancellationToken);
-        var metrics = await ScrapeAsync(_cluster.DaemonOf(_writer.Newest!.Host).Host, cancellationToken);
+        var primary = _cluster.DaemonOf(_writer.Newest!.Host);
+        await UntilAsync(
+            "each standby knows how old its data are",
+            async () => (await LineOfAsync(primary, cancellationToken))?.Copies.All(c => c.Node == primary.Name || c.DelayMs is not null) == true, cancellationToken);
+        var metrics = await ScrapeAsync(primary.Host, cancellationToken);
         await _writer.EndAsync();
         var there = await _writer.ReadAsync(cancellationToken);
         return new CopiesReport(_takeovers, _pauses, _writer.Written.Count, [.. _writer.Written.Select(r => r.Number).Where(n => !there.Contains(n))])
