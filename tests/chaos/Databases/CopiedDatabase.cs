@@ -26,6 +26,9 @@ internal static class CopiedDatabase
         port = {{PostgresConnection.Port}}
         unix_socket_directories = '/var/copied'
         shared_buffers = 16MB
+        # The disk is small, and each promotion begins a file of WAL.
+        wal_keep_size = 96MB
+        max_wal_size = 96MB
         dynamic_shared_memory_type = mmap
         log_line_prefix = '%m [%p] '
         cluster_name = 'node$1'
