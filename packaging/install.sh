@@ -16,7 +16,7 @@ beside=0
 # shellcheck source-path=SCRIPTDIR source=target.sh
 . "$root/packaging/target.sh"
 
-for program in drcmd drcm libe_sqlite3.so; do
+for program in drcmd guard/drcmd drcm libe_sqlite3.so; do
     [[ -e $programs/$program ]] || { echo "install.sh: $programs/$program is missing; run make first" >&2; exit 1; }
 done
 
@@ -57,6 +57,7 @@ link() {
 
 # The programs stand together, since they look for each other and for SQLite beside themselves.
 put 755 "$programs/drcmd" /usr/lib/drcm/drcmd
+put 755 "$programs/guard/drcmd" /usr/lib/drcm/guard/drcmd
 put 755 "$programs/drcm" /usr/lib/drcm/drcm
 put 644 "$programs/libe_sqlite3.so" /usr/lib/drcm/libe_sqlite3.so
 put 644 "$root/packaging/service.sh" /usr/lib/drcm/service.sh

@@ -19,7 +19,7 @@ install -m 644 "$here/configuration.sh" "$stage/root/usr/lib/drcm/configuration.
 
 # The C library that the programs were linked with, or a newer one.
 touch "$stage/debian/control"
-files=("$stage"/root/usr/lib/drcm/{drcmd,drcm,libe_sqlite3.so})
+files=("$stage"/root/usr/lib/drcm/{drcmd,guard/drcmd,drcm,libe_sqlite3.so})
 if [[ -z $CROSS ]]; then
     # SQLite uses libm without naming it, which drcm does: no warnings about that.
     needs=$(cd "$stage" && dpkg-shlibdeps --warnings=0 -O "${files[@]}" | sed -n 's/^shlibs:Depends=//p')

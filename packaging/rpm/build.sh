@@ -18,7 +18,7 @@ DRCM_INIT=/etc/rc.d/init.d "$here/../install.sh" "$programs" "$stage/root" >"$st
     sed -e 's|^/etc/|%config(noreplace) /etc/|' "$stage/list"
     echo '%dir /etc/drcm'
     find "$stage/root/etc/drcm" -mindepth 1 -type d -not -empty -printf '%%dir /etc/drcm/%P\n'
-    echo '%dir /usr/lib/drcm'
+    printf '%%dir %s\n' /usr/lib/drcm{,/guard}
     find "$stage/root/usr/share/drcm" -type d -printf '%%dir /usr/share/drcm/%P\n'
 } >"$stage/files"
 

@@ -8,10 +8,25 @@ using Drcm.Node.LogTool;
 using Drcm.Node.Startup;
 using Drcm.Node.Support;
 
-// Each command has a method of its own, so that the guard's process stays small: it does not load the daemon's code.
-if (args is not ["guard", ..]) PosixTimeZone.Use();
 try
 {
+    if (args is ["guard", ..])
+    {
+        if (!SmallGuard.IsThisProgram) SmallGuard.Become();
+        return GuardProcess.Run(args[1..], HostFence.OfThisHost);
+    }
+    if (SmallGuard.IsThisProgram) throw new StartupException("this program is only the guard", "run drcmd");
+    return await RunAsync(args);
+}
+catch (StartupException e)
+{
+    await Console.Error.WriteLineAsync($"drcmd: error: {e.Message}");
+    return 1;
+}
+
+static async Task<int> RunAsync(string[] args)
+{
+    PosixTimeZone.Use();
     return args switch
     {
         ["log", ..] => LogProgram.Run(args[1..]),
@@ -20,12 +35,6 @@ try
         [ReportProgram.Verb, ..] => await ReportProgram.RunAsync(args[1..]),
         [ReadyProgram.Verb, ..] => await ReadyProgram.RunAsync(args[1..]),
         [GuardProgram.Verb, ..] => CronExec.Run(args[1..]),
-        ["guard", ..] => GuardProcess.Run(args[1..], HostFence.OfThisHost),
         _ => await DaemonProgram.RunAsync(args),
     };
-}
-catch (StartupException e)
-{
-    await Console.Error.WriteLineAsync($"drcmd: error: {e.Message}");
-    return 1;
 }

@@ -9,6 +9,9 @@ public static class TestPrograms
 
     public static string Daemon { get; } = Path.Combine(Directory, "drcmd");
 
+    /// <summary>Compiled ahead of time, so without an assembly beside the daemon.</summary>
+    public static bool ArePackaged => !File.Exists($"{Daemon}.dll");
+
     /// <summary>drcm, with drcmd beside it.</summary>
     public static string Cli { get; } = Path.Combine(Directory, "drcm");
 }

@@ -8,11 +8,14 @@ internal static unsafe partial class SameProcess
 {
     /// <summary>Does not return if it succeeds.</summary>
     /// <returns>Why the program could not be restarted.</returns>
-    public static string BeginAnew()
+    public static string BeginAnew() =>
+        Become(File.ResolveLinkTarget("/proc/self/exe", returnFinalTarget: false)?.FullName ?? "/proc/self/exe");
+
+    /// <summary>The same with another program.</summary>
+    public static string Become(string program)
     {
         // Uses the kernel's arguments, because those of the runtime lack the program that started it.
         var words = Encoding.UTF8.GetString(File.ReadAllBytes("/proc/self/cmdline")).Split('\0')[..^1];
-        var program = File.ResolveLinkTarget("/proc/self/exe", returnFinalTarget: false)?.FullName ?? "/proc/self/exe";
         var arguments = stackalloc nint[words.Length + 1];
         for (var i = 0; i < words.Length; i++) arguments[i] = Marshal.StringToCoTaskMemUTF8(words[i]);
         arguments[words.Length] = 0;

@@ -185,6 +185,17 @@ public sealed class GuardProcessTests : IDisposable
     }
 
     [Fact]
+    public async Task PackagedGuard_Started_IsTheSmallProgramWithTheNameOfTheDaemon()
+    {
+        Assert.SkipUnless(TestPrograms.ArePackaged, "needs the programs of `make` in DRCM_PROGRAMS");
+        Assert.Empty(GuardStarter.Start(TestPrograms.Daemon, _run.RunDir));
+        await _run.UntilAsync("the guard is there", () => _run.IsGuardAlive, Test);
+        var program = new FileInfo(File.ResolveLinkTarget($"/proc/{_run.GuardId}/exe", returnFinalTarget: false)!.FullName);
+        Assert.InRange(program.Length, 1, new FileInfo(TestPrograms.Daemon).Length / 10);
+        Assert.Equal("drcmd\n", await File.ReadAllTextAsync($"/proc/{_run.GuardId}/comm", Test));
+    }
+
+    [Fact]
     public async Task OtherSignals_GuardLivesOn()
     {
         await _run.StartAsync(Test);

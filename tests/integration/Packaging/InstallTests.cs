@@ -14,7 +14,7 @@ public sealed class InstallTests : IDisposable
     [
         "/etc/default/drcm", "/etc/init.d/drcm", "/etc/init.d/drcm_server", "/etc/logrotate.d/drcm",
         "/etc/needrestart/restart.d/drcm-guard.service", "/etc/needrestart/restart.d/drcm.service",
-        "/usr/bin/drcm", "/usr/lib/drcm/drcm", "/usr/lib/drcm/drcmd", "/usr/lib/drcm/libe_sqlite3.so",
+        "/usr/bin/drcm", "/usr/lib/drcm/drcm", "/usr/lib/drcm/drcmd", "/usr/lib/drcm/guard/drcmd", "/usr/lib/drcm/libe_sqlite3.so",
         "/usr/lib/drcm/renew", "/usr/lib/drcm/service.sh", "/usr/lib/drcm/confinement.sh",
         "/usr/share/drcm/apparmor/drcm", "/usr/share/drcm/selinux/drcm.cil",
         "/usr/lib/nagios/plugins/check_drcm",
@@ -167,7 +167,9 @@ public sealed class InstallTests : IDisposable
     /// <param name="told">What the installation asks the administrator to do; empty: nothing.</param>
     private async Task<string[]> InstallAsync(string told = "")
     {
-        foreach (var program in new[] { "drcm", "drcmd", "libe_sqlite3.so" }) _programs.Write(program, "#!/bin/sh\necho \"$*\"\n", isProgram: true);
+        _programs.Make("guard");
+        foreach (var program in new[] { "drcm", "drcmd", "guard/drcmd", "libe_sqlite3.so" })
+            _programs.Write(program, "#!/bin/sh\necho \"$*\"\n", isProgram: true);
         // Many administrators have such a umask.
         var result = await RunProgram.ToEndAsync("/bin/sh", ["-c", "umask 077; exec \"$@\"", "sh", Script("install.sh"), _programs.Root, _host.Root], Test);
         Assert.Equal((0, told.Length == 0), (result.Exit, result.Errors.Length == 0));
