@@ -1,3 +1,4 @@
+using Drcm.Node.Identity;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.KeepAlive;
@@ -10,7 +11,7 @@ internal static class UnappliedEdit
     public static ImmutableArray<UnfitReport> Of(ClusterState state, string configFile)
     {
         if (state.Definition is not { } inForce) return [];
-        var file = CmConfigReader.Read(BestEffort.Read(() => File.ReadAllText(configFile), ""));
+        var file = OwnFile.Of(OwnFile.Text(configFile));
         if (file.Definition is { } same && ConfigDigest.Of(same) == ConfigDigest.OfText(state.DefinitionText)) return [];
         var why = file.Definition is { } own ? string.Join("; ", DefinitionChanges.Between(inForce, own)) : "it has errors";
         if (why.Length == 0) return [];

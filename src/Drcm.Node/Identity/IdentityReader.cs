@@ -37,7 +37,7 @@ internal static class IdentityReader
 
     private static (CmConfigFile File, ClusterDefinition Definition) ReadConfig(string configFile, string text)
     {
-        var config = CmConfigReader.Read(text);
+        var config = OwnFile.Of(text);
         if (config.Definition is { } definition) return (config, definition);
         var errors = config.Diagnostics.Where(d => d.Severity == Severity.Error).Select(d => d.Render(configFile));
         throw new StartupException($"{configFile} cannot be used:\n{string.Join('\n', errors)}\n", "correct it and run drcm config check");

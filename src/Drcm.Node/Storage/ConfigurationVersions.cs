@@ -1,3 +1,4 @@
+using Drcm.Node.Identity;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Events;
@@ -38,8 +39,8 @@ internal sealed partial class ConfigurationVersions(string configFile, string sp
     private string TextOf(ClusterConfigured configured)
     {
         if (configured.File.Length > 0) return configured.File;
-        var own = BestEffort.Read(() => File.ReadAllText(configFile), "");
-        return CmConfigReader.Read(own).Definition is { } definition
+        var own = OwnFile.Text(configFile);
+        return OwnFile.Of(own).Definition is { } definition
             && CanonicalText.AreOfSameFile(CanonicalText.Render(definition), configured.Definition) ? own : configured.Definition;
     }
 

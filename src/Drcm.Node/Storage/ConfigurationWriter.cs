@@ -1,3 +1,4 @@
+using Drcm.Node.Identity;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Decisions;
@@ -21,9 +22,9 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     public string Keep(LogIndex index, string definition, string file)
     {
         if (file.Length > 0) BestEffort.Do(() => KeepFile(index, definition, file), why => LogNotKept(configFile, index.Value, why));
-        var text = OwnText();
+        var text = OwnFile.Text(configFile);
         if (index > _appliedAt) Remember(new AppliedConfiguration(index, ConfigDigest.OfText(text), definition));
-        return CmConfigReader.Read(text).Definition is { } own ? ConfigDigest.Of(own) : "";
+        return OwnFile.DigestOf(text);
     }
 
     /// <summary>Stores each configuration once. From then on, a cm.cfg with another text counts as edited.</summary>
@@ -36,7 +37,7 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     {
         if (index <= Marked()) return;
         // An edited file that means the same for the cluster stays, because it may have settings for this node alone.
-        if (edited is null || !CanonicalText.AreOfSameFile(edited.Definition, definition) || OwnText() != edited.File) Replace(index, file);
+        if (edited is null || !CanonicalText.AreOfSameFile(edited.Definition, definition) || OwnFile.Text(configFile) != edited.File) Replace(index, file);
         DurableFile.Replace(_mark, Encoding.ASCII.GetBytes($"{index}\n"));
     }
 
@@ -56,14 +57,12 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     }
 
     private static bool HasPassword(string file) =>
-        CmConfigReader.Read(file).Definition is { } definition && SecretFiles.HasPassword(definition);
+        OwnFile.Of(file).Definition is { } definition && SecretFiles.HasPassword(definition);
 
     private LogIndex Marked() =>
         File.Exists(_mark) && long.TryParse(File.ReadAllText(_mark).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
             ? new LogIndex(index)
             : LogIndex.None;
-
-    private string OwnText() => BestEffort.Read(() => File.ReadAllText(configFile), "");
 
     [LoggerMessage(2060, LogLevel.Information, "{File} is now the configuration of index {Index}; the former one is {Previous}")]
     private partial void LogKept(string file, long index, string previous);

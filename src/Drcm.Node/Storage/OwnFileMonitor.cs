@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.Node.Identity;
 
 namespace Drcm.Node.Storage;
 
@@ -17,7 +17,7 @@ internal sealed class OwnFileMonitor(string configFile)
             var seen = Look();
             if (seen == known) continue;
             known = seen;
-            changed(CmConfigReader.Read(BestEffort.Read(() => File.ReadAllText(configFile), "")).Definition is { } own ? ConfigDigest.Of(own) : "");
+            changed(OwnFile.DigestOf(OwnFile.Text(configFile)));
         }
     }
 
