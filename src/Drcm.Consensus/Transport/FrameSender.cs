@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 using System.Threading.Channels;
 
@@ -15,6 +16,7 @@ internal sealed class FrameSender : IAsyncDisposable
     private readonly TransportCounters _counters;
     private readonly Channel<byte[]> _queue;
     private readonly CancellationTokenSource _stop = new();
+    private readonly Restraint _restraint = new();
     private Task _sending = Task.CompletedTask;
 
     public FrameSender(IPEndPoint endPoint, Func<CancellationToken, ValueTask<PeerStream>> connect, TransportCounters counters)
@@ -45,7 +47,7 @@ internal sealed class FrameSender : IAsyncDisposable
             try
             {
                 await _queue.Reader.WaitToReadAsync(_stop.Token);
-                await using var stream = await _connect(_stop.Token);
+                await using var stream = await ConnectAsync();
                 backOff = BackOffMin;
                 await PumpAsync(stream);
             }
@@ -54,8 +56,24 @@ internal sealed class FrameSender : IAsyncDisposable
                 _counters.CountFailedConnect();
             }
 
-            await Task.Delay(backOff, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(backOff + _restraint.Left, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             backOff = backOff * 2 < BackOffMax ? backOff * 2 : BackOffMax;
+        }
+    }
+
+    private async Task<PeerStream> ConnectAsync()
+    {
+        var began = Stopwatch.GetTimestamp();
+        try
+        {
+            var stream = await _connect(_stop.Token);
+            _restraint.Answered();
+            return stream;
+        }
+        catch (Exception e) when (e is OperationCanceledException or SocketException)
+        {
+            _restraint.Failed(Stopwatch.GetElapsedTime(began));
+            throw;
         }
     }
 

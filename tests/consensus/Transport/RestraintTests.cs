@@ -1,8 +1,8 @@
-using Drcm.Consensus.Membership;
+using Drcm.Consensus.Transport;
 
-namespace Drcm.Consensus.Tests.Membership;
+namespace Drcm.Consensus.Tests.Transport;
 
-/// <summary>When a learner leaves the voters alone.</summary>
+/// <summary>When a node leaves a slow one alone.</summary>
 public sealed class RestraintTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
