@@ -68,7 +68,8 @@ public class LeaseCore
         if (isNewVoter) _voter.RestartCounts(now);
         // Acknowledgements count only for the epoch in which they were given. A new epoch needs new ones.
         if (own?.Epoch != before?.Epoch || own?.Status != NodeStatus.Up) _lease.Drop();
-        _rounds.HasNews |= own != before || own?.Status != NodeStatus.Up;
+        // In a large cluster, each entry would otherwise cause keep-alives of all nodes that wait to be admitted.
+        _rounds.HasNews |= own != before || (own?.Status != NodeStatus.Up && !View.IsLarge);
         _voter.FollowRounds(now, o);
         AnswerWaiting(now, o);
         // This node votes from here on. It acknowledges itself now, not at the next round: with two voters, the missing vote would end its lease.

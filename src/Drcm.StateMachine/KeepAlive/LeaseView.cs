@@ -14,7 +14,7 @@ internal sealed class LeaseView
     private const int PacesInLease = 3;
 
     /// <summary>Largest cluster in which every node sends to every other one.</summary>
-    private const int FullMeshNodesMax = 9;
+    public const int FullMeshNodesMax = 9;
 
     /// <summary>Peers and timing come from the node's own cm.cfg until the log has a definition.</summary>
     public LeaseView(LeaseCoreOptions node, TimeSpan now)

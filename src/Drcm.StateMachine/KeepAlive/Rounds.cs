@@ -46,7 +46,7 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
             // witness at the same moments.
             var isEarly = view.IsWitness ? IsToldLately(now, peer) : now - peer.SentAt < view.PaceWith(peer.Id) - (view.Timing.KeepAliveInterval / 2);
             // In a large cluster, one silent voter would otherwise triple the work of the others.
-            var isContent = isCalm || (view.IsLarge && !isNews && peer.AcknowledgedUs >= peer.SentAt);
+            var isContent = isCalm || (view.IsLarge && !isNews && HasAnswered(peer));
             if (!isContent || !isEarly) messages.SendKeepAlive(now, peer, report, o);
         }
         voter.AcknowledgeOneself(now, report, o);
@@ -85,6 +85,10 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
             return true;
         }
     }
+
+    /// <summary>A node that is not up gets no acknowledgement, however often it asks.</summary>
+    private bool HasAnswered(Peer peer) =>
+        peer.AcknowledgedUs >= peer.SentAt || (view.Own?.Status != NodeStatus.Up && peer.VoiceAt >= peer.SentAt);
 
     /// <summary>A witness sends when keep-alives of other nodes wake it. Its own timer is slightly longer than their pace, so that it rarely wakes by itself.</summary>
     private TimeSpan WitnessRound => view.WitnessPace + (view.Timing.KeepAliveInterval / 4);

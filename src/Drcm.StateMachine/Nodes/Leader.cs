@@ -17,6 +17,10 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
     /// <summary>Pause between two decisions while nothing happens. Some decisions wait for time alone, for example a failback.</summary>
     private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(1);
 
+    /// <summary>In a large cluster, news is collected for this long for each node. A decision after each message would
+    /// take all the time of the leader, and each entry costs every node some.</summary>
+    private static readonly TimeSpan CollectingPerNode = TimeSpan.FromMilliseconds(1);
+
     private readonly LeaderClocks _clocks = new();
     private readonly CommandQueue _commands = new(effects);
     private readonly SortedDictionary<NodeId, NodeReport> _newestReports = [];
@@ -26,6 +30,7 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
     private TimeSpan? _leadingSince;
     private TimeSpan? _waitsUntil;
     private TimeSpan _restsUntil;
+    private TimeSpan _collectsUntil;
     private (LogIndex After, string Actor)? _proposal;
 
     /// <summary>What this leader's fence agents did, until it is in the log. Decided together with what follows from it, because each entry costs the
@@ -129,6 +134,12 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
             if (file.ToBeginWith(lease.HeardReports(now)) is { } first) Propose(now, decide(first), _actor);
             return;
         }
+        if (now < _collectsUntil)
+        {
+            (_waitsUntil, _hasNews) = (_collectsUntil, true);
+            return;
+        }
+        if (lease.View.IsLarge) _collectsUntil = now + (CollectingPerNode * _state.Definition.Nodes.Length);
         var decision = decide(new Observe(View(now)));
         // Only with a lease: without one there may be another leader, and the node may be back in its log. The agent runs while the node's death is still being
         // written: a majority has stopped renewing its lease, so nothing can change the decision.

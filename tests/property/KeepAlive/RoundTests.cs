@@ -175,6 +175,35 @@ public sealed class RoundTests
         Assert.Equal(20, silent);
     }
 
+    [Fact]
+    public void Project_NodeOfALargeClusterWaitsToBeAdmitted_SendsAsRarelyAsOneThatIsUp()
+    {
+        var self = new NodeId("m1");
+        var state = Cluster3.Apply(ClusterState.Empty, new ClusterConfigured(CanonicalText.Render(Large)));
+        var bench = new Bench(self, ProtocolRules.All, state: state);
+        var count = 0;
+        for (var quarter = 0; quarter < 4 * 20; quarter++)
+        {
+            bench.Freeze(Interval / 4);
+            bench.Project(state);
+            Refuse();
+            bench.Tick();
+            Refuse();
+        }
+
+        var up = Sent(self, Cluster3.N1, [.. Cluster3.All], Cluster3.N2, Large).First;
+        Assert.InRange(count, up - 1, up + 2);
+
+        void Refuse()
+        {
+            foreach (var sent in bench.Sent.OfType<KeepAliveMessage>().ToList())
+            {
+                if (sent.To == Cluster3.N1) count++;
+                bench.Hear(bench.Answer(sent.To, sent, AnswerKind.RefusedDown));
+            }
+        }
+    }
+
     /// <returns>Number of keep-alives to two other nodes in twenty intervals. A few intervals before that are not counted.</returns>
     private static (int First, int Second) Sent(
         NodeId self, NodeId first, NodeId[] answering, NodeId? second = null, ClusterDefinition? cluster = null)

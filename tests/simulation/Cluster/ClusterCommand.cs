@@ -6,7 +6,7 @@ internal static class ClusterCommand
     public const string Verb = "cluster";
 
     private const string Usage = """
-        Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..9 | --pair] [--upgraded | --recovered] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
+        Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..16 | --pair] [--upgraded | --recovered] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
                Drcm.Simulation cluster --story FILE [--break NAME]
                Drcm.Simulation cluster --break NAME|all|list
 
@@ -47,7 +47,7 @@ internal static class ClusterCommand
                 case "--seeds" when ++i < args.Length && args[i].Split("..") is [var a, var b] && TryRead(a, out var first) && TryRead(b, out var last) && first <= last:
                     options = options with { First = first, Last = last };
                     break;
-                case "--nodes" when ++i < args.Length && TryRead(args[i], out var nodes) && nodes is >= 2 and <= 9:
+                case "--nodes" when ++i < args.Length && TryRead(args[i], out var nodes) && nodes is >= 2 and <= 16:
                     options = options with { Nodes = (int)nodes };
                     break;
                 case "--minutes" when ++i < args.Length && double.TryParse(args[i], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var minutes) && minutes is > 0 and <= 1000:

@@ -246,6 +246,12 @@ internal sealed partial class WorldHost : INodeEffects
 
     public void LeadershipChanged(bool isLeading) => Tell(core => core.LeadershipChanged(Clock, isLeading));
 
+    /// <summary>In a large cluster, a leader that does not vote gets keep-alives only from nodes that know it.</summary>
+    private void HearOfLeader()
+    {
+        if (_world.Hosts.Count > LeaseView.FullMeshNodesMax && Log.IsConnected(this)) _core?.LeadershipChanged(Clock, _core.IsLeading, Log.Leader);
+    }
+
     public void ProposalEnded(ProposalFate fate, LogIndex index) => Tell(core => core.ProposalEnded(Clock, fate, index));
 
     public void ActionEnded(ActionResult result) => Tell(core => core.ActionDone(Clock, result));
@@ -274,6 +280,7 @@ internal sealed partial class WorldHost : INodeEffects
             return;
         }
         while (_core is not null && _inbox.TryDequeue(out var next)) next(_core);
+        HearOfLeader();
         StorePending();
         StepGenerations();
         Read();
