@@ -20,7 +20,7 @@ internal static class EventsBench
 
     public static async Task RunAsync(int events)
     {
-        await using var ring = await RingCluster.CreateAsync(ClusterConfiguration.Nodes, Addresses);
+        await using var ring = await RingCluster.CreateAsync(ClusterConfiguration.Nodes, Addresses, ClusterTiming.Default);
         await ring.SettleAsync();
         var (asked, away) = (ring.Daemons[0], ring.Daemons[^1].Name);
         int[] processes = [.. ring.Daemons.Select(d => d.ProcessId)];

@@ -16,7 +16,7 @@ internal static class IdleBench
     {
         var (timing, none) = (ClusterTiming.Default, CancellationToken.None);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            timing, RingConfiguration.Text(ClusterConfiguration.Nodes, addresses: 1), _ => { }, none, program: OwnCopy);
+            timing, RingConfiguration.Text(ClusterConfiguration.Nodes, addresses: 1, timing), _ => { }, none, program: OwnCopy);
         await cluster.BeHealthyAsync(none);
         var leader = await cluster.LeaderAsync(none);
         await Task.Delay(WarmUp);
@@ -38,12 +38,17 @@ internal static class IdleBench
     private static string OwnCopy(int host)
     {
         var folder = Directory.CreateTempSubdirectory($"programs{host}-").FullName;
-        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(TestPrograms.Daemon)!))
-            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+        var programs = Path.GetDirectoryName(TestPrograms.Daemon)!;
+        foreach (var file in Directory.GetFiles(programs, "*", SearchOption.AllDirectories))
+        {
+            var copy = new FileInfo(Path.Combine(folder, Path.GetRelativePath(programs, file)));
+            copy.Directory!.Create();
+            File.Copy(file, copy.FullName);
+        }
         return Path.Combine(folder, Path.GetFileName(TestPrograms.Daemon));
     }
 
     private static int GuardOf(HostDaemon daemon) => System.Diagnostics.Process.GetProcessesByName("drcmd")
-        .Select(p => p.Id).Single(id => new FileInfo($"/proc/{id}/exe").LinkTarget == daemon.Program
+        .Select(p => p.Id).Single(id => new FileInfo($"/proc/{id}/exe").LinkTarget?.StartsWith(Path.GetDirectoryName(daemon.Program)!) == true
             && File.ReadAllText($"/proc/{id}/cmdline").Split('\0') is [_, "guard", ..]);
 }

@@ -15,7 +15,7 @@ const string usage = """
            Drcm.Bench move [--fast] [--runs N]            an address moved by an operator, and taken back: how long it does not answer
            Drcm.Bench shutdown [--fast] [--runs N]        the same when its owner's daemon is ended in order, and started again
            Drcm.Bench idle [--seconds N]           processor time and memory of daemons that have nothing to do (default 30 s)
-           Drcm.Bench scale [--nodes N]            first start, rest, a change, a new leader and the loss of a third, with ten addresses on each node (default 100 nodes)
+           Drcm.Bench scale [--slow] [--nodes N]   first start, rest, a change, a new leader and the loss of a third, with ten addresses on each node (default 100 nodes; --slow: D = 7.5 s)
            Drcm.Bench slow-member                  what a voter with a slow disk, a bad link or a pause costs the others; needs strace
            Drcm.Bench events [--events N]          memory of the daemons over many events (default 1000000)
            Drcm.Bench witness [--seconds N]        processor time, memory and traffic of a witness of two nodes
@@ -51,8 +51,9 @@ if (args is ["takeover", "--addresses", var many, ..])
 
 var withEtcd = args is ["log" or "log-kill", "--etcd", ..];
 var isFast = args is ["takeover" or "takeover-leader" or "takeover-frozen" or "takeover-audit" or "takeover-solo" or "move" or "shutdown", "--fast", ..];
-string[] words = [.. args.Where(a => (!withEtcd || a != "--etcd") && (!isFast || a != "--fast"))];
-var timing = isFast ? ClusterTiming.Fast : ClusterTiming.Default;
+var isSlow = args is ["scale", "--slow", ..];
+string[] words = [.. args.Where(a => (!withEtcd || a != "--etcd") && (!isFast || a != "--fast") && (!isSlow || a != "--slow"))];
+var timing = isFast ? ClusterTiming.Fast : isSlow ? ScaleBench.Slow : ClusterTiming.Default;
 int? count = words is [_, "--runs" or "--seconds" or "--rounds" or "--entries" or "--events" or "--resources" or "--nodes", var number] ? int.TryParse(number, out var n) && n > 0 ? n : 0 : null;
 if (words.Length is 0 or > 3 || words.Length == 2 || count == 0)
 {
@@ -92,7 +93,7 @@ switch (words[0])
         await IdleBench.RunAsync(TimeSpan.FromSeconds(count ?? IdleBench.SecondsDefault));
         return 0;
     case "scale" when count is null or (>= ClusterConfiguration.Nodes and <= TestNetwork.HostsMax):
-        await ScaleBench.RunAsync(count ?? ScaleBench.NodesDefault);
+        await ScaleBench.RunAsync(count ?? ScaleBench.NodesDefault, timing);
         return 0;
     case "slow-member":
         await SlowMemberBench.RunAsync();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
 
 namespace Drcm.Bench;
@@ -10,21 +11,32 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
 {
     private const int Voters = 5;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(100);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+
+    /// <summary>How many daemons, from the first one on, have to run.</summary>
+    private int _enabled = hosts.Daemons.Length;
 
     public ImmutableArray<HostDaemon> Daemons => hosts.Daemons;
 
     public ClusterOfHosts Hosts => hosts;
 
     /// <summary>The hosts are on, and no daemon runs yet.</summary>
-    public static async Task<RingCluster> CreateAsync(int nodes, int addresses)
+    public static async Task<RingCluster> CreateAsync(int nodes, int addresses, ClusterTiming timing)
     {
         var hosts = await ClusterOfHosts.CreateAsync(
-            ClusterTiming.Default, RingConfiguration.Text(nodes, addresses), nodes, CancellationToken.None);
+            timing, RingConfiguration.Text(nodes, addresses, timing), nodes, CancellationToken.None);
         await hosts.Network.IntroduceAsync(CancellationToken.None);
         // On real hosts, the voters do not share their processors with the other nodes.
         foreach (var other in hosts.Daemons.Skip(Voters)) other.Niceness = 0;
         return new RingCluster(hosts);
+    }
+
+    /// <summary>Starts some daemons at a time, because they share the processors. Returns when everything runs at home.</summary>
+    public async Task BeginAsync(int atOnce)
+    {
+        for (_enabled = atOnce; _enabled < Daemons.Length; _enabled += atOnce)
+            await UntilAsync(Daemons[0], s => s.Nodes.Count(n => n.Status == NodeStatus.Up) == _enabled);
+        await SettleAsync();
     }
 
     /// <summary>Returns when everything runs at home.</summary>
@@ -38,7 +50,7 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
         var (began, none) = (Stopwatch.GetTimestamp(), CancellationToken.None);
         while (true)
         {
-            foreach (var daemon in Daemons.Where(d => d != spared && d is { Host.IsOn: true, IsRunning: false }))
+            foreach (var daemon in Daemons.Take(_enabled).Where(d => d != spared && d is { Host.IsOn: true, IsRunning: false }))
                 await daemon.StartAsync(none);
             var status = await ClusterOfHosts.AttendAsync(by, none);
             if (status is not null && condition(status)) return status;

@@ -1,20 +1,23 @@
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.TestHosts;
 
 namespace Drcm.Bench;
 
-/// <summary>Nodes in a ring with the default timing. Each is the home of some addresses, and backs up those of the
+/// <summary>Nodes in a ring. Each is the home of some addresses, and backs up those of the
 /// node before it.</summary>
 internal static class RingConfiguration
 {
     /// <param name="addresses">On each node.</param>
     /// <param name="further">Further addresses on the first node.</param>
-    public static string Text(int nodes, int addresses, int further = 0)
+    public static string Text(int nodes, int addresses, ClusterTiming timing, int further = 0)
     {
         var rows = Enumerable.Range(0, (nodes * addresses) + further)
             .Select(a => $"v{a}, {TestNetwork.ManyAddress(a)}, 32, eth0, /etc/drcm/resources/ipv4addr.sh");
         return $"""
             [CM_SERVER]
-            initdead = 120
+            keep_alive_interval_ms = {timing.IntervalMs}
+            dead_node_count = {timing.DeadCount}
+            initdead = 600
             logfile = drcm.log
             [CM_IPADDRS]
             {string.Join('\n', rows)}

@@ -11,21 +11,25 @@ internal static class ScaleBench
 {
     public const int NodesDefault = 100;
 
+    /// <summary>For daemons that share few processors: all times are five times as long.</summary>
+    public static readonly ClusterTiming Slow = new(500, 15, 3750);
+
     private const int Addresses = 10;
+    private const int StartsAtOnce = 10;
 
     /// <summary>All daemons have made their first checks of each other by then.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(10);
 
-    public static async Task RunAsync(int nodes)
+    public static async Task RunAsync(int nodes, ClusterTiming timing)
     {
-        await using var ring = await RingCluster.CreateAsync(nodes, Addresses);
+        await using var ring = await RingCluster.CreateAsync(nodes, Addresses, timing);
         Console.WriteLine($"{nodes} nodes, {nodes * Addresses} addresses");
-        await MeasureAsync("first start, until everything runs at home", ring.SettleAsync);
+        await MeasureAsync($"first start, {StartsAtOnce} at a time, until everything runs at home", () => ring.BeginAsync(StartsAtOnce));
         await Task.Delay(WarmUp);
         await RestAsync(ring, await ring.SettleAsync());
-        await MeasureAsync("another address in cm.cfg, until it runs", () => ApplyAsync(ring));
+        await MeasureAsync("another address in cm.cfg, until it runs", () => ApplyAsync(ring, timing));
         await ReplaceLeaderAsync(ring);
         var deaths = await DeathsAsync(ring);
         HostDaemon[] lost = [.. ring.Daemons.Where(d => d.Host.Number % 3 == 0)];
@@ -53,10 +57,10 @@ internal static class ScaleBench
         }
     }
 
-    private static async Task ApplyAsync(RingCluster ring)
+    private static async Task ApplyAsync(RingCluster ring, ClusterTiming timing)
     {
         var (nodes, first) = (ring.Daemons.Length, ring.Daemons[0]);
-        var text = RingConfiguration.Text(nodes, Addresses, further: 1);
+        var text = RingConfiguration.Text(nodes, Addresses, timing, further: 1);
         await first.Control.CommandAsync(
             new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text), CancellationToken.None);
         await ring.UntilAsync(first, s => s.Slots.Length > nodes * Addresses && ClusterOfHosts.IsAtHome(s));

@@ -17,7 +17,7 @@ internal static class SlowMemberBench
     public static async Task RunAsync()
     {
         var none = CancellationToken.None;
-        await using var ring = await RingCluster.CreateAsync(ClusterConfiguration.Nodes, addresses: 10);
+        await using var ring = await RingCluster.CreateAsync(ClusterConfiguration.Nodes, addresses: 10, ClusterTiming.Default);
         var leader = ring.Hosts.DaemonOf((await ring.SettleAsync()).Cluster.Leader!);
         var slow = ring.Daemons.Last(d => d != leader);
         Console.WriteLine($"{"time for a command, ms",-36}{"median",8}{"longest",9}{"new leader",12}{"others moved",14}");
