@@ -154,7 +154,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         await EndAsync(CancellationToken.None);
         if (_isToldToEnd) return;
         parts.Guard.Acknowledge();
-        LogNotAnew(Startup.SameProcess.BeginAnew());
+        LogNotAnew(Native.SameProcess.BeginAnew());
         lifetime.StopApplication();
     }
 

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Drcm.Node.Startup;
+using Drcm.Node.Native;
 
 namespace Drcm.Node.Guarding;
 

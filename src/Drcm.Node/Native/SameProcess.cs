@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Drcm.Node.Startup;
+namespace Drcm.Node.Native;
 
 /// <summary>Restarts the program in its own process, with the same arguments, environment and process ID, so that the service manager does not notice an end. Files,
 /// sockets, timers and threads of the former run are gone, as after a crash.</summary>
