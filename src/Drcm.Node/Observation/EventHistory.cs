@@ -11,17 +11,23 @@ internal sealed class EventHistory
     /// <summary>Entries kept in memory; a reader that falls further behind has to read the log.</summary>
     public const int EntriesMax = 4096;
 
+    /// <summary>Events kept in memory, or those of the newest entry: one entry may move thousands of resources.</summary>
+    public const int EventsMax = 8192;
+
     private readonly Lock _lock = new();
     private readonly Queue<AppliedEntry> _entries = new();
     private readonly ChangeSignal _changed = new();
     private LogIndex _snapshotAt = LogIndex.None;
+    private int _events;
 
     /// <summary>On the loop's thread.</summary>
     public void Add(LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events)
     {
         lock (_lock)
         {
-            if (_entries.Count == EntriesMax) DroppedUpTo = _entries.Dequeue().Index;
+            _events += events.Length;
+            while ((_entries.Count == EntriesMax || _events > EventsMax) && _entries.TryDequeue(out var oldest))
+                (DroppedUpTo, _events) = (oldest.Index, _events - oldest.Events.Length);
             _entries.Enqueue(new AppliedEntry(index, term, batch, events));
             _changed.Raise();
         }
@@ -45,6 +51,7 @@ internal sealed class EventHistory
         lock (_lock)
         {
             _entries.Clear();
+            _events = 0;
             DroppedUpTo = _snapshotAt = state.Version;
             _changed.Raise();
         }
