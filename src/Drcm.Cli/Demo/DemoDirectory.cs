@@ -11,6 +11,9 @@ internal sealed class DemoDirectory(string path)
 
     private const string Prefix = "drcm-demo-";
 
+    /// <summary>Names the namespace in which the process id of the directory counts. Containers may share /tmp.</summary>
+    private const string NamespaceFile = "pid-namespace";
+
     /// <summary>Characters that have a special meaning in a row of cm.cfg or in a shell.</summary>
     private static readonly SearchValues<char> Awkward = SearchValues.Create(" ,#'\"\\\n");
 
@@ -37,6 +40,7 @@ internal sealed class DemoDirectory(string path)
         SweepLeftovers(parent);
         var path = $"{parent}/{Prefix}{Environment.ProcessId}";
         Directory.CreateDirectory(path, OwnerOnly);
+        File.WriteAllText($"{path}/{NamespaceFile}", OwnNamespace());
         return new DemoDirectory(path);
     }
 
@@ -78,7 +82,9 @@ internal sealed class DemoDirectory(string path)
         }
     }
 
-    private static void SweepLeftovers(string parent)
+    private static string OwnNamespace() => new FileInfo("/proc/self/ns/pid").LinkTarget ?? "";
+
+    internal static void SweepLeftovers(string parent)
     {
         foreach (var path in Directory.GetDirectories(parent, Prefix + "*"))
         {
@@ -87,6 +93,8 @@ internal sealed class DemoDirectory(string path)
             if (id != Environment.ProcessId && Directory.Exists($"/proc/{id}")) continue;
             try
             {
+                var named = $"{path}/{NamespaceFile}";
+                if (File.Exists(named) && File.ReadAllText(named) != OwnNamespace()) continue;
                 DemoProcesses.KillAll(path, node: null);
                 Directory.Delete(path, recursive: true);
             }
