@@ -125,7 +125,7 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
     {
         for (var size = Steps.Count / 2; size > 0; size /= 2)
         {
-            for (var from = 0; from + size <= Steps.Count; from += size) yield return Without(from, size);
+            for (var from = 0; from + size <= Steps.Count; from += (size + 1) / 2) yield return Without(from, size);
         }
         if (Snapshots > 0) yield return this with { Snapshots = 0 };
     }
