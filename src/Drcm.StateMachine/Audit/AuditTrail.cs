@@ -56,7 +56,7 @@ public sealed class AuditTrail
         if (!ReferenceEquals(before.Slots, State.Slots))
         {
             var about = entry.Event.Type.About(entry.Event, moment.Index);
-            SlotId[] changed = about.Slot is { } slot ? [slot] : [.. before.Slots.Keys.Union(State.Slots.Keys)];
+            SlotId[] changed = about.Slot is { } slot ? [slot] : [.. State.Table.ChangedSince(before.Table)];
             foreach (var id in changed) Compare(before, id, entry, moment, rows);
         }
         if (ReferenceEquals(before.Nodes, State.Nodes)) return;

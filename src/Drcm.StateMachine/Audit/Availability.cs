@@ -10,16 +10,28 @@ public static class Availability
     /// <param name="reported">What owners report about slots that do not run as they should.</param>
     public static HashSet<string> Unavailable(ClusterState state, IReadOnlyDictionary<SlotId, SlotReport> reported)
     {
-        var down = state.Slots.Values.Where(s => !s.IsRetired && !Runs(s, reported.GetValueOrDefault(s.Id)))
-            .Select(s => s.Id).Concat(LinkTrouble.Of(state).SelectMany(t => t.Served)).ToHashSet();
-        var names = down.Select(s => $"{s}").ToHashSet(StringComparer.Ordinal);
-        if (down.Count == 0) return names;
-        foreach (var need in ClientNeeds.Of(state.Definition))
-        {
-            if (down.Contains(need.Slot) && (!need.IsCopy || IsBeside(state, need))) names.Add(need.Subject);
-        }
-        return names;
+        var down = state.Slots.Values.Where(s => IsDown(s, reported)).Select(s => s.Id).Concat(CutOff(state));
+        return Around(state, reported, down).Where(s => s.IsUnavailable).Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
     }
+
+    /// <summary>The given slots, and the slots and groups that need them. Nothing else changes with them.</summary>
+    internal static IEnumerable<(string Name, bool IsUnavailable)> Around(
+        ClusterState state, IReadOnlyDictionary<SlotId, SlotReport> reported, IEnumerable<SlotId> slots)
+    {
+        var cutOff = CutOff(state).ToHashSet();
+        var (bySlot, bySubject) = ClientNeeds.Indexed(state.Definition);
+        return slots.SelectMany(s => bySlot[s].Select(n => n.Subject).Append($"{s}")).Distinct(StringComparer.Ordinal)
+            .Select(name => (name, (SlotId.TryParse(name, out var slot) && Lacks(slot))
+                || bySubject[name].Any(n => Lacks(n.Slot) && (!n.IsCopy || IsBeside(state, n)))));
+
+        bool Lacks(SlotId id) => cutOff.Contains(id) || (state.Slots.TryGetValue(id, out var slot) && IsDown(slot, reported));
+    }
+
+    /// <summary>Slots that are served over an interface that does not work.</summary>
+    internal static IEnumerable<SlotId> CutOff(ClusterState state) => LinkTrouble.Of(state).SelectMany(t => t.Served);
+
+    private static bool IsDown(SlotState slot, IReadOnlyDictionary<SlotId, SlotReport> reported) =>
+        !slot.IsRetired && !Runs(slot, reported.GetValueOrDefault(slot.Id));
 
     /// <summary>An address, a disk or a crontab works until it is stopped, which takes no time.</summary>
     private static bool Runs(SlotState slot, SlotReport? report) => slot.Phase switch

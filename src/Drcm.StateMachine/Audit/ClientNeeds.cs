@@ -9,15 +9,21 @@ namespace Drcm.StateMachine.Audit;
 /// subject counts.</param>
 public sealed record ClientNeed(string Subject, SlotId Slot, bool IsCopy);
 
+internal sealed record NeedIndex(ILookup<SlotId, ClientNeed> BySlot, ILookup<string, ClientNeed> BySubject);
+
 /// <summary>What has to run so that clients get an answer. The audit history and the metrics use the same rule
 /// (docs/events.md).</summary>
 public static class ClientNeeds
 {
     private static readonly ConditionalWeakTable<ClusterDefinition, ClientNeed[]> Known = [];
+    private static readonly ConditionalWeakTable<IReadOnlyList<ClientNeed>, NeedIndex> Indexes = [];
 
     /// <summary>Includes indirect needs, so one look at each is enough.</summary>
     public static IReadOnlyList<ClientNeed> Of(ClusterDefinition? definition) =>
         definition is null ? [] : Known.GetValue(definition, d => [.. Find(Topology.Of(d))]);
+
+    internal static NeedIndex Indexed(ClusterDefinition? definition) => Indexes.GetValue(
+        Of(definition), all => new(all.ToLookup(n => n.Slot), all.ToLookup(n => n.Subject, StringComparer.Ordinal)));
 
     public static bool IsGroup(string subject) => GroupDefinition.NicknameIn(subject) is not null;
 

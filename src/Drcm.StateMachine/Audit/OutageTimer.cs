@@ -8,6 +8,8 @@ namespace Drcm.StateMachine.Audit;
 /// committed events and this node's own clock. For metrics only. Pure; single-threaded.</summary>
 public sealed class OutageTimer
 {
+    private static readonly Dictionary<SlotId, SlotReport> NoReports = [];
+
     /// <summary>Each has at most one entry for each slot and group of the configuration.</summary>
     private readonly Dictionary<string, TimeSpan> _since = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _ended = new(StringComparer.Ordinal);
@@ -34,8 +36,10 @@ public sealed class OutageTimer
         // had no quorum, and then its clients had no answer either.
         var silence = events.Where(e => e.IsEffective).Select(e => e.Event.Event).OfType<NodeDown>()
             .Max(e => heardAgo(e.Node));
-        Look(now, began: now - (silence ?? TimeSpan.Zero));
-        if (!ReferenceEquals(before.Definition, state.Definition)) ForgetRemoved();
+        var began = now - (silence ?? TimeSpan.Zero);
+        var changed = state.Table.ChangedSince(before.Table).Concat(Availability.CutOff(before)).Concat(Availability.CutOff(state));
+        if (ReferenceEquals(before.Definition, state.Definition)) Note(now, began, Availability.Around(state, NoReports, changed));
+        else LookAtAll(now, began);
     }
 
     /// <summary>The sum for each slot and group that has had an outage, including one that lasts.</summary>
@@ -51,19 +55,23 @@ public sealed class OutageTimer
     {
         if (_skippedAt is not { } at) return;
         _skippedAt = null;
-        Look(at, began: at);
+        LookAtAll(at, began: at);
+    }
+
+    private void LookAtAll(TimeSpan now, TimeSpan began)
+    {
+        var unavailable = Availability.Unavailable(_state, NoReports);
+        Note(now, began, [.. unavailable.Union(_since.Keys, StringComparer.Ordinal).Select(n => (n, unavailable.Contains(n)))]);
         ForgetRemoved();
     }
 
-    private void Look(TimeSpan now, TimeSpan began)
+    private void Note(TimeSpan now, TimeSpan began, IEnumerable<(string Name, bool IsUnavailable)> seen)
     {
-        var unavailable = Availability.Unavailable(_state, ImmutableSortedDictionary<SlotId, SlotReport>.Empty);
-        foreach (var (name, since) in _since.Where(s => !unavailable.Contains(s.Key)).ToArray())
+        foreach (var (name, isUnavailable) in seen)
         {
-            _ended[name] = _ended.GetValueOrDefault(name) + (now - since);
-            _since.Remove(name);
+            if (isUnavailable) _since.TryAdd(name, began);
+            else if (_since.Remove(name, out var since)) _ended[name] = _ended.GetValueOrDefault(name) + (now - since);
         }
-        foreach (var name in unavailable) _since.TryAdd(name, began);
     }
 
     private void ForgetRemoved()

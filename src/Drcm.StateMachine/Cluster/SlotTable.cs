@@ -7,24 +7,31 @@ namespace Drcm.StateMachine.Cluster;
 /// simply run at home, so a decision that looks only at the others takes a hundredth of the time.</summary>
 internal sealed record SlotTable(Slots All)
 {
-    /// <summary>Found when it is first needed, and carried over by <see cref="With"/>.</summary>
+    /// <summary>Found when it is first needed, here or in a table that has led to this one.</summary>
     private Found? _found;
+
+    private SlotTrail _trail = new();
 
     public static SlotTable Empty { get; } = new(Slots.Empty);
 
     /// <inheritdoc cref="ClusterState.Restless"/>
-    public Slots Restless(Topology topology) => _found is { } known && known.Under == topology
-        ? known.Restless
-        : (_found = new Found(topology, Slots.Empty).With(All.Values)).Restless;
+    public Slots Restless(Topology topology)
+    {
+        var known = _found is { } found && found.Under == topology ? found : null;
+        if (known?.At == _trail) return known.Restless;
+        var (kept, unknown) = known is not null && _trail.Since(known.At) is { } changed
+            ? (known.Restless.RemoveRange(changed), changed.Select(c => All.GetValueOrDefault(c)).OfType<SlotState>())
+            : (Slots.Empty, All.Values);
+        var restless = kept.SetItems(unknown.Where(s => !IsAtRest(s, topology)).Select(s => KeyValuePair.Create(s.Id, s)));
+        _found = new Found(topology, _trail, restless);
+        return restless;
+    }
 
     /// <param name="all">Differs from <see cref="All"/> only in the slots that are named.</param>
-    public SlotTable With(Slots all, IEnumerable<SlotId> changed) => new(all)
-    {
-        _found = _found is { } known
-            ? (known with { Restless = known.Restless.RemoveRange(changed) })
-                .With(changed.Select(c => all.GetValueOrDefault(c)).OfType<SlotState>())
-            : null,
-    };
+    public SlotTable With(Slots all, SlotId[] changed) => new(all) { _found = _found, _trail = _trail.Then(changed) };
+
+    /// <summary>At least those slots that were added, changed or removed; sorted.</summary>
+    public SortedSet<SlotId> ChangedSince(SlotTable older) => _trail.Since(older._trail) ?? [.. older.All.Keys, .. All.Keys];
 
     public bool Equals(SlotTable? other) => ReferenceEquals(All, other?.All);
 
@@ -40,12 +47,5 @@ internal sealed record SlotTable(Slots All)
         && topology.SlotOf(slot.Id) is { UsesOthers: false, Unit.Databases.IsEmpty: true } defined
         && slot.HeldIdentity == defined.Identity;
 
-    private sealed record Found(Topology Under, Slots Restless)
-    {
-        public Found With(IEnumerable<SlotState> slots) => this with
-        {
-            Restless = Restless.SetItems(
-                slots.Where(s => !IsAtRest(s, Under)).Select(s => KeyValuePair.Create(s.Id, s))),
-        };
-    }
+    private sealed record Found(Topology Under, SlotTrail At, Slots Restless);
 }

@@ -36,7 +36,7 @@ internal sealed class HeldLease(NodeCoreOptions options, LeaseView view, INodeEf
     }
 
     /// <summary>The projection has changed.</summary>
-    public void Follow(ClusterState state) => _hasSlots = state.Slots.Values.Any(s => s.Owner == options.Self);
+    public void Follow(ClusterState state) => _hasSlots = reconciler.Own(state).Length > 0;
 
     public void Announce()
     {

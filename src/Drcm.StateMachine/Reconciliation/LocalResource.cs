@@ -46,6 +46,9 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     public ActionRequest? Action { get; set; }
 
+    /// <summary>This node has nothing to do with the resource at present, so steps pass over it.</summary>
+    public bool IsAsleep { get; set; }
+
     /// <summary>Resources that this one uses, mostly file systems, according to the newest configuration that contains it.</summary>
     public ImmutableArray<ResourceId> Uses { get; private set; } = FilesystemUses.Named(row);
 

@@ -157,7 +157,7 @@ public partial class Reconciler
     private void StopInOrder(LocalResource resource, ReconcilerInput input, SlotState? slot, IReconcilerEffects effects)
     {
         if (resource.GoesOn) return;
-        foreach (var other in All)
+        foreach (var other in Awake)
         {
             if (resource.IsGrouped || other.IsGrouped || resource.Uses.Contains(other.Id)) continue;
             if (!resource.Id.Kind.StartsBefore(other.Id.Kind) || other.UnwantedSince is not { } since) continue;
@@ -178,7 +178,7 @@ public partial class Reconciler
 
     /// <summary>Another row that keeps the same thing running on this node, for example a web server that two groups share.
     /// Null: there is none. Exclusive resources have one owner, whatever rows they have.</summary>
-    private ResourceId? OtherRowOf(LocalResource resource) => resource.Here.IsExclusive ? null : All
+    private ResourceId? OtherRowOf(LocalResource resource) => resource.Here.IsExclusive ? null : Awake
         .FirstOrDefault(other => other != resource && other.Id.Kind == resource.Id.Kind
             && other is { Phase: LocalPhase.Starting or LocalPhase.Running, IsOutdated: false, UnwantedSince: null }
             && other.Started is { } started && _units.AreSame(started, resource.Here))?.Id;

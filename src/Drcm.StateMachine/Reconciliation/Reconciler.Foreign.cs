@@ -64,6 +64,7 @@ public partial class Reconciler
     /// <summary>If a service leaves its owner, another node takes it over soon. It is checked now, so that the leader knows by then where else it runs.</summary>
     private void AskBeforeTakeovers(ReconcilerInput input)
     {
+        if (!Awake.Any(r => r.IsLookedFor)) return;
         foreach (var slot in input.State.Restless)
         {
             if (slot.Phase is SlotPhase.Assigned or SlotPhase.Started || slot.Owner == _self) continue;
@@ -74,7 +75,7 @@ public partial class Reconciler
     }
 
     /// <summary>drcm runs the same service on this node, under another nickname or an earlier row.</summary>
-    private bool IsHereAsAnother(LocalResource resource) => All.Any(other =>
+    private bool IsHereAsAnother(LocalResource resource) => Awake.Any(other =>
         other != resource && other.Started is { } started
         && (_units.AreSame(started, resource.Row)
             || (other.Id.Nickname == resource.Id.Nickname && other.ConfiguredAt < resource.CameAt)));
@@ -85,9 +86,9 @@ public partial class Reconciler
 
     private void ReportForeign(ClusterState state)
     {
-        foreach (var resource in All) resource.IsForeignUntold = resource.IsForeignUntold && !IsForeignTold(resource.Id, state);
-        var foreign = All.Where(r => (r.IsForeign || r.IsForeignUntold) && IsLookedFor(r)).Select(r => r.Id).Take(NodeReport.ForeignMax + 1).ToImmutableArray();
-        IsForeignOpen = foreign.Length > NodeReport.ForeignMax || All.Any(r => !r.IsAsked && r.Phase == LocalPhase.Absent && IsLookedFor(r));
+        foreach (var resource in Awake) resource.IsForeignUntold = resource.IsForeignUntold && !IsForeignTold(resource.Id, state);
+        var foreign = Awake.Where(r => (r.IsForeign || r.IsForeignUntold) && IsLookedFor(r)).Select(r => r.Id).Take(NodeReport.ForeignMax + 1).ToImmutableArray();
+        IsForeignOpen = foreign.Length > NodeReport.ForeignMax || Awake.Any(r => !r.IsAsked && r.Phase == LocalPhase.Absent && IsLookedFor(r));
         foreign = [.. foreign.Take(NodeReport.ForeignMax)];
         if (!foreign.AsSpan().SequenceEqual(Foreign.AsSpan())) Foreign = foreign;
         ImmutableArray<TriggerReport> triggers =

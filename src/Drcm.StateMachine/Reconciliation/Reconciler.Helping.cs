@@ -19,7 +19,7 @@ public sealed record UnstoppedResource(ResourceId Resource, string Detail, bool 
 public partial class Reconciler
 {
     public ImmutableArray<UnstoppedResource> Unstopped =>
-        [.. All.Where(r => r.StopFailures > 0).Select(r => new UnstoppedResource(r.Id, r.StopProblem, HasNewRow(r)))];
+        [.. Awake.Where(r => r.StopFailures > 0).Select(r => new UnstoppedResource(r.Id, r.StopProblem, HasNewRow(r)))];
 
     /// <summary>Carries out an operator's help. Call <see cref="Step"/> after it.</summary>
     /// <param name="by">The operator, for the log.</param>

@@ -93,12 +93,12 @@ public partial class Reconciler
     /// stopped because of another one that somebody has just started again.</summary>
     private void EndMaintenance(ReconcilerInput input, SortedDictionary<ResourceId, SlotState> wanted)
     {
-        foreach (var resource in All)
+        foreach (var resource in Awake)
         {
             if (IsOver(resource) && resource is { IsLookedAtLast: false, CanBeLookedAt: true } && (resource.Phase != LocalPhase.Absent || wanted.ContainsKey(resource.Id)))
                 return;
         }
-        foreach (var resource in All)
+        foreach (var resource in Awake)
         {
             if (!IsOver(resource)) continue;
             resource.IsMaintained = resource.IsStoppedByHand = resource.HasEnded = false;

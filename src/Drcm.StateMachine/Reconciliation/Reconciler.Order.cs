@@ -94,7 +94,7 @@ public partial class Reconciler
 
     /// <summary>A resource that has to stop first may still be here.</summary>
     private bool IsNeeded(LocalResource resource) => _followed.Contains(resource.Id)
-        && All.Any(r => r.Started is not null && (r.Before.Contains(resource.Id) || (r.Uses.Contains(resource.Id) && IsBoundTo(r, resource))));
+        && Awake.Any(r => r.Started is not null && (r.Before.Contains(resource.Id) || (r.Uses.Contains(resource.Id) && IsBoundTo(r, resource))));
 
     /// <summary>The longest stop timeout among those users of a resource that this node gives up.</summary>
     private readonly Dictionary<ResourceId, TimeSpan> _longestStops = [];

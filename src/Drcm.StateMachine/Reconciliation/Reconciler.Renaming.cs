@@ -25,11 +25,11 @@ public partial class Reconciler
             _adopted.Remove(id);
             return (definition, entry);
         }
-        foreach (var local in All)
+        foreach (var local in Awake)
         {
             if (local.Phase != LocalPhase.Running || local.Token != token || local.Started is not FilesystemDefinition definition || definition.IsAnotherThan(row)) continue;
             _resources.Remove(local.Id);
-            _all = null;
+            _awake = null;
             return (definition, new RunEntry(local.Slot, token, IsSettled: true));
         }
         return null;

@@ -239,6 +239,7 @@ public partial class Reconciler
         if (!_resources.TryGetValue(id, out var resource) || resource.Phase != LocalPhase.Absent || resource.Action is not null) return;
         _sameSteps = 0;
         resource.NeedsLook = true;
+        Wake(resource);
         // During maintenance, the owner's administrator may remove the address and add it again.
         if (!resource.IsStoppedByHand) Notices.Notice(now, id, AddressTrouble.Added, detail);
     }

@@ -24,14 +24,8 @@ public partial class Reconciler
         public bool IsConflict { get; set; }
     }
 
-    private (object? Of, SlotState[] Slots) _owned;
-
-    /// <summary>The slots that the log gives this node, sorted. In a large cluster, they are a hundredth of all.</summary>
-    private SlotState[] Own(ClusterState state)
-    {
-        if (!ReferenceEquals(_owned.Of, state.Slots)) _owned = (state.Slots, [.. state.Slots.Values.Where(s => s.Owner == _self)]);
-        return _owned.Slots;
-    }
+    /// <summary>The slots that the log gives this node, sorted.</summary>
+    internal SlotState[] Own(ClusterState state) => _ownSlots.In(state);
 
     private SlotRecord Record(SlotState slot)
     {

@@ -38,7 +38,7 @@ public partial class Reconciler
     /// <summary>Resources that this node must stop, according to the inputs of this step.</summary>
     private readonly List<LocalResource> _unwanted = [];
 
-    private LocalResource[]? _all;
+    private readonly OwnSlots _ownSlots;
     private UnitNames _units = UnitNames.None;
     private RunTable _saved;
     private LogIndex _configuredAt = LogIndex.None;
@@ -54,34 +54,31 @@ public partial class Reconciler
     {
         _own = own;
         _self = self;
+        _ownSlots = new OwnSlots(self);
         _incarnation = incarnation;
         _saved = adopted;
         _adopted = adopted.Entries.ToDictionary(e => e.Slot.Resource);
     }
 
-    /// <summary>The resources of the whole cluster, sorted. Each input asks something about all of them, and an array
-    /// is ten times as fast for that.</summary>
-    private LocalResource[] All => _all ??= [.. _resources.Values];
-
     /// <summary>Something exclusive runs here or may run (O5).</summary>
     public bool HoldsExclusive =>
-        _adopted.Count > 0 || All.Any(r => r.MayBeHere && r.Here.IsExclusive);
+        _adopted.Count > 0 || Awake.Any(r => r.MayBeHere && r.Here.IsExclusive);
 
     /// <summary>Something exclusive was started here and has not been stopped, so its next monitor may acquire it again.</summary>
     public bool OwnsExclusive =>
-        _adopted.Values.Any(e => e.Definition is not { IsExclusive: false }) || All.Any(r => r.Phase != LocalPhase.Absent && r.Here.IsExclusive);
+        _adopted.Values.Any(e => e.Definition is not { IsExclusive: false }) || Awake.Any(r => r.Phase != LocalPhase.Absent && r.Here.IsExclusive);
 
     /// <summary>A start or monitor of an exclusive resource is running, and may acquire the resource until it ends (O17).</summary>
-    public bool HasAcquirer => All.Any(r =>
+    public bool HasAcquirer => Awake.Any(r =>
         r.Action is { Kind: ActionKind.Start or ActionKind.Monitor } && r.Here.IsExclusive);
 
     /// <summary>No action is running and nothing waits for one.</summary>
-    public bool IsIdle => All.All(r => r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running);
+    public bool IsIdle => Awake.All(r => r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running);
 
-    public bool IsActing => All.Any(r => r.Action is not null);
+    public bool IsActing => Awake.Any(r => r.Action is not null);
 
     /// <summary>Only stops are left that have failed several times: waiting longer will not help.</summary>
-    public bool IsStuck => All.All(r =>
+    public bool IsStuck => Awake.All(r =>
         (r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running)
         || (r.Phase is LocalPhase.Stopping or LocalPhase.Unknown && r.StopFailures >= StopTriesMax));
 
@@ -98,15 +95,15 @@ public partial class Reconciler
         _nextStep = TimeSpan.MaxValue;
         Configure(input);
         var wanted = Wanted(input);
-        FindArriving(input.State);
+        WakeUp(input.State, wanted);
         EndMaintenance(input, wanted);
         _unwanted.Clear();
-        foreach (var resource in All) Mark(resource, input, wanted);
+        foreach (var resource in Awake) Mark(resource, input, wanted);
         LetQuickUsersGoOn(input.Now);
         var isBarred = IsBarred(input);
         AskBeforeTakeovers(input);
         // Databases come first, so that their addresses can start in the same step.
-        foreach (var resource in All.Where(r => r.IsPromoted).Concat(All.Where(r => !r.IsPromoted)))
+        foreach (var resource in Awake.Where(r => r.IsPromoted).Concat(Awake.Where(r => !r.IsPromoted)))
             Advance(resource, input, wanted, isBarred, effects);
         FinishRevoked(input, wanted);
         SaveIfChanged(effects);
@@ -116,6 +113,7 @@ public partial class Reconciler
         _next.Clear();
         Report(input.State, wanted);
         ReportForeign(input.State);
+        PutToSleep(input.State);
     }
 
     /// <summary>A running resource may have changed. Its monitor is due at once, and decides whether that is a failure. Call <see cref="Step"/> after it.</summary>
@@ -152,6 +150,7 @@ public partial class Reconciler
                 else if (TakeRenamed(resource, input.State) is { } renamed) Adopt(local, renamed, input);
                 else if (_isFirstConfiguration && resource.IsExclusive && resource.Id.Kind != ResourceKind.Service) local.NeedsLook = true;
             }
+            Wake(local);
             local.Follow(resource, _configuredAt, formerAt, isInForce);
             Relate(local, topology);
         }
@@ -161,7 +160,7 @@ public partial class Reconciler
 
     private LocalResource Add(ResourceId id, ResourceDefinition row)
     {
-        _all = null;
+        _awake = null;
         return _resources[id] = new LocalResource(id, row, _self);
     }
 
@@ -254,7 +253,7 @@ public partial class Reconciler
 
     private RunTable CurrentTable() => new([
         .. _adopted.Values.OrderBy(e => e.Slot),
-        .. All.Where(r => r.Phase != LocalPhase.Absent || r.IsStoppedByHand).Select(r =>
+        .. Awake.Where(r => r.Phase != LocalPhase.Absent || r.IsStoppedByHand).Select(r =>
             new RunEntry(r.Slot, r.Token, r.Phase == LocalPhase.Running, r.Started ?? r.Row) { IsStoppedByHand = r.IsStoppedByHand }),
     ]);
 

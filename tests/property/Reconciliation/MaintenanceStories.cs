@@ -47,6 +47,23 @@ public class MaintenanceStories
         Assert.All(node.Reports, r => Assert.Equal((RunPhase.Started, 0), (r.Phase, r.Failures)));
     }
 
+    /// <summary>Before the maintenance, the node had nothing to do with the service.</summary>
+    [Fact]
+    public void StartedByHandOnAnotherNode_WhichGetsItAtTheEnd_IsAdopted()
+    {
+        var node = new PretendedNode("[CM_SERVICES]\ndb, postgresql, /service.sh", isRunning: false);
+        node.PutElsewhere(Database, SlotPhase.Started);
+        node.Run();
+        node.State = node.State with { InMaintenance = true };
+        node.Run();
+        node.Running.Add("postgresql");
+        node.Assign(Database);
+        node.State = node.State with { InMaintenance = false };
+        node.Run();
+        Assert.Empty(node.Done);
+        Assert.Equal(RunPhase.Started, Assert.Single(node.Reports).Phase);
+    }
+
     [Fact]
     public void MemberLeftStopped_StartsAfterwardsWithoutAFailure()
     {
