@@ -21,6 +21,9 @@ public class LeaseCore
     private TimeSpan _lastTick;
     private bool _isTickDue;
 
+    /// <summary>Found at each tick and entry, not for each message: an acknowledgement only makes it later.</summary>
+    private TimeSpan _nextExpiry = TimeSpan.MaxValue;
+
     public LeaseCore(LeaseCoreOptions node, TimeSpan now)
         : this(new LeaseView(node, now), now)
     {
@@ -45,7 +48,7 @@ public class LeaseCore
     /// <summary>When <see cref="Tick"/> has to be called next. A time that has passed means at once.</summary>
     public TimeSpan NextWake => _isTickDue
         ? _lastTick
-        : TimeOrder.Earliest(_rounds.NextWake, _lastTick + _rounds.TickMax, View.Promises.RetryAt ?? TimeSpan.MaxValue, _voter.NextExpiry);
+        : TimeOrder.Earliest(_rounds.NextWake, _lastTick + _rounds.TickMax, View.Promises.RetryAt ?? TimeSpan.MaxValue, _nextExpiry);
 
     /// <summary>Expires silent nodes and sends the messages that are due.</summary>
     public void Tick(TimeSpan now, LeaseOutputs o)
@@ -56,6 +59,7 @@ public class LeaseCore
         View.Promises.Retry(now, o);
         _rounds.HasNews |= _voter.NoticeVoices(now);
         _rounds.Step(now, o);
+        _nextExpiry = _voter.NextExpiry;
     }
 
     /// <summary>The projection has changed. Call this after every applied batch, before the next <see cref="Tick"/> or <see cref="Receive"/>, and set the
@@ -75,6 +79,7 @@ public class LeaseCore
         // This node votes from here on. It acknowledges itself now, not at the next round: with two voters, the missing vote would end its lease.
         if (isNewVoter) _rounds.Send(now, o);
         else _rounds.SendNews(now, o);
+        _nextExpiry = _voter.NextExpiry;
     }
 
     /// <summary>Handles a message with a valid signature. Never throws, whatever the content.</summary>
@@ -85,8 +90,8 @@ public class LeaseCore
             Counters.Misdirected++;
             return;
         }
-        // A witness ticks after each message, and rarely at other times.
-        _isTickDue = View.IsWitness;
+        // A tick that follows a message needs no wake-up of its own. A witness rarely ticks at other times.
+        _isTickDue = View.IsWitness || now - _lastTick >= _rounds.TickMax / 2;
         peer.VoiceAt = now;
         if (!Admit(now, peer, m, o)) return;
         switch (m)

@@ -29,7 +29,7 @@ public enum RejectReason
 /// signature is valid. While keys rotate (O22), the codec signs with one key and accepts several. Thread-safe.</summary>
 public sealed class MessageCodec
 {
-    private volatile byte[][] _keys = [];
+    private volatile SigningKey[] _keys = [];
 
     /// <param name="keepAliveKeys">Keys from <see cref="AuthKeys.KeepAlive"/>. Messages are signed with the first one, and accepted with any of them.</param>
     /// <exception cref="ArgumentException">No key.</exception>
@@ -47,7 +47,7 @@ public sealed class MessageCodec
     /// <summary>Replaces the keys, from the next message on.</summary>
     /// <exception cref="ArgumentException">No key.</exception>
     public void Replace(params IReadOnlyList<byte[]> keepAliveKeys) =>
-        _keys = keepAliveKeys.Count > 0 ? [.. keepAliveKeys] : throw new ArgumentException("one or more keys are needed", nameof(keepAliveKeys));
+        _keys = keepAliveKeys.Count > 0 ? [.. keepAliveKeys.Select(k => new SigningKey(k))] : throw new ArgumentException("one or more keys are needed", nameof(keepAliveKeys));
 
     /// <exception cref="ArgumentException">The message is larger than <see cref="BytesMax"/>; <see cref="LeaseCore"/> never makes one.</exception>
     public byte[] Encode(Message message)
@@ -61,7 +61,7 @@ public sealed class MessageCodec
         if (buffer.WrittenCount + HMACSHA256.HashSizeInBytes > BytesMax)
             throw new ArgumentException($"a message of {buffer.WrittenCount} bytes is above the bound of {BytesMax}", nameof(message));
         Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(_keys[0], buffer.WrittenSpan, signature);
+        _keys[0].Sign(buffer.WrittenSpan, signature);
         buffer.Write(signature);
         return buffer.WrittenSpan.ToArray();
     }
@@ -72,7 +72,7 @@ public sealed class MessageCodec
     {
         foreach (var key in _keys)
         {
-            var codec = new MessageCodec(key);
+            var codec = new MessageCodec(key.Bytes);
             if (codec.Check(question) == RejectReason.None) return codec.Encode(answer);
         }
         return null;
@@ -98,7 +98,7 @@ public sealed class MessageCodec
         Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
         foreach (var key in _keys)
         {
-            HMACSHA256.HashData(key, bytes[..^HMACSHA256.HashSizeInBytes], signature);
+            key.Sign(bytes[..^HMACSHA256.HashSizeInBytes], signature);
             if (CryptographicOperations.FixedTimeEquals(signature, bytes[^HMACSHA256.HashSizeInBytes..])) return RejectReason.None;
         }
         return RejectReason.BadSignature;

@@ -55,7 +55,7 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
 
     public void Answer(TimeSpan now, Peer peer, KeepAliveMessage m, AnswerKind kind, LeaseOutputs o)
     {
-        var answer = AnswerTo(m, kind) with { Expiries = voter.Expiries(now) };
+        var answer = AnswerTo(m, kind) with { Expiries = IsToKnowAll(peer) ? voter.Expiries(now) : voter.ExpiryOf(now, peer.Id) };
         if (kind == AnswerKind.Acknowledged && view.TellsByAnswers)
         {
             peer.ToldAt = now;
@@ -63,6 +63,9 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
         }
         o.Send(answer);
     }
+
+    /// <summary>The other nodes of a large cluster decide nothing, and need only their own expiry (O8).</summary>
+    private bool IsToKnowAll(Peer peer) => !view.IsLarge || peer.Id == view.Leader || view.Voters.Contains(peer.Id);
 
     public AnswerMessage AnswerTo(KeepAliveMessage m, AnswerKind kind) =>
         new(view.Node.Self, view.Node.Incarnation, m.From, m.FromIncarnation, ++_sequence, m.Sequence, kind, []) { Generation = view.Generation };

@@ -17,7 +17,7 @@ internal class Voter(LeaseView view)
             if (!view.IsVoter) return next;
             foreach (var peer in view.Peers.Values)
             {
-                // Each message asks this, and most peers were acknowledged too recently to come first.
+                // Most peers were acknowledged too recently to come first.
                 if (peer.LastAcknowledged + view.Timing.DeadAfter >= next) continue;
                 if (MayExpire(peer)) next = TimeOrder.Earliest(next, ExpiresAt(peer));
             }
@@ -102,12 +102,19 @@ internal class Voter(LeaseView view)
         var expiries = ImmutableArray.CreateBuilder<Expiry>();
         foreach (var (id, promise) in view.Promises.Wanted.Promises)
         {
-            if (promise.ExpiredInRound is not { } round) continue;
-            if (view.Promises.Stored.Promises.GetValueOrDefault(id).ExpiredInRound != round) continue;
-            expiries.Add(new Expiry(id, round, view.Peers.TryGetValue(id, out var peer) && IsHeard(now, peer)));
+            if (Reported(now, id, promise) is { } expiry) expiries.Add(expiry);
         }
         return expiries.ToImmutable();
     }
+
+    /// <summary>As <see cref="Expiries"/>, for one node.</summary>
+    public ImmutableArray<Expiry> ExpiryOf(TimeSpan now, NodeId id) =>
+        view.IsVoter && Reported(now, id, view.Promises.Of(id)) is { } expiry ? [expiry] : [];
+
+    private Expiry? Reported(TimeSpan now, NodeId id, Promise promise) =>
+        promise.ExpiredInRound is { } round && view.Promises.Stored.Promises.GetValueOrDefault(id).ExpiredInRound == round
+            ? new Expiry(id, round, view.Peers.TryGetValue(id, out var peer) && IsHeard(now, peer))
+            : null;
 
     /// <summary>An expired node that would be acknowledged again is news for the leader: the suspicion may be closed.</summary>
     /// <returns>True: there is such news.</returns>

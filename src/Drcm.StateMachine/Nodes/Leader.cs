@@ -100,7 +100,7 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
     public void Hear(Message message) => _hasNews |= message switch
     {
         KeepAliveMessage alive => IsNews(alive.Report),
-        AnswerMessage answer => !answer.Expiries.IsEmpty || (answer.Report is { } report && IsNews(report)),
+        AnswerMessage answer => answer.Expiries.Any(IsOpen) || (answer.Report is { } report && IsNews(report)),
         _ => false,
     };
 
@@ -207,6 +207,9 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
         }
         _refusalsNoted = new SortedSet<string>(refusals, StringComparer.Ordinal);
     }
+
+    /// <summary>A voter reports its expiry for as long as the node stays away. That is no news.</summary>
+    private bool IsOpen(Expiry expiry) => expiry.IsHeard || _state.Nodes.GetValueOrDefault(expiry.Node)?.Status == NodeStatus.Up;
 
     private bool IsNews(NodeReport report)
     {
