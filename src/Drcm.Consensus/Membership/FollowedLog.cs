@@ -4,7 +4,7 @@ using Drcm.Consensus.Transport;
 
 namespace Drcm.Consensus.Membership;
 
-/// <summary>A learner's log. It stores nothing: every reader asks a voter for the next entries. If a voter does not answer, or knows no leader, the next voter is
+/// <summary>A learner's log. It stores nothing: its readers ask a voter for the next entries. If a voter does not answer, or knows no leader, the next voter is
 /// asked.</summary>
 /// <param name="voters">The voters to ask until a member list has been received.</param>
 internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IReadOnlyList<string>> voters) : IReplicatedLog
@@ -16,6 +16,7 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _sync = new();
     private readonly Restraint _restraint = new();
+    private readonly Dictionary<FollowRequest, Task<FollowAnswer>> _asked = [];
     private IReadOnlyList<LogMember> _members = [];
     private string? _source;
 
@@ -63,12 +64,11 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterIndex);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         var cursor = afterIndex;
         SnapshotInParts snapshot = new();
         while (true)
         {
-            var answer = await AskAsync(new(cursor, snapshot.Index, snapshot.Offset), either.Token, cancellationToken);
+            var answer = await SharedAsync(new(cursor, snapshot.Index, snapshot.Offset)).WaitAsync(cancellationToken);
             if (answer.Snapshot is { } part)
             {
                 if (snapshot.Add(part) is { } whole && whole.Index > cursor)
@@ -161,6 +161,22 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
         catch (Exception e) when (e is PeerUnreachableException or OperationCanceledException)
         {
             Leave(source);
+        }
+    }
+
+    /// <summary>Readers that have come equally far wait for the same answer. The request outlasts a reader that leaves.</summary>
+    private Task<FollowAnswer> SharedAsync(FollowRequest request)
+    {
+        lock (_sync)
+        {
+            foreach (var ended in _asked.Where(a => a.Value.IsCompleted).ToArray())
+            {
+                _asked.Remove(ended.Key);
+            }
+
+            return _asked.TryGetValue(request, out var running)
+                ? running
+                : _asked[request] = Task.Run(() => AskAsync(request, _stop.Token, CancellationToken.None).AsTask());
         }
     }
 

@@ -1,0 +1,44 @@
+using System.Threading.Channels;
+using Drcm.Consensus.Membership;
+using Drcm.Consensus.Storage;
+using Drcm.Consensus.Transport;
+
+namespace Drcm.Consensus.Tests.Membership;
+
+/// <summary>The node and its audit history both read a learner's log. Each request costs a voter some time.</summary>
+public sealed class FollowedLogTests : IPeerRequests
+{
+    private readonly Channel<FollowRequest> _asked = Channel.CreateUnbounded<FollowRequest>();
+    private readonly Channel<byte[]> _answers = Channel.CreateUnbounded<byte[]>();
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Read_ThreeReadersAndTheFirstLeaves_OneAnswerServesTheOthers()
+    {
+        await using var log = new FollowedLog("learner", this, () => ["voter"]);
+        using var leaving = new CancellationTokenSource();
+        var first = log.ReadCommittedAsync(6, leaving.Token).FirstAsync(leaving.Token).AsTask();
+        Task<CommittedEntry>[] others = [.. Enumerable.Range(0, 2).Select(_ => log.ReadCommittedAsync(6, Test).FirstAsync(Test).AsTask())];
+        Assert.Equal(6, (await _asked.Reader.ReadAsync(Test)).After);
+        await leaving.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+
+        await _answers.Writer.WriteAsync(
+            new FollowAnswer(1, "voter", 7, MemberList.Empty, [new CommittedEntry(7, 1, new byte[] { 42 })], null).ToBytes(), Test);
+
+        await Task.WhenAny(others);
+        Assert.Equal(0, _asked.Reader.Count);
+        Assert.All(await Task.WhenAll(others), entry => Assert.Equal(7, entry.Index));
+    }
+
+    async ValueTask<ReadOnlyMemory<byte>> IPeerRequests.AskAsync(
+        string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        await _asked.Writer.WriteAsync(FollowRequest.Read(request.Span)!.Value, cancellationToken);
+        return await _answers.Reader.ReadAsync(cancellationToken);
+    }
+
+    void IPeerRequests.Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
+        Assert.Fail("a learner serves nothing");
+}
