@@ -46,7 +46,7 @@ internal sealed class ControlHandler(
         var status = StatusReport.Of(identity, seen, log.Leadership, loop.LeaderChanges, Counters(seen), means.All(m => m.EndsHost));
         return status with
         {
-            Nodes = [.. status.Nodes.Select(n => n with { Paths = StatusReport.Paths(udp.PathsTo(new NodeId(n.Name)), status.Cluster.DeadAfterMs) })],
+            Nodes = [.. status.Nodes.Select(n => n with { Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs) })],
             Refused = [.. log.RefusedPeers.Within(RefusedWindow).Select(r => StatusReport.Refused(identity, r.Address, r.Reason, r.Ago))],
             MissingAddresses = [.. udp.Missing.Select(a => a.ToString())],
             LogTrouble = log.Trouble,

@@ -24,6 +24,8 @@ internal static class StatusReport
         var deadAfter = definition.Timing.DeadAfter;
         var outsiders = seen.Outsiders;
         var now = TimeProvider.System.GetUtcNow();
+        var digest = seen.State.Definition is null ? null : ConfigDigest.OfText(seen.State.DefinitionText);
+        var backups = definition.Nodes.SelectMany(n => n.Backups.Distinct(), (n, slot) => (slot, n.Id)).ToLookup(b => b.slot, b => b.Id.Value);
         return new ClusterStatus(
             now,
             new ClusterLine(
@@ -35,7 +37,7 @@ internal static class StatusReport
                 leaderChanges,
                 seen.State.Version.Value,
                 StateDigest.Of(seen.State),
-                seen.State.Definition is null ? null : ConfigDigest.OfText(seen.State.DefinitionText) == seen.OwnConfigDigest,
+                Matches(digest, seen.OwnConfigDigest),
                 seen.State.InMaintenance,
                 Math.Round(seen.LeaseRemaining.TotalMilliseconds, 1),
                 deadAfter.TotalMilliseconds)
@@ -43,8 +45,8 @@ internal static class StatusReport
                 FeatureLevel = seen.State.Level,
                 Pair = definition.IsPair ? Pair(seen, definition, doAgentsEndHosts) : null,
             },
-            [.. definition.Nodes.Select(n => Node(identity, seen, n))],
-            [.. seen.State.Slots.Values.Select(s => Reported(seen, s, Slot(definition, s) with
+            [.. definition.Nodes.Select(n => Node(identity, seen, n, digest))],
+            [.. seen.State.Slots.Values.Select(s => Reported(seen, s, Slot(definition, s, backups[s.Id]) with
             {
                 LeftTo = outsiders.LeftTo(s)?.Node.Value,
                 ApartFrom = Apart.AtHome(seen.State, s),
@@ -114,12 +116,12 @@ internal static class StatusReport
     }
 
     /// <summary>A single path is left out, because the line of the node shows the same.</summary>
-    public static ImmutableArray<PathLine> Paths(IReadOnlyList<(NetworkPath Path, TimeSpan? HeardAgo)> paths, double deadAfterMs) => paths.Count < 2
+    public static ImmutableArray<PathLine> Paths(UdpLink udp, NodeId node, double deadAfterMs) => udp.EndPointsOf(node).Count < 2
         ? []
-        : [.. paths.Select(p => new PathLine(
+        : [.. udp.PathsTo(node).Select(p => new PathLine(
             p.Path.Own.ToString(), p.Path.Other.ToString(), p.HeardAgo is { } ago ? Math.Round(ago.TotalMilliseconds, 1) : null, p.HeardAgo?.TotalMilliseconds <= deadAfterMs))];
 
-    private static NodeLine Node(NodeIdentity identity, NodeSnapshot seen, NodeDefinition node)
+    private static NodeLine Node(NodeIdentity identity, NodeSnapshot seen, NodeDefinition node, string? digest)
     {
         var state = seen.State.Nodes.GetValueOrDefault(node.Id);
         var isSelf = node.Id == identity.Id;
@@ -139,7 +141,7 @@ internal static class StatusReport
             state?.Epoch.Value ?? 0,
             heard is null ? null : Math.Round(heard.Ago.TotalMilliseconds, 1),
             isSelf ? seen.State.Version.Value : heard?.Report.Applied.Value,
-            Matches(seen, isSelf ? seen.OwnConfigDigest : heard?.Report.ConfigDigest))
+            Matches(digest, isSelf ? seen.OwnConfigDigest : heard?.Report.ConfigDigest))
         {
             Version = isSelf ? ProductVersion.Short : heard?.Report.Release,
             RunsOriginal = state?.OriginalSince is not null || (state?.Status != NodeStatus.Up && seen.Originals.Contains(node.Id)),
@@ -163,12 +165,11 @@ internal static class StatusReport
     }
 
     /// <summary>Whether a node's own file equals the configuration in force; null: unknown.</summary>
-    private static bool? Matches(NodeSnapshot seen, string? digest) =>
-        digest is null || seen.State.Definition is null ? null : digest == ConfigDigest.OfText(seen.State.DefinitionText);
+    private static bool? Matches(string? inForce, string? own) => inForce is null || own is null ? null : own == inForce;
 
-    private static SlotLine Slot(ClusterDefinition definition, SlotState slot)
+    private static SlotLine Slot(ClusterDefinition definition, SlotState slot, IEnumerable<string> backups)
     {
-        var resource = definition.Resources.FirstOrDefault(r => r.Id == slot.Id.Resource);
+        var resource = Topology.Of(definition).Resources.GetValueOrDefault(slot.Id.Resource);
         var group = Topology.Of(definition).Groups.GetValueOrDefault(slot.Id.Resource);
         return new SlotLine(
             slot.Id.ToString(),
@@ -185,7 +186,7 @@ internal static class StatusReport
             resource?.IsExclusive ?? true,
             slot.IsRetired,
             slot.MoveTarget?.Value,
-            [.. definition.Nodes.Where(n => n.Backups.Contains(slot.Id)).Select(n => n.Id.Value)],
+            [.. backups],
             resource?.Summary ?? "")
         {
             Group = group?.Name,
