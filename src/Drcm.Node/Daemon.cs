@@ -208,7 +208,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     {
         while (true)
         {
-            await Task.Delay(PlacesInterval, cancellationToken);
+            await CommonPause.EndAsync(PlacesInterval, cancellationToken);
             var (used, inForce) = (parts.Addresses.Places, parts.Loop.State.Definition);
             var isAway = inForce is not null && !NodePlaces.AreSame(used, inForce);
             if (!isAway && (parts.Log.Leadership.Leader is not null || NodePlaces.AreSame(used, parts.Identity.Definition))) continue;

@@ -152,6 +152,7 @@ internal sealed partial class NodeLoop : IDisposable
         foreach (var happened in batch.Events)
         {
             if (happened.Event is FeaturesEnabled enabled) MarkFeatures(enabled.Level);
+            if (happened.Event is ClusterConfigured configured) configured.Prepare();
         }
         Post(now =>
         {

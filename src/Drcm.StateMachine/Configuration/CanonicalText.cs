@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Drcm.StateMachine.Configuration.Keys;
 using Drcm.StateMachine.Configuration.Lines;
@@ -12,7 +13,10 @@ namespace Drcm.StateMachine.Configuration;
 /// number of intervals. The <see cref="UseRule"/> is not part of cm.cfg, and only <see cref="Under"/> adds it.</remarks>
 public static class CanonicalText
 {
-    public static string Render(ClusterDefinition definition) => Render(definition, local: null);
+    /// <summary>A daemon needs the text of its file several times, and a thousand resources take 20 ms.</summary>
+    private static readonly ConditionalWeakTable<ClusterDefinition, string> Known = [];
+
+    public static string Render(ClusterDefinition definition) => Known.GetValue(definition, d => Render(d, local: null));
 
     /// <summary>Also renders the settings of this node. <c>drcm config show</c> prints this text, without the secrets of fence agents.</summary>
     public static string Render(ClusterDefinition definition, LocalSettings? local)

@@ -19,6 +19,13 @@ public sealed record ClusterConfigured(string Definition, string File = "") : Cl
     /// <summary>The node on which an operator applied it; empty: it came from the nodes' own files, or the cluster has an earlier feature
     /// level.</summary>
     public string On { get; init; } = "";
+
+    /// <summary>Does the longest part of applying it beforehand, on any thread: the node's loop sends no keep-alive
+    /// while it applies an entry.</summary>
+    public void Prepare()
+    {
+        if (DefinitionText.Read(Definition, out _) is { } definition) _ = Configuration.Topology.Of(definition);
+    }
 }
 
 /// <summary>A daemon introduced itself (O9). Reports of older incarnations are void from here on; a new boot id frees

@@ -22,7 +22,7 @@ public static class FilesystemUses
         var filesystems = definition.Resources.OfType<FilesystemDefinition>().ToLookup(f => f.Target.TrimEnd('/'), StringComparer.Ordinal);
         var grouped = definition.Resources.OfType<FilesystemDefinition>().ToLookup(f => groups.GetValueOrDefault(f.Id));
         var uses = ImmutableSortedDictionary.CreateBuilder<ResourceId, ImmutableArray<ResourceId>>();
-        var listings = Listing.Of(definition);
+        var listings = filesystems.Count > 0 ? Listing.Of(definition) : ImmutableSortedDictionary<ResourceId, Listing>.Empty;
         foreach (var resource in definition.Resources)
         {
             if (resource.With == None) continue;
