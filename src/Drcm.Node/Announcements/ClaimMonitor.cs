@@ -94,8 +94,10 @@ internal sealed partial class ClaimMonitor : IDisposable
     {
         using var arp = PacketSocket.Hear(PacketProtocol.Arp);
         using var advertisements = PacketSocket.Hear(PacketProtocol.IpV6);
-        while (!_isEnding && _held.Count > 0)
+        HashSet<ScopedAddress>? filtered = null;
+        while (!_isEnding && _held is { Count: > 0 } wanted)
         {
+            if (wanted != filtered) arp.Filter(FrameFilter.Claims((filtered = wanted).Select(a => a.Address)));
             _changed.Wait(NextDue() - MonotonicClock.Now, arp.Handle, advertisements.Handle);
             var held = _held;
             Take(arp, held);

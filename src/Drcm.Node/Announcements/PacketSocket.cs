@@ -28,17 +28,6 @@ internal sealed unsafe class PacketSocket : IDisposable
     private const int LevelSocket = 1;
     private const int AttachFilter = 26;
 
-    /// <summary>Passes only neighbour advertisements of IPv6 (classic BPF: next header 58, type 136), so that other traffic costs nothing here.</summary>
-    private static readonly FilterStep[] Advertisements =
-    [
-        new() { Code = 0x30, Value = 20 },
-        new() { Code = 0x15, SkipUnless = 3, Value = 58 },
-        new() { Code = 0x30, Value = 54 },
-        new() { Code = 0x15, SkipUnless = 1, Value = 136 },
-        new() { Code = 0x06, Value = FrameBytesMax },
-        new() { Code = 0x06, Value = 0 },
-    ];
-
     private readonly Descriptor _socket;
     private readonly int _index;
 
@@ -108,6 +97,9 @@ internal sealed unsafe class PacketSocket : IDisposable
         }
     }
 
+    /// <summary>Replaces the <see cref="FrameFilter"/>.</summary>
+    internal void Filter(FilterStep[] filter) => Filter(_socket, filter);
+
     public void Dispose() => _socket.Dispose();
 
     private static bool Try()
@@ -153,16 +145,16 @@ internal sealed unsafe class PacketSocket : IDisposable
     /// <param name="index">Index of the interface; 0: all interfaces.</param>
     private static void Listen(Descriptor socket, int index, PacketProtocol protocol)
     {
-        if (protocol == PacketProtocol.IpV6) Filter(socket);
+        if (protocol == PacketProtocol.IpV6) Filter(socket, FrameFilter.Advertisements);
         var local = new LinkAddress { Family = FamilyPacket, Index = index, Protocol = BinaryPrimitives.ReverseEndianness((ushort)protocol) };
         if (Posix.Bind(socket, &local, sizeof(LinkAddress)) == -1) throw Failure("packet socket");
     }
 
-    private static void Filter(Descriptor socket)
+    private static void Filter(Descriptor socket, FilterStep[] filter)
     {
-        fixed (FilterStep* steps = Advertisements)
+        fixed (FilterStep* steps = filter)
         {
-            var program = new FilterProgram { Count = (ushort)Advertisements.Length, Steps = steps };
+            var program = new FilterProgram { Count = (ushort)filter.Length, Steps = steps };
             if (Posix.SetOption(socket, LevelSocket, AttachFilter, &program, sizeof(FilterProgram)) == -1) throw Failure("packet filter");
         }
     }
@@ -181,16 +173,6 @@ internal sealed unsafe class PacketSocket : IDisposable
         internal byte PacketType;
         internal byte AddressBytes;
         internal fixed byte Address[8];
-    }
-
-    /// <summary>sock_filter of linux/filter.h.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    private struct FilterStep
-    {
-        internal ushort Code;
-        internal byte SkipIf;
-        internal byte SkipUnless;
-        internal uint Value;
     }
 
     /// <summary>sock_fprog of linux/filter.h.</summary>

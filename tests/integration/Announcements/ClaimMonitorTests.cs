@@ -85,6 +85,50 @@ public sealed class ClaimMonitorTests
         Assert.Empty(announcedWithout);
     }
 
+    [Fact]
+    public async Task Hold_AnotherAddressLater_ItsClaimsAreNoticed()
+    {
+        await using var network = await CreateAsync();
+        using var announced = new BlockingCollection<ScopedAddress>();
+        using var watch = new ClaimMonitor(announced.Add, new RecordedLog<ClaimMonitor>());
+        watch.LeaseMoved(MonotonicClock.Now + Lease);
+        network.Hosts[0].Within(watch.Start);
+        foreach (var address in new[] { IPAddress.Parse("10.88.0.100"), IPAddress.Parse("10.88.0.101") })
+        {
+            watch.Hold([address]);
+            do Claim(network.Hosts[1], address);
+            while (!announced.TryTake(out var again, 50, Test) || again != address);
+        }
+    }
+
+    /// <summary>On a busy network, each ARP frame would otherwise wake the daemon.</summary>
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(FrameFilter.SendersMax, false)]
+    [InlineData(FrameFilter.SendersMax + 1, true)]
+    public async Task Filter_ClaimOfAnotherAddressAndThenOfAHeldOne_KernelDropsTheFirstUnlessTooManyAreHeld(int count, bool isPassed)
+    {
+        await using var network = await CreateAsync();
+        IPAddress[] held = [.. Enumerable.Range(0, count).Select(i => IPAddress.Parse($"10.88.1.{i + 1}"))];
+        PacketSocket? opened = null;
+        network.Hosts[0].Within(() => opened = PacketSocket.Hear(PacketProtocol.Arp));
+        using var socket = opened!;
+        socket.Filter(FrameFilter.Claims(held));
+        var frame = new byte[PacketSocket.FrameBytesMax];
+        HashSet<IPAddress?> seen = [];
+
+        IPAddress[] claimed = [IPAddress.Parse("10.88.0.99"), held[0], held[^1]];
+        foreach (var address in claimed) Claim(network.Hosts[1], address);
+        while (!seen.IsSupersetOf(claimed[(isPassed ? 0 : 1)..]))
+        {
+            var bytes = socket.Receive(frame, Patience);
+            Assert.NotEqual(0, bytes);
+            seen.Add(AnnouncementFrames.Claimed(frame.AsSpan(0, bytes), out _));
+        }
+
+        Assert.Equal(isPassed, seen.Contains(claimed[0]));
+    }
+
     private static void Claim(TestHost stranger, IPAddress address) => stranger.Within(() =>
     {
         using var socket = PacketSocket.Open("eth0");
