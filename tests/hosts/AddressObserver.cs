@@ -77,7 +77,7 @@ public sealed class AddressObserver : IDisposable
             var now = _network.Now;
             if (now - last > LongestGap) LongestGap = now - last;
             last = now;
-            var seen = _readers.Select(r => r.Look(_addresses)).ToArray();
+            var seen = _readers.Select((r, h) => _network.Hosts[h].IsLosingPower ? new bool[_addresses.Length] : r.Look(_addresses)).ToArray();
             Samples++;
             for (var a = 0; a < _addresses.Length; a++)
             {

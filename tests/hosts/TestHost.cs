@@ -36,6 +36,10 @@ public sealed class TestHost : IAsyncDisposable
 
     public bool IsOn => _supply is not null;
 
+    /// <summary>Its processes get their kill, and its interfaces are not removed yet. On a busy machine, that can take
+    /// longer than a takeover.</summary>
+    public bool IsLosingPower { get; private set; }
+
     /// <summary>New at every power-on; processes see it in /proc.</summary>
     public Guid BootId { get; private set; }
 
@@ -102,9 +106,11 @@ public sealed class TestHost : IAsyncDisposable
         if (!IsOn) throw new InvalidOperationException($"{Name} is off");
         await _network.SetPortAsync(Port, isUp: false, cancellationToken);
         await _network.SetFurtherPortAsync(this, isUp: false, cancellationToken);
+        IsLosingPower = true;
         await KillAsync();
         await _network.UnplugAsync(Port, cancellationToken);
         await _network.UnplugFurtherAsync(this, cancellationToken);
+        IsLosingPower = false;
         await Tool.RunAsync(["nsenter", "--net=" + Namespaces.PathOf(Netns), "nft", "flush", "ruleset"], "", cancellationToken);
     }
 
