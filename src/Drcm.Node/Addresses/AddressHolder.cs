@@ -18,14 +18,15 @@ internal sealed class AddressHolder
     private readonly ConcurrentDictionary<PlacedAddress, (Task<byte[]?> Answer, TimeSpan At)> _asked = new();
     private readonly Lock _lock = new();
     private readonly AddressTurns _turns;
-    private readonly NeighbourProbe _probe;
     private readonly OwnRemovals _own = new();
     private long _leaseEndTicks;
+
+    public NeighbourProbe Probe { get; }
 
     /// <summary>Some address may have a lifetime. True at first, because an earlier daemon may have set one.</summary>
     private volatile bool _hasLifetimes = true;
 
-    public AddressHolder(NeighbourProbe probe) => (_probe, _turns) = (probe, new AddressTurns(_lock, ip => LinksOf(ip)));
+    public AddressHolder(NeighbourProbe probe) => (Probe, _turns) = (probe, new AddressTurns(_lock, ip => LinksOf(ip)));
 
     /// <summary>How long before a start the neighbours may have been asked for it.</summary>
     internal TimeSpan EarlyMax { get; init; } = TimeSpan.FromSeconds(1);
@@ -69,7 +70,7 @@ internal sealed class AddressHolder
 
     /// <summary>The answer of the neighbours, if they were asked for this start already.</summary>
     private Task<byte[]?> AnswerAsync(LinkState link, PlacedAddress place, CancellationToken cancellationToken) =>
-        _asked.TryRemove(place, out var asked) && MonotonicClock.Now - asked.At < EarlyMax ? asked.Answer : _probe.AskAsync(link.Name, place.Address, cancellationToken);
+        _asked.TryRemove(place, out var asked) && MonotonicClock.Now - asked.At < EarlyMax ? asked.Answer : Probe.AskAsync(link.Name, place.Address, cancellationToken);
 
     /// <summary>Adds the address. Asks the neighbours first whether another host uses it, unless this host has it already.</summary>
     public async Task<WorkStep> StartAsync(IpAddressDefinition ip, CancellationToken cancellationToken)

@@ -11,9 +11,12 @@ internal sealed class NeighbourProbe
 {
     internal const int Rounds = 3;
 
-    /// <summary>Pause after each question, 30 ms in all. A living host on the same segment answers within 1 or 2 ms.
-    /// <see cref="ClaimMonitor"/> notices later answers.</summary>
-    internal TimeSpan Interval { get; init; } = TimeSpan.FromMilliseconds(10);
+    /// <summary>A living host on the same segment answers within 1 or 2 ms. <see cref="ClaimMonitor"/> notices later
+    /// answers.</summary>
+    private const double IntervalLeastMs = 4, IntervalMostMs = 10;
+
+    /// <summary>Pause after each question.</summary>
+    internal TimeSpan Interval { get; set; } = TimeSpan.FromMilliseconds(IntervalMostMs);
 
     /// <summary>Longest delay of a question that is added while others wait for answers.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(1);
@@ -22,6 +25,10 @@ internal sealed class NeighbourProbe
 
     /// <summary>Questions that the thread of an interface has not read yet. An interface without a thread has no entry.</summary>
     private readonly Dictionary<(string Device, PacketProtocol Protocol), List<Question>> _new = [];
+
+    /// <summary>A cluster that sends its keep-alives faster has a fast network, and waits less for answers.</summary>
+    public void Follow(TimeSpan keepAliveInterval) =>
+        Interval = TimeSpan.FromMilliseconds(Math.Clamp(keepAliveInterval.TotalMilliseconds / 5, IntervalLeastMs, IntervalMostMs));
 
     /// <summary>Hardware address of another host that answers; null: none answered, or this node cannot ask (no permission, or not Ethernet).</summary>
     public Task<byte[]?> AskAsync(string device, IPAddress address, CancellationToken cancellationToken)
