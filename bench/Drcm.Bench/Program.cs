@@ -11,6 +11,7 @@ const string usage = """
            Drcm.Bench takeover-frozen [--fast] [--runs N] the same with a follower's daemon stopped by SIGSTOP
            Drcm.Bench takeover-audit [--fast] [--runs N]  as takeover, while nobody can write his audit history
            Drcm.Bench takeover-solo [--fast] [--runs N]   the same with two nodes alone, of which the other one goes on by arbitration (default 20 runs)
+           Drcm.Bench takeover-busy [--runs N]            as takeover with D = 160 ms, without and with a load of 20
            Drcm.Bench takeover-check [--runs N]           a service that ends on one host and runs on the others, to the address's first answer there; beside keepalived
            Drcm.Bench move [--fast] [--runs N]            an address moved by an operator, and taken back: how long it does not answer
            Drcm.Bench shutdown [--fast] [--runs N]        the same when its owner's daemon is ended in order, and started again
@@ -19,7 +20,7 @@ const string usage = """
            Drcm.Bench slow-member                  what a voter with a slow disk, a bad link or a pause costs the others; needs strace
            Drcm.Bench events [--events N]          memory of the daemons over many events (default 1000000)
            Drcm.Bench witness [--seconds N]        processor time, memory and traffic of a witness of two nodes
-           Drcm.Bench hot-functions [--seconds N]  what idle daemons run, for src/Drcm.Node/hot-functions.txt; needs perf, and DRCM_PROGRAMS compiled by make (default 300 s)
+           Drcm.Bench hot-functions [--seconds N]  what idle daemons run, for src/Drcm.Node/hot-functions.txt; needs DRCM_PROGRAMS as make has left them (default 65 s for each of four clusters)
            Drcm.Bench log [--etcd] [--rounds N]    throughput and latency of three members of the log, with --etcd beside three of etcd (default 3 rounds)
            Drcm.Bench log-kill [--etcd] [--rounds N]  time without a write after the leading process was killed (default 10 rounds)
            Drcm.Bench log-million [--entries N]    memory and disk of three members over a million entries
@@ -36,6 +37,12 @@ const string usage = """
 if (args is [DrcmMember.Verb, .. var member])
 {
     return await DrcmMember.RunAsync(member);
+}
+
+if (args is [FunctionTrace.Verb, var traced, var program])
+{
+    new FunctionTrace(int.Parse(traced), NativeCode.Of(program)).Run();
+    return 0;
 }
 
 if (args is ["compare", var old, var changed, _, ..]) return await Comparison.RunAsync([old, changed], args[3..]);
@@ -73,6 +80,9 @@ switch (words[0])
         return 0;
     case "takeover-audit":
         await TakeoverBench.RunAsync(timing, count ?? TakeoverBench.RunsDefault, Victim.Follower, holdsAudit: true);
+        return 0;
+    case "takeover-busy":
+        await BusyBench.RunAsync(count ?? TakeoverBench.RunsDefault);
         return 0;
     case "takeover-check":
         await CheckBench.RunAsync(count ?? CheckBench.RunsDefault);
