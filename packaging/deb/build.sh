@@ -37,5 +37,6 @@ done
 
 mkdir -p "$folder"
 package=$folder/drcm_${version}_$ARCH.deb
-dpkg-deb --root-owner-group -Z"${DPKG_DEB_COMPRESSOR_TYPE:-xz}" --build "$stage/root" "$package" >/dev/null
+# At level 9, xz finds what the programs have in common.
+dpkg-deb --root-owner-group -Z"${DPKG_DEB_COMPRESSOR_TYPE:-xz}" -z9 --build "$stage/root" "$package" >/dev/null
 echo "$package"
