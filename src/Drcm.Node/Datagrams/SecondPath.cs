@@ -28,7 +28,14 @@ internal sealed class SecondPath
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _frameAt = new();
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _routerAt = new();
 
-    public void DatagramFrom(TimeSpan now, NodeId peer) => _datagramAt[peer] = now;
+    /// <summary>When the first message to a peer was sent after its newest datagram.</summary>
+    private readonly ConcurrentDictionary<NodeId, TimeSpan> _unansweredSince = new();
+
+    public void DatagramFrom(TimeSpan now, NodeId peer)
+    {
+        _datagramAt[peer] = now;
+        _unansweredSince.TryRemove(peer, out _);
+    }
 
     public void FrameFrom(TimeSpan now, NodeId peer, SecondPathReason reason) => Note(_frameAt, now, peer, reason);
 
@@ -36,21 +43,24 @@ internal sealed class SecondPath
 
     /// <param name="pace">The interval between keep-alives of the two nodes.</param>
     /// <returns>Null: the datagram is enough.</returns>
-    public SecondPathReason? WhyFrame(TimeSpan now, NodeId peer, TimeSpan pace) => Why(_frameAt, now, peer, pace);
+    /// <remarks>After a pause of this node, the peer first gets time to answer. Otherwise all nodes of an overloaded
+    /// cluster would open connections to all voters, and overload it further.</remarks>
+    public SecondPathReason? WhyFrame(TimeSpan now, NodeId peer, TimeSpan pace) =>
+        Why(_frameAt, now, peer, pace, hadTime: now - _unansweredSince.GetOrAdd(peer, now) >= pace / 2);
 
     /// <summary>Why to use <see cref="RouterPath"/> as well, for the same two reasons; null: the datagram is enough.</summary>
-    public SecondPathReason? WhyRouter(TimeSpan now, NodeId peer, TimeSpan pace) => Why(_routerAt, now, peer, pace);
+    public SecondPathReason? WhyRouter(TimeSpan now, NodeId peer, TimeSpan pace) => Why(_routerAt, now, peer, pace, hadTime: true);
 
     private static void Note(ConcurrentDictionary<NodeId, TimeSpan> heard, TimeSpan now, NodeId peer, SecondPathReason reason)
     {
         if (reason == SecondPathReason.Unheard) heard[peer] = now;
     }
 
-    private SecondPathReason? Why(ConcurrentDictionary<NodeId, TimeSpan> heard, TimeSpan now, NodeId peer, TimeSpan pace)
+    private SecondPathReason? Why(ConcurrentDictionary<NodeId, TimeSpan> heard, TimeSpan now, NodeId peer, TimeSpan pace, bool hadTime)
     {
         var span = pace * PacesOfSilence;
         // Silence counts from the first message to the peer. Otherwise each start would open a connection to each voter.
-        if (now - _datagramAt.GetOrAdd(peer, now) > span) return SecondPathReason.Unheard;
+        if (now - _datagramAt.GetOrAdd(peer, now) > span && hadTime) return SecondPathReason.Unheard;
         return Within(heard, peer, now, span * EchoSilences) ? SecondPathReason.Asked : null;
     }
 

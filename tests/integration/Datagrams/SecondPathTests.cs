@@ -43,6 +43,20 @@ public sealed class SecondPathTests
         Assert.Equal((false, false), Round(fromA: true, fromB: true));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Send_AfterAPauseOfTheSender_UsesFramesOnlyIfThereIsNoAnswer(bool isAnswered)
+    {
+        _ofA.DatagramFrom(_now, B);
+        _now += 20 * Interval;
+        Assert.Null(_ofA.WhyFrame(_now, B, Interval));
+
+        if (isAnswered) _ofA.DatagramFrom(_now, B);
+
+        Assert.Equal(isAnswered ? null : SecondPathReason.Unheard, _ofA.WhyFrame(_now + Interval, B, Interval));
+    }
+
     /// <summary>One interval, in which each node sends one message.</summary>
     /// <param name="fromA">Whether A's datagrams arrive.</param>
     /// <returns>Which of the two nodes also sent a frame.</returns>
