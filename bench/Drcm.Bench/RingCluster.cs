@@ -11,10 +11,14 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
 {
     private const int Voters = 5;
 
+    private const int LinesShown = 12;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     /// <summary>How many daemons, from the first one on, have to run.</summary>
     private int _enabled = hosts.Daemons.Length;
+
+    private readonly HashSet<HostDaemon> _started = [];
 
     public ImmutableArray<HostDaemon> Daemons => hosts.Daemons;
 
@@ -51,7 +55,10 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
         while (true)
         {
             foreach (var daemon in Daemons.Take(_enabled).Where(d => d != spared && d is { Host.IsOn: true, IsRunning: false }))
+            {
+                if (!_started.Add(daemon)) Console.WriteLine($"{daemon.Name} {daemon.Standing}\n{string.Join('\n', daemon.LastPrinted(LinesShown))}");
                 await daemon.StartAsync(none);
+            }
             var status = await ClusterOfHosts.AttendAsync(by, none);
             if (status is not null && condition(status)) return status;
             if (Stopwatch.GetElapsedTime(began) > Patience) throw new TimeoutException(Tell(by, status));
