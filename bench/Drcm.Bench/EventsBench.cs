@@ -17,6 +17,10 @@ internal static class EventsBench
 
     private const int FirstLook = 10_000;
     private const int Looks = 5;
+    private const int HttpPort = 53898;
+
+    /// <summary>The metric covers at least 30 s, and a round takes about one.</summary>
+    private const int RoundsPerScrape = 10;
 
     public static async Task RunAsync(int events)
     {
@@ -24,8 +28,8 @@ internal static class EventsBench
         await ring.SettleAsync();
         var (asked, away) = (ring.Daemons[0], ring.Daemons[^1].Name);
         int[] processes = [.. ring.Daemons.Select(d => d.ProcessId)];
-        Console.WriteLine($"{"events",9}  anonymous memory of the daemons, MiB");
-        var done = 0;
+        Console.WriteLine($"{"events",9}  anonymous memory of the daemons, MiB; least time left of a lease, ms");
+        var (done, least) = (0, double.MaxValue);
         foreach (var look in Enumerable.Range(1, Looks).Select(l => events / Looks * l).Prepend(FirstLook))
         {
             for (; done < look; done += EventsPerRound)
@@ -34,13 +38,23 @@ internal static class EventsBench
                 await ring.UntilAsync(asked, s => ClusterOfHosts.IsWithout(s, away));
                 await TellAsync(ControlProtocol.NodeActivate);
                 await ring.SettleAsync();
+                if (done / EventsPerRound % RoundsPerScrape == 0) least = Math.Min(least, await LeastLeaseAsync(ring));
             }
-            Console.WriteLine($"{done,9}  {string.Join("  ", processes.Select(p => $"{ProcessCost.MiB(p, "Anonymous"),5:0.0}"))}");
+            Console.WriteLine($"{done,9}  {string.Join("  ", processes.Select(p => $"{ProcessCost.MiB(p, "Anonymous"),5:0.0}"))}  {least * 1000,5:0}");
         }
         var nodes = (await asked.Control.StatusAsync(CancellationToken.None)).Nodes;
         Console.WriteLine($"nodes that are up: {nodes.Count(n => n.Status == NodeStatus.Up)}");
 
         Task TellAsync(string word) =>
             asked.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, word, Node: away), CancellationToken.None);
+    }
+
+    /// <summary>In seconds. Each pause of the garbage collector shortens it.</summary>
+    private static async Task<double> LeastLeaseAsync(RingCluster ring)
+    {
+        var scrapes = await Task.WhenAll(ring.Daemons.Select(d =>
+            d.Host.RunAsync(["curl", "--silent", $"http://{d.Host.Address}:{HttpPort}/metrics"], CancellationToken.None)));
+        return scrapes.SelectMany(s => s.Output.Split('\n')).Where(l => l.StartsWith("drcm_lease_remaining_min_seconds"))
+            .Select(l => double.Parse(l.Split(' ')[1])).DefaultIfEmpty(double.MaxValue).Min();
     }
 }

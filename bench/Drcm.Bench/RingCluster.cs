@@ -11,7 +11,7 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
 {
     private const int Voters = 5;
 
-    private const int LinesShown = 12;
+    private const int LinesShown = 40;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
@@ -56,7 +56,7 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
         {
             foreach (var daemon in Daemons.Take(_enabled).Where(d => d != spared && d is { Host.IsOn: true, IsRunning: false }))
             {
-                if (!_started.Add(daemon)) Console.WriteLine($"{daemon.Name} {daemon.Standing}\n{string.Join('\n', daemon.LastPrinted(LinesShown))}");
+                if (!_started.Add(daemon)) TellEnd(daemon);
                 await daemon.StartAsync(none);
             }
             var status = await ClusterOfHosts.AttendAsync(by, none);
@@ -67,6 +67,12 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => hosts.DisposeAsync();
+
+    private static void TellEnd(HostDaemon daemon)
+    {
+        Console.WriteLine($"{daemon.Name} {daemon.Standing}");
+        foreach (var line in daemon.LastPrinted(LinesShown).Where(l => l.Length > 0 && !l.Contains(" info: "))) Console.WriteLine(line);
+    }
 
     private static string Tell(HostDaemon by, ClusterStatus? status) => string.Join('\n',
     [
