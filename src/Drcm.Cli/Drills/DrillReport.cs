@@ -38,7 +38,7 @@ internal sealed record DrillReport(
     /// <summary>The way back; null: the drill has not begun.</summary>
     public DrillLeg? Back { get; init; }
 
-    /// <summary>What is not as it was before the drill, each with its remedy.</summary>
+    /// <summary>Differences from the state before the drill, each with its remedy.</summary>
     public ImmutableArray<string> NotRestored { get; init; } = [];
 }
 

@@ -39,7 +39,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     public long ActivatedAt { get; private set; }
 
     /// <param name="isUrgent">Something has failed, so no slot waits for its failback.</param>
-    /// <returns>What is not as it was, each with its remedy.</returns>
+    /// <returns>Differences from the state before the drill, each with its remedy.</returns>
     public async Task<ImmutableArray<string>> RunAsync(bool isUrgent)
     {
         for (var answered = Stopwatch.GetTimestamp(); ; await Task.Delay(Pause, CancellationToken.None))

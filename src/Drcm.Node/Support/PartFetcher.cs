@@ -25,7 +25,7 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets)
     private readonly long _run = Random.Shared.NextInt64();
 
     /// <summary>Tries one address of the node after the other.</summary>
-    /// <param name="deadline">What has arrived by then is returned.</param>
+    /// <param name="deadline">At that time, the method returns the data received so far.</param>
     public async Task<CollectedPart> FetchAsync(
         string node, NodeAddresses addresses, int bytesMax, CancellationToken deadline)
     {

@@ -4,7 +4,7 @@ namespace Drcm.StateMachine.Cluster;
 /// with the slots that the entry changes, not with the cluster.</summary>
 internal sealed class SlotTrail
 {
-    /// <summary>A trail that would name more slots begins anew.</summary>
+    /// <summary>Most slots in a trail. After that, a new and empty trail starts.</summary>
     internal const int SlotsMax = 1024;
 
     private SlotTrail? _before;
