@@ -24,12 +24,11 @@ public sealed class FollowedLogTests : IPeerRequests
         await leaving.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
 
-        await _answers.Writer.WriteAsync(
-            new FollowAnswer(1, "voter", 7, MemberList.Empty, [new CommittedEntry(7, 1, new byte[] { 42 })], null).ToBytes(), Test);
+        var answer = new FollowAnswer(1, "voter", 7, MemberList.Empty, [new CommittedEntry(7, 1, new byte[] { 42 })], null);
+        for (var reader = 0; reader <= others.Length; reader++) await _answers.Writer.WriteAsync(answer.ToBytes(), Test);
 
-        await Task.WhenAny(others);
-        Assert.Equal(0, _asked.Reader.Count);
         Assert.All(await Task.WhenAll(others), entry => Assert.Equal(7, entry.Index));
+        Assert.Equal(0, _asked.Reader.Count);
     }
 
     async ValueTask<ReadOnlyMemory<byte>> IPeerRequests.AskAsync(
