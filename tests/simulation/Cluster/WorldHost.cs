@@ -215,6 +215,7 @@ internal sealed partial class WorldHost : INodeEffects
         _behindUntil = TimeSpan.Zero;
         TroubledUntil = TimeSpan.Zero;
         if (_linkBackAt is not null) _linkBackAt = _world.Now;
+        if (_wellAt is not null) _wellAt = _world.Now;
         if (_restartAt > _world.Now + TimeSpan.FromSeconds(1)) _restartAt = _world.Now + TimeSpan.FromSeconds(1);
         if (_frozenUntil > _world.Now) _frozenUntil = _world.Now;
         if (_daemonFrozenUntil > _world.Now) _daemonFrozenUntil = _world.Now;

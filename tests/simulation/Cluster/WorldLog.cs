@@ -218,7 +218,8 @@ internal sealed class WorldLog
         var isEffective = _leader == from.Id && CanLead(from) && expected == State.Version;
         if (isEffective) Commit(batch);
         // One answer in twenty never arrives: then the proposer has to read the log to learn the result.
-        if (_world.Percent() >= 5 && from.Life == life)
+        if (_world.Percent() < 5) _world.Say($"{from.Id} gets no answer to its proposal");
+        else if (from.Life == life)
             from.ProposalEnded(isEffective ? ProposalFate.Committed : ProposalFate.WithoutEffect, new LogIndex(_lastIndex));
     }
 
