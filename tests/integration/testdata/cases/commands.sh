@@ -31,6 +31,12 @@ without_address() { ip address del 192.0.2.11/24 dev eth0; "$@"; ip address add 
 # with_program FILE COMMAND...: FILE is also in /usr/local/bin.
 with_program() { mount -t tmpfs none /usr/local/bin && cp "$1" /usr/local/bin; "${@:2}"; umount /usr/local/bin; }
 
+# instances_after SECONDS NAME: how often the program runs then. The child of a shell script has the script's name until it becomes another program, and does not count.
+instances_after() {
+    sleep "$1"
+    ps -C "$2" -o pid=,ppid= | awk '{ parent[$1] = $2 } END { for (p in parent) count += !(parent[p] in parent); print count + 0 }'
+}
+
 # services N: a file with that many services, named s1 and so on.
 services() {
     local names
