@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Drcm.Node.Native;
 
 namespace Drcm.Node.Loop;
@@ -9,27 +8,21 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
 {
     private readonly object _lock = new();
     private readonly Queue<Action<TimeSpan>> _inputs = new();
+    private readonly Queue<Action<TimeSpan>> _messages = new();
     private bool _isClosed;
     private bool _isAwaited;
 
     /// <summary>After <see cref="Await"/>, becomes readable when an input is added or the queue is closed.</summary>
     public Descriptor Descriptor { get; } = Posix.EventFd(0, Posix.CloseOnExec | Posix.NonBlocking);
 
-    public int Count
-    {
-        get
-        {
-            lock (_lock) return _inputs.Count;
-        }
-    }
-
-    /// <summary>False when full or closed.</summary>
-    public bool TryAdd(Action<TimeSpan> input)
+    /// <summary>Adds a message of another node, which overtakes all other inputs.</summary>
+    /// <returns>False when full or closed.</returns>
+    public bool TryAddMessage(Action<TimeSpan> input)
     {
         lock (_lock)
         {
-            if (_isClosed || _inputs.Count >= most) return false;
-            Enqueue(input);
+            if (_isClosed || _messages.Count >= most) return false;
+            Enqueue(_messages, input);
             return true;
         }
     }
@@ -41,7 +34,7 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
         {
             while (!_isClosed && _inputs.Count >= most) Monitor.Wait(_lock);
             if (_isClosed) return false;
-            Enqueue(input);
+            Enqueue(_inputs, input);
             return true;
         }
     }
@@ -50,7 +43,7 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
     /// <returns>False: an input is already waiting, or the queue is closed.</returns>
     public bool Await()
     {
-        lock (_lock) return _isAwaited = _inputs.Count == 0 && !_isClosed;
+        lock (_lock) return _isAwaited = _inputs.Count + _messages.Count == 0 && !_isClosed;
     }
 
     /// <summary>Clears the signal.</summary>
@@ -60,14 +53,14 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
         _ = Posix.Read(Descriptor, (byte*)&rung, sizeof(ulong));
     }
 
-    public bool TryTake([NotNullWhen(true)] out Action<TimeSpan>? input)
+    /// <summary>Takes all messages that wait now. Then takes the other inputs that wait now: at least one, and more
+    /// while <paramref name="hasTime"/>.</summary>
+    public void TakeTurn(Action<Action<TimeSpan>> step, Func<bool> hasTime)
     {
-        lock (_lock)
-        {
-            if (!_inputs.TryDequeue(out input)) return false;
-            if (_inputs.Count == most - 1) Monitor.PulseAll(_lock);
-            return true;
-        }
+        int messages, inputs;
+        lock (_lock) (messages, inputs) = (_messages.Count, _inputs.Count);
+        for (var i = 0; i < messages; i++) step(Take(_messages));
+        for (var i = 0; i < inputs && (i == 0 || hasTime()); i++) step(Take(_inputs));
     }
 
     public void Close()
@@ -87,9 +80,18 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
         Descriptor.Dispose();
     }
 
-    private void Enqueue(Action<TimeSpan> input)
+    private Action<TimeSpan> Take(Queue<Action<TimeSpan>> queue)
     {
-        _inputs.Enqueue(input);
+        lock (_lock)
+        {
+            if (queue.Count == most) Monitor.PulseAll(_lock);
+            return queue.Dequeue();
+        }
+    }
+
+    private void Enqueue(Queue<Action<TimeSpan>> queue, Action<TimeSpan> input)
+    {
+        queue.Enqueue(input);
         Ring();
     }
 

@@ -23,6 +23,10 @@ internal sealed partial class NodeLoop : IDisposable
     /// <summary>Most datagrams that are read from a socket in one step: those of one second in the largest cluster.</summary>
     private const int DatagramsMax = 1024;
 
+    /// <summary>After this time, other inputs wait for keep-alives and the tick. A burst of entries and results would
+    /// otherwise keep the node from renewing its lease.</summary>
+    private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(20);
+
     /// <summary>How long the node's own parts wait for the result of a command that they propose.</summary>
     private static readonly TimeSpan ProposalPatience = TimeSpan.FromSeconds(3);
 
@@ -128,7 +132,7 @@ internal sealed partial class NodeLoop : IDisposable
     {
         if (Read(frame[Math.Min(1, frame.Length)..]) is not { } message) return;
         _secondPath.FrameFrom(MonotonicClock.Now, message.From, (SecondPathReason)frame.Span[0]);
-        if (!_queue.TryAdd(now => _core.Receive(now, message))) Counts.Drop();
+        if (!_queue.TryAddMessage(now => _core.Receive(now, message))) Counts.Drop();
     }
 
     /// <summary>Checks a frame before the core sees it, so that invalid data never reaches the core.</summary>
@@ -221,7 +225,8 @@ internal sealed partial class NodeLoop : IDisposable
         if (wait > TimeSpan.Zero && _queue.Await() && _parts.Udp.Wait(_queue.Descriptor, Bounded(wait))) _queue.Silence();
         // Waiting messages are read before silence is counted (O20). Their number is limited, so that a flood cannot stop the clock.
         _parts.Udp.Receive(DatagramsMax, Receive);
-        for (var waiting = _queue.Count; waiting > 0 && _queue.TryTake(out var input); waiting--) Step(input);
+        var turnEnds = MonotonicClock.Now + TurnMax;
+        _queue.TakeTurn(Step, () => MonotonicClock.Now < turnEnds);
         if (_core.NextWake <= MonotonicClock.Now) Tick();
     }
 
