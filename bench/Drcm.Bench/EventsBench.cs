@@ -22,6 +22,9 @@ internal static class EventsBench
     /// <summary>The metric covers at least 30 s, and a round takes about one.</summary>
     private const int RoundsPerScrape = 10;
 
+    /// <summary>A daemon returns spare memory once a minute.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(65);
+
     public static async Task RunAsync(int events)
     {
         await using var ring = await RingCluster.CreateAsync(ClusterConfiguration.Nodes, Addresses, ClusterTiming.Default);
@@ -40,10 +43,16 @@ internal static class EventsBench
                 await ring.SettleAsync();
                 if (done / EventsPerRound % RoundsPerScrape == 0) least = Math.Min(least, await LeastLeaseAsync(ring));
             }
-            Console.WriteLine($"{done,9}  {string.Join("  ", processes.Select(p => $"{ProcessCost.MiB(p, "Anonymous"),5:0.0}"))}  {least * 1000,5:0}");
+            Show($"{done}");
+            if (look != FirstLook && done < events) continue;
+            await Task.Delay(Rest);
+            Show("at rest");
         }
         var nodes = (await asked.Control.StatusAsync(CancellationToken.None)).Nodes;
         Console.WriteLine($"nodes that are up: {nodes.Count(n => n.Status == NodeStatus.Up)}");
+
+        void Show(string when) => Console.WriteLine(
+            $"{when,9}  {string.Join("  ", processes.Select(p => $"{ProcessCost.MiB(p, "Anonymous"),5:0.0}"))}  {least * 1000,5:0}");
 
         Task TellAsync(string word) =>
             asked.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, word, Node: away), CancellationToken.None);

@@ -10,7 +10,7 @@ internal static class IdleBench
     public const int SecondsDefault = 30;
 
     /// <summary>A daemon has made its first checks by then, and has returned the memory of its start.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(32);
 
     public static async Task RunAsync(TimeSpan time)
     {

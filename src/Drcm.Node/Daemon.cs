@@ -33,9 +33,6 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// <summary>Interval of the checks whether the ports and addresses in use are those of the cluster. Long enough for all nodes to read a change in the log.</summary>
     private static readonly TimeSpan PlacesInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>Time after which the audit history, HTTP and the first scripts have started as well.</summary>
-    private static readonly TimeSpan StartupMax = TimeSpan.FromSeconds(10);
-
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<Task> _pumps = [];
     private readonly Lock _ending = new();
@@ -73,7 +70,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("alerts", TellPeopleAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("HTTP", StartLaterAsync(parts.Http.Start, HttpDelayMax, _stopping.Token)));
         _pumps.Add(WatchAsync("the places of the nodes", FollowPlacesAsync(_stopping.Token)));
-        _pumps.Add(WatchAsync("what the start has left", GiveBackAsync(_stopping.Token)));
+        _pumps.Add(WatchAsync("spare memory", Memory.SpareMemory.ReturnAsync(_stopping.Token)));
         await parts.Control.StartAsync(cancellationToken);
         LogStarted(parts.Identity.Id.Value, parts.Identity.ConfigFile);
         _ = BeginAnewAsync();
@@ -217,13 +214,6 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
             _hasMoved.TrySetResult();
             await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
         }
-    }
-
-    private static async Task GiveBackAsync(CancellationToken cancellationToken)
-    {
-        await Task.Delay(StartupMax, cancellationToken);
-        Startup.StartupPages.GiveBack();
-        await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
     /// <summary>The log names this node as leader only when every earlier entry can be read here. If the projection still lags behind, the leader's first

@@ -13,9 +13,9 @@ internal sealed record StoreOptions
     public int ZeroedBytes { get; init; } = 1024 * 1024;
 
     /// <summary>Size of the newest entries that are kept in memory, for the other members and for readers.</summary>
-    public int TailBytes { get; init; } = 8 * 1024 * 1024;
+    public int TailBytes { get; init; } = 1024 * 1024;
 
-    public int TailEntries { get; init; } = 16 * 1024;
+    public int TailEntries { get; init; } = 4 * 1024;
 
     /// <summary>Number of the newest entries that stay when a snapshot is stored, so that a member that is slightly behind does not need the snapshot.</summary>
     public int KeptEntries { get; init; } = 10_000;

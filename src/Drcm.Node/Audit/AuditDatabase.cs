@@ -103,6 +103,9 @@ internal sealed class AuditDatabase : IDisposable
 
     public void Commit() => Connection.Execute("commit");
 
+    /// <summary>The kernel's cache has the same pages.</summary>
+    public void FreeCache() => Connection.Execute("pragma shrink_memory");
+
     /// <summary>A number from the table <c>meta</c>; 0: the key is not there.</summary>
     public long Number(string key) => Connection.Number("select value from meta where key = $1", key) ?? 0;
 

@@ -129,6 +129,7 @@ internal sealed partial class AuditWriter : IDisposable
                 TakeRest(database, projector);
                 return;
             }
+            database.FreeCache();
             _news.Wait(_options.RetentionInterval);
             // Lets more entries arrive for the same transaction: see Pace.
             if (!_stopping.IsCancellationRequested) _stopping.Token.WaitHandle.WaitOne(_options.Pace);

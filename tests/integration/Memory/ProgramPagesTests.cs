@@ -1,10 +1,10 @@
-using Drcm.Node.Startup;
+using Drcm.Node.Memory;
 using Xunit;
 
-namespace Drcm.Integration.Tests.Startup;
+namespace Drcm.Integration.Tests.Memory;
 
-/// <summary>After its start, drcmd gives memory pages back to the kernel. A changed page must stay, because the kernel would replace it with the content of its file.</summary>
-public sealed class StartupPagesTests
+/// <summary>drcmd gives memory pages back to the kernel. A changed page must stay, because the kernel would replace it with the content of its file.</summary>
+public sealed class ProgramPagesTests
 {
     [Theory]
     [InlineData("r-xp 00001000 fe:00 17 /usr/bin/drcmd", 0, 0, true)]
@@ -25,13 +25,13 @@ public sealed class StartupPagesTests
             "00100000-00101000 rw-p 00000000 00:00 0 [heap]", "Rss: 4 kB", "Anonymous: 4 kB", "Swap: 0 kB", "VmFlags: rd wr",
             $"55a000-55c000 {mapping}", "Rss: 8 kB", $"Anonymous: {anonymous} kB", $"Swap: {swapped} kB", "VmFlags: rd ex",
         ];
-        Assert.Equal(isUnchanged ? [(0x55a000, 0x2000)] : [], StartupPages.Unchanged(smaps, "/usr/bin/drcmd"));
+        Assert.Equal(isUnchanged ? [(0x55a000, 0x2000)] : [], ProgramPages.Unchanged(smaps, "/usr/bin/drcmd"));
     }
 
     [Fact]
     public void GiveBack_ThisProcess_GoesOn()
     {
-        StartupPages.GiveBack();
-        Assert.NotEmpty(StartupPages.Unchanged(File.ReadLines("/proc/self/smaps"), Environment.ProcessPath!));
+        ProgramPages.GiveBack();
+        Assert.NotEmpty(ProgramPages.Unchanged(File.ReadLines("/proc/self/smaps"), Environment.ProcessPath!));
     }
 }

@@ -1,21 +1,20 @@
 using System.Runtime.InteropServices;
 
-namespace Drcm.Node.Startup;
+namespace Drcm.Node.Memory;
 
-/// <summary>Returns memory after the start. Most of the program is read only once, at the start, but stays in memory until the kernel learns that it is not needed. That is half of
-/// a daemon's resident memory.</summary>
-internal static partial class StartupPages
+/// <summary>Most of the program runs only at the start or rarely, but stays in memory until the kernel learns that it is
+/// not needed. That is half of a daemon's resident memory.</summary>
+internal static partial class ProgramPages
 {
     private const string Mappings = "/proc/self/smaps";
 
     /// <summary>madvise(2): the kernel reads the pages from the file again when they are used.</summary>
     private const int DontNeed = 4;
 
-    /// <summary>Returns unused memory of the garbage collector, all pages of the program, and the code of the libraries. Pages in use come back when they are needed, from the
-    /// kernel's cache and not from a disk.</summary>
+    /// <summary>Returns all pages of the program, and the code of the libraries. Pages in use come back when they are
+    /// needed, from the kernel's cache and not from a disk.</summary>
     public static void GiveBack()
     {
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive);
         // A kernel that was built without these figures keeps the pages in memory.
         BestEffort.Do(() =>
         {
