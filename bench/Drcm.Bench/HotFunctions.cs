@@ -15,7 +15,7 @@ internal static class HotFunctions
     /// <summary>Large enough for nodes that do not vote.</summary>
     private const int ManyNodes = 10;
 
-    /// <summary>Daemons return the memory of their start a little later.</summary>
+    /// <summary>The start is over by then, and the first check of readiness is still to come.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
 
     public static async Task RunAsync(TimeSpan time)
