@@ -103,5 +103,10 @@ internal sealed class LeaseRenewal(string table) : IDisposable
 
     private static byte[] Text(string text) => [.. Encoding.ASCII.GetBytes(text), 0];
 
-    private static byte[] Joined(byte[][] parts) => [.. parts.SelectMany(p => p)];
+    private static byte[] Joined(byte[][] parts)
+    {
+        var joined = new List<byte>();
+        foreach (var part in parts) joined.AddRange(part);
+        return [.. joined];
+    }
 }
