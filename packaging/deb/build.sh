@@ -37,6 +37,20 @@ done
 
 mkdir -p "$folder"
 package=$folder/drcm_${version}_$ARCH.deb
-# At level 9, xz finds what the programs have in common.
-dpkg-deb --root-owner-group -Z"${DPKG_DEB_COMPRESSOR_TYPE:-xz}" -z9 --build "$stage/root" "$package" >/dev/null
+dpkg-deb --root-owner-group -Znone --build "$stage/root" "$stage/plain.deb" >/dev/null
+if [[ ${DPKG_DEB_COMPRESSOR_TYPE-} = none ]]; then
+    cp "$stage/plain.deb" "$package"
+else
+    # dpkg-deb cannot use the filter of xz for machine code, but reads it. Level 9 finds what the programs have in common.
+    filter=()
+    [[ $ARCH != amd64 ]] || filter=(--x86)
+    (
+        cd "$stage"
+        ar x plain.deb
+        xz --threads=1 "${filter[@]}" --lzma2=preset=9 data.tar
+        xz --threads=1 control.tar
+        ar rcD packed.deb debian-binary control.tar.xz data.tar.xz
+    )
+    cp "$stage/packed.deb" "$package"
+fi
 echo "$package"

@@ -2,6 +2,8 @@
 %global debug_package %{nil}
 %global __os_install_post %{nil}
 %global _build_id_links none
+# xz at level 9 finds what the programs have in common.
+%global _binary_payload w9.xzdio
 # The same programs give the same package.
 %global use_source_date_epoch_as_buildtime 1
 %global clamp_mtime_to_source_date_epoch 1
