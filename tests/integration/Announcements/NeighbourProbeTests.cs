@@ -10,6 +10,19 @@ public sealed class NeighbourProbeTests
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
+    [Theory]
+    [InlineData(10, 4)]
+    [InlineData(20, 4)]
+    [InlineData(30, 6)]
+    [InlineData(100, 10)]
+    [InlineData(5000, 10)]
+    public void Follow_IntervalOfKeepAlives_WaitsAFifthOfItWithinLimits(int keepAliveMs, int pauseMs)
+    {
+        var probe = new NeighbourProbe();
+        probe.Follow(TimeSpan.FromMilliseconds(keepAliveMs));
+        Assert.Equal(TimeSpan.FromMilliseconds(pauseMs), probe.Interval);
+    }
+
     /// <summary>The start of an address waits for the answer of the probe. Without an answer, the address would never start.</summary>
     [Fact]
     public async Task Ask_ForThousandsAtOnce_EachIsAnsweredAndOneHostHasOne()

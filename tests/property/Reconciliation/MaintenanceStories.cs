@@ -54,11 +54,11 @@ public class MaintenanceStories
         var node = new PretendedNode("[CM_SERVICES]\ndb, postgresql, /service.sh", isRunning: false);
         node.PutElsewhere(Database, SlotPhase.Started);
         node.Run();
-        node.State = node.State with { InMaintenance = true };
+        node.State = Switched(node.State, isOn: true);
         node.Run();
         node.Running.Add("postgresql");
         node.Assign(Database);
-        node.State = node.State with { InMaintenance = false };
+        End(node);
         node.Run();
         Assert.Empty(node.Done);
         Assert.Equal(RunPhase.Started, Assert.Single(node.Reports).Phase);
