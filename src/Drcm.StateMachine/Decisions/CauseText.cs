@@ -71,6 +71,7 @@ internal static class CauseText
         return cause.Code switch
         {
             CauseCode.Operator => $"an operator wants {slots} on {target}: {owner} stops {them}, then {target} starts {them}",
+            CauseCode.Primary when target is null => $"{Clause(cause)}: {owner} stops {slots}",
             CauseCode.Failures or CauseCode.Standby or CauseCode.Trouble or CauseCode.Link or CauseCode.Check or CauseCode.Primary or CauseCode.Maintenance => $"{Clause(cause)}: {owner} stops {slots}, then {target} starts {them}",
             CauseCode.Failback => $"{target} can take {cause.Of} home, and it fails back at once: {home}",
             CauseCode.DelayedFailback => $"{target} has been up for {Words.Seconds(TimeSpan.FromMilliseconds(cause.Amount))}, and {cause.Of} fails back: {home}",

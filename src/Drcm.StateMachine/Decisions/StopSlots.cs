@@ -59,6 +59,9 @@ internal static class StopSlots
         if (Companions.Missing(state, topology, owner) is { } filesystem) return new(CauseCode.FileSystem, owner, Of: filesystem.ToString(), Amount: Companions.IsLeaving(state, filesystem, owner) ? 0 : 1);
         // A new configuration may combine running slots into a group. Then the first members stay where they are, and the later ones follow them.
         if (Assignment.Elsewhere(state, topology, owner) is { } other && topology.Group!.IsBefore(other.Id.Resource, slot.Id.Resource)) return new(CauseCode.Group, owner, other.Owner, topology.Group.Name);
+        // The primary is on a node that takes no slots. It is handed over when they are free.
+        if (board.Primaries.WhyLeave(topology) is { } leaving && leaving.Owner != owner)
+            return new(CauseCode.Primary, owner, Of: topology.Unit.Databases[0].ToString());
         return board.Of(candidate, topology, slot) switch
         {
             Fitness.Inactive => new(CauseCode.Inactive, owner),

@@ -12,6 +12,9 @@ internal sealed class ModelCopy(string database, NodeId node)
     /// <summary>Its promotions fail.</summary>
     public bool IsWeak { get; set; }
 
+    /// <summary>It does not get to its next order.</summary>
+    public bool IsSlow { get; set; }
+
     /// <summary>PostgreSQL crashes, and starts as a standby.</summary>
     public void Crash() => _last = _last with { Role = CopyRole.Standby };
 
@@ -25,6 +28,7 @@ internal sealed class ModelCopy(string database, NodeId node)
 
     public CopyReport Report(ClusterState state)
     {
+        if (IsSlow) return _last;
         var known = state.Databases.GetValueOrDefault(database);
         return _last = IsWeak && CopyOrders.Of(known, node, _last) is Promote order
             ? _last with { Entry = order.Entry, Used = order.Entry, Role = CopyRole.Down }

@@ -73,6 +73,8 @@ internal static class Verbs
         ["behind"] = (run, words) => Copies(run, words, copy => copy.Lag()),
         ["weak"] = (run, words) => Copies(run, words, copy => copy.IsWeak = true),
         ["sound"] = (run, words) => Copies(run, words, copy => copy.IsWeak = false),
+        ["slow"] = (run, words) => Copies(run, words, copy => copy.IsSlow = true),
+        ["quick"] = (run, words) => Copies(run, words, copy => copy.IsSlow = false),
         ["linked"] = (run, words) => run.Cluster.GoodFor[(run.Node(words[0]), words[1])] = Seconds(words[2]),
         ["forget"] = (run, words) => run.Cluster.ExpiredFailures.Add((run.Slot(words[0]), run.Node(words[2]))),
         ["observe"] = (run, _) => run.Tell(run.Cluster.Observe()),
