@@ -1,5 +1,3 @@
-using Drcm.StateMachine.Databases;
-
 namespace Drcm.StateMachine.Events;
 
 /// <summary>Something that happened, as committed in the log. Past tense; never renamed, never reused (CONTRIBUTING.md). Everything else about an event is in
@@ -224,101 +222,6 @@ public sealed record QuorumConflict(NodeId Node, long Number, Incarnation By) : 
 /// <param name="Lost">Nodes whose spools are refused from here on.</param>
 /// <param name="By">The operator, with the reason given.</param>
 public sealed record ClusterRecovered(NodeId Node, ImmutableArray<NodeId> Lost, string By) : ClusterEvent(EventTable.ClusterRecovered);
-
-/// <summary>The primary of a database that works is to hand over to a standby.</summary>
-/// <param name="After">Index of the last promotion.</param>
-/// <param name="Node">The next primary.</param>
-/// <param name="Copy">Name of its copy.</param>
-public sealed record DatabaseMoveOrdered(string Database, LogIndex After, NodeId Node, string Copy)
-    : ClusterEvent(EventTable.DatabaseMoveOrdered);
-
-/// <summary>The primary stays where it is.</summary>
-/// <param name="After">Index of the order.</param>
-public sealed record DatabaseMoveCancelled(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseMoveCancelled);
-
-/// <summary>The last primary of a database is to be replaced: all its nodes end their replication first (rule 4 of docs/internals/postgres.md).</summary>
-/// <param name="After">Index of the last promotion.</param>
-public sealed record DatabaseTakeoverBegun(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseTakeoverBegun);
-
-/// <summary>The node may start its copy of a database as the primary, once.</summary>
-/// <param name="After">Index of the takeover; 0: the database is new.</param>
-/// <param name="Copy">Name of the copy.</param>
-/// <param name="From">End of its WAL.</param>
-/// <param name="List">Copies that have to confirm its commits.</param>
-public sealed record DatabasePromoted(string Database, LogIndex After, NodeId Node, string Copy, WalEnd From, SyncList List)
-    : ClusterEvent(EventTable.DatabasePromoted);
-
-/// <summary>Other copies have to confirm the commits of a database from here on.</summary>
-/// <param name="After">Index of the former list.</param>
-public sealed record DatabaseListChanged(string Database, LogIndex After, SyncList List)
-    : ClusterEvent(EventTable.DatabaseListChanged);
-
-/// <summary>The copies of the list may replace the primary of a database from here on: they have all its acknowledged rows.</summary>
-/// <param name="After">Index of the list.</param>
-public sealed record DatabaseSecured(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseSecured);
-
-/// <summary>An operator gave up rows of a database that only lost copies have: this copy may replace the last primary.</summary>
-/// <param name="After">Index of the last promotion.</param>
-/// <param name="Copy">Name of the copy.</param>
-public sealed record DatabaseLossAccepted(string Database, LogIndex After, NodeId Node, string Copy)
-    : ClusterEvent(EventTable.DatabaseLossAccepted);
-
-/// <summary>The DRBD of the slot's owner acknowledges no write without its peer before the log has <see cref="DiskOutdated"/> (docs/drbd.md).</summary>
-/// <param name="Disk">Name of the DRBD resource.</param>
-public sealed record DiskGuarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskGuarded);
-
-/// <summary>A copy of a DRBD resource may lack acknowledged writes from here on. If it is the owner's own copy, the slot is free.</summary>
-/// <param name="Node">The node that has the copy.</param>
-/// <param name="Slot">File system on the disk.</param>
-public sealed record DiskOutdated(string Disk, NodeId Node, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskOutdated);
-
-/// <summary>The copy has all writes again.</summary>
-/// <param name="After">Index of the <see cref="DiskOutdated"/> that this ends. A newer one stays in force.</param>
-public sealed record DiskCurrent(string Disk, NodeId Node, LogIndex After) : ClusterEvent(EventTable.DiskCurrent);
-
-/// <summary>A step of an incident has to be reported. The event is in the log before the alert is sent, so that no two leaders send the same alert.</summary>
-/// <param name="Key">Kind and subject: <c>node-down:n1</c>.</param>
-/// <param name="Number">How often this incident has been raised, from 1: each number counts once.</param>
-/// <param name="Since">Wall clock: when the incident began.</param>
-/// <param name="What">A clause, as for the subject of a mail.</param>
-/// <param name="Why">One or two sentences.</param>
-/// <param name="Rows">Labels of the rows of [CM_ALERTS] that receive it.</param>
-/// <param name="By">The node that sends it.</param>
-/// <param name="Incarnation">Run of <paramref name="By"/>.</param>
-public sealed record AlertRaised(
-    string Key, AlertStep Step, int Number, AlertSeverity Severity, DateTimeOffset Since, string What, string Why, ImmutableArray<string> Rows, NodeId By,
-    Incarnation Incarnation) : ClusterEvent(EventTable.AlertRaised);
-
-/// <summary>A row of [CM_ALERTS] has received an alert.</summary>
-/// <param name="Summary">One line about the alert.</param>
-/// <param name="Row">Label of the row.</param>
-/// <param name="UpTo">The row has received everything that was raised for it up to this log index.</param>
-/// <param name="By">The node that sent it.</param>
-public sealed record AlertSent(string Summary, string Row = "", LogIndex UpTo = default, NodeId By = default) : ClusterEvent(EventTable.AlertSent);
-
-/// <summary>Alerts to a row of [CM_ALERTS] failed several times in a row.</summary>
-/// <param name="IsFinal">True: alerts that were raised up to <paramref name="UpTo"/> are not tried again.</param>
-public sealed record AlertFailed(string Row, LogIndex UpTo, NodeId By, string Detail, bool IsFinal) : ClusterEvent(EventTable.AlertFailed)
-{
-    /// <summary>The receiver refused all further alerts. The row gets none until an operator's test message arrives or the row changes.</summary>
-    public bool IsDisabled { get; init; }
-}
-
-/// <summary>An operator has silenced the alerts of a node or resource for some time.</summary>
-/// <param name="Subject">A name, or <c>all</c>.</param>
-/// <param name="Until">Wall clock; one that has passed lifts the silence.</param>
-/// <param name="By">The operator and the reason.</param>
-public sealed record AlertSilenced(string Subject, DateTimeOffset Until, string By) : ClusterEvent(EventTable.AlertSilenced);
-
-public enum AlertStep
-{
-    Opened,
-
-    /// <summary>The incident still lasts when the alert is repeated.</summary>
-    Repeated,
-
-    Recovered,
-}
 
 /// <summary>From here on, the node counts for leases, expiries and deaths (O11).</summary>
 /// <param name="After">Index of the voters that this was decided on.</param>

@@ -1,0 +1,54 @@
+using Drcm.StateMachine.Databases;
+
+namespace Drcm.StateMachine.Events;
+
+/// <summary>The primary of a database that works is to hand over to a standby.</summary>
+/// <param name="After">Index of the last promotion.</param>
+/// <param name="Node">The next primary.</param>
+/// <param name="Copy">Name of its copy.</param>
+public sealed record DatabaseMoveOrdered(string Database, LogIndex After, NodeId Node, string Copy)
+    : ClusterEvent(EventTable.DatabaseMoveOrdered);
+
+/// <summary>The primary stays where it is.</summary>
+/// <param name="After">Index of the order.</param>
+public sealed record DatabaseMoveCancelled(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseMoveCancelled);
+
+/// <summary>The last primary of a database is to be replaced: all its nodes end their replication first (rule 4 of docs/internals/postgres.md).</summary>
+/// <param name="After">Index of the last promotion.</param>
+public sealed record DatabaseTakeoverBegun(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseTakeoverBegun);
+
+/// <summary>The node may start its copy of a database as the primary, once.</summary>
+/// <param name="After">Index of the takeover; 0: the database is new.</param>
+/// <param name="Copy">Name of the copy.</param>
+/// <param name="From">End of its WAL.</param>
+/// <param name="List">Copies that have to confirm its commits.</param>
+public sealed record DatabasePromoted(string Database, LogIndex After, NodeId Node, string Copy, WalEnd From, SyncList List)
+    : ClusterEvent(EventTable.DatabasePromoted);
+
+/// <summary>Other copies have to confirm the commits of a database from here on.</summary>
+/// <param name="After">Index of the former list.</param>
+public sealed record DatabaseListChanged(string Database, LogIndex After, SyncList List)
+    : ClusterEvent(EventTable.DatabaseListChanged);
+
+/// <summary>The copies of the list may replace the primary of a database from here on: they have all its acknowledged rows.</summary>
+/// <param name="After">Index of the list.</param>
+public sealed record DatabaseSecured(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseSecured);
+
+/// <summary>An operator gave up rows of a database that only lost copies have: this copy may replace the last primary.</summary>
+/// <param name="After">Index of the last promotion.</param>
+/// <param name="Copy">Name of the copy.</param>
+public sealed record DatabaseLossAccepted(string Database, LogIndex After, NodeId Node, string Copy)
+    : ClusterEvent(EventTable.DatabaseLossAccepted);
+
+/// <summary>The DRBD of the slot's owner acknowledges no write without its peer before the log has <see cref="DiskOutdated"/> (docs/drbd.md).</summary>
+/// <param name="Disk">Name of the DRBD resource.</param>
+public sealed record DiskGuarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskGuarded);
+
+/// <summary>A copy of a DRBD resource may lack acknowledged writes from here on. If it is the owner's own copy, the slot is free.</summary>
+/// <param name="Node">The node that has the copy.</param>
+/// <param name="Slot">File system on the disk.</param>
+public sealed record DiskOutdated(string Disk, NodeId Node, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskOutdated);
+
+/// <summary>The copy has all writes again.</summary>
+/// <param name="After">Index of the <see cref="DiskOutdated"/> that this ends. A newer one stays in force.</param>
+public sealed record DiskCurrent(string Disk, NodeId Node, LogIndex After) : ClusterEvent(EventTable.DiskCurrent);
