@@ -124,7 +124,7 @@ internal sealed class ClientProbe(string command)
         }
         catch (Exception e) when (e is OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // What has arrived is enough for a message.
+            // The message shows the output that was read before the error.
         }
         return string.Concat(end.Trim().Split('\n', '\r')[^1].Where(c => !char.IsControl(c)));
     }

@@ -24,7 +24,7 @@ public sealed record DiskCopyLine(string Node, string? State, string? Connection
 {
     private const int Kilo = 1024;
 
-    /// <summary>True if the node counts as down because it cannot give up writes that DRBD has frozen.</summary>
+    /// <summary>True if DRBD blocks the writes of this copy. The node cannot release the disk, so it counts as down.</summary>
     public bool IsFrozen { get; init; }
 
     internal static DiskCopyLine Of(DiskCopy copy) => new(

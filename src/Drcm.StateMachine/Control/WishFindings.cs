@@ -18,7 +18,7 @@ internal static class WishFindings
         foreach (var part in status.Wishes.Where(wish => wish is { Kind: WishKind.Maintenance, Subject.Length: > 0 }))
         {
             yield return new(HealthLevel.Degraded, "maintenance", [part.Subject],
-                $"{part.Subject} is in maintenance{Details(status, part)}: nothing of it is started, stopped or moved",
+                $"{part.Subject} is in maintenance{Details(status, part)}: drcm does not start, stop or move its resources",
                 $"drcm maintenance off {ShellWords.Quoted(part.Subject)} ends that");
         }
         if (Standbys(status) is { IsEmpty: false } standby)

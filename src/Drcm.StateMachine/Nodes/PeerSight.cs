@@ -27,7 +27,7 @@ public sealed record PeerSight(NodeId Node)
         var ahead = middle.Clock!.Value.Ahead;
         yield return new UnfitReport(
             new HostFault(HostFaultKind.Clock).ToString(),
-            $"it is {Words.Span(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} that of {middle.Node}");
+            $"it is {Words.Span(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} the clock of {middle.Node}");
     }
 
     /// <summary>A finding for each file of which as many or more nodes have another text. So one odd file is

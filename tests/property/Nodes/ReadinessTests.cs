@@ -16,8 +16,8 @@ public sealed class ReadinessTests
     private static readonly UnfitReport Web = new("service:web", "this host has no unit nginx");
 
     [Theory]
-    [InlineData("it is 40 s ahead of that of n3", 40.0, 40.0)]
-    [InlineData("it is 5 s behind that of n2", -5.0)]
+    [InlineData("it is 40 s ahead of the clock of n3", 40.0, 40.0)]
+    [InlineData("it is 5 s behind the clock of n2", -5.0)]
     [InlineData("", 40.0, 0.0)]
     [InlineData("", 1.5, -1.5)]
     public void OfClock_OtherClocks_OnlyTheOddOneReports(string why, params double[] secondsAhead)
