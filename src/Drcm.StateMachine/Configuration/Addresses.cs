@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.Sockets;
 using System.Numerics;
 
@@ -8,6 +9,8 @@ public static class Addresses
 {
     private const int Ipv4Bits = 32;
     private const int Ipv6Bits = 128;
+
+    private static readonly SearchValues<char> Characters = SearchValues.Create("0123456789abcdefABCDEF.:");
 
     /// <summary>The normal spelling of an address. An IPv4 address that is mapped into IPv6 becomes IPv4.</summary>
     public static bool TryNormalize(string text, out string normalized)
@@ -44,7 +47,7 @@ public static class Addresses
     private static bool TryParse(string text, out IPAddress address)
     {
         address = IPAddress.None;
-        if (!text.All(c => char.IsAsciiHexDigit(c) || c is '.' or ':')) return false;
+        if (text.AsSpan().ContainsAnyExcept(Characters)) return false;
         if (!text.Contains(':') && !IsDottedQuad(text)) return false;
         if (!IPAddress.TryParse(text, out var parsed)) return false;
         address = parsed.IsIPv4MappedToIPv6 ? parsed.MapToIPv4() : parsed;
@@ -53,9 +56,14 @@ public static class Addresses
 
     private static bool IsDottedQuad(string text)
     {
-        var parts = text.Split('.');
-        return parts.Length == 4 && parts.All(p =>
-            byte.TryParse(p, NumberStyles.None, CultureInfo.InvariantCulture, out var value) &&
-            p.Length == value.ToString(CultureInfo.InvariantCulture).Length);
+        var parts = 0;
+        foreach (var range in text.AsSpan().Split('.'))
+        {
+            var part = text.AsSpan(range);
+            if (part is ['0', _, ..] || part.ContainsAnyExceptInRange('0', '9')) return false;
+            if (!byte.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out _)) return false;
+            parts++;
+        }
+        return parts == 4;
     }
 }

@@ -15,8 +15,9 @@ internal static class DurationText
     public static bool TryMilliseconds(string text, out TimeSpan span) =>
         TryParse(text, TimeSpan.TicksPerMillisecond, out span);
 
-    private static string Render(TimeSpan span, long unit) =>
-        ((decimal)span.Ticks / unit).ToString("0.#######", CultureInfo.InvariantCulture);
+    private static string Render(TimeSpan span, long unit) => span.Ticks % unit == 0
+        ? (span.Ticks / unit).ToString(CultureInfo.InvariantCulture)
+        : ((decimal)span.Ticks / unit).ToString("0.#######", CultureInfo.InvariantCulture);
 
     private static bool TryParse(string text, long unit, out TimeSpan span)
     {

@@ -76,8 +76,10 @@ internal static class OptionKeys
         string meaning, string example, KeyChange change = KeyChange.AtOnce, int level = FeatureLevel.First, Func<KeyValues, ResourceDefinition, T>? readFor = null,
         string? leftOut = null, Func<KeyValues, ResourceDefinition, bool>? hasKey = null) => new(name, level)
         {
-            Type = type, Default = otherwise, Get = get, Set = set, Meaning = meaning, Example = example, Change = change, ReadFor = readFor, LeftOut = leftOut,
+            Type = type, Default = otherwise, Get = get, Meaning = meaning, Example = example, Change = change, ReadFor = readFor, LeftOut = leftOut,
             HasKey = hasKey,
+            // Most options of a row have their default, and need no copy of the row.
+            Set = (r, value) => EqualityComparer<T>.Default.Equals(get(r), value) ? r : set(r, value),
         };
 
     /// <param name="seconds">The default for scripts.</param>

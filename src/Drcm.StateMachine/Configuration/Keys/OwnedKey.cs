@@ -70,6 +70,11 @@ internal static class OwnedKeys
     }
 
     /// <summary>All keys that are not left out, each as <c>key=value</c> of a row.</summary>
-    public static IEnumerable<string> Pieces<TOwner>(this ImmutableArray<ConfigKey<TOwner>> keys, TOwner owner) =>
-        keys.SelectMany(key => key.Write(owner).Select(value => $"{key.Name}={value}"));
+    public static IEnumerable<string> Pieces<TOwner>(this ImmutableArray<ConfigKey<TOwner>> keys, TOwner owner)
+    {
+        foreach (var key in keys)
+        {
+            foreach (var value in key.Write(owner)) yield return $"{key.Name}={value}";
+        }
+    }
 }

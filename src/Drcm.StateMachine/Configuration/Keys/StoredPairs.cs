@@ -7,7 +7,7 @@ namespace Drcm.StateMachine.Configuration.Keys;
 /// release can have written them.</summary>
 internal sealed class StoredPairs(StoredLine at)
 {
-    private readonly SortedDictionary<string, (string Text, StoredLine Line)> _pairs = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Text, StoredLine Line)> _pairs = new(StringComparer.Ordinal);
 
     public static StoredPairs Of(StoredSection section)
     {
@@ -78,7 +78,7 @@ internal sealed class StoredPairs(StoredLine at)
 
     public void End()
     {
-        foreach (var (key, pair) in _pairs) throw pair.Line.Unknown($"unknown key {key}");
+        if (_pairs.Keys.Min(StringComparer.Ordinal) is { } key) throw _pairs[key].Line.Unknown($"unknown key {key}");
     }
 
     public StoredTextException Damaged(string what) => at.Damaged(what);

@@ -53,7 +53,10 @@ internal sealed class ConfigKey<TOwner, T>(string name, int level) : ConfigKey<T
         var value = Type.ReadStored(stored, Name);
         var read = Set(owner, value);
         // In this release, the key may have no meaning for this owner.
-        return Type.Write(Get(read)) == Type.Write(value) ? read : throw stored.Unknown(Name);
+        var kept = Get(read);
+        return EqualityComparer<T>.Default.Equals(kept, value) || Type.Write(kept) == Type.Write(value)
+            ? read
+            : throw stored.Unknown(Name);
     }
 
     public override TOwner Copy(TOwner from, TOwner to) => EqualityComparer<T>.Default.Equals(Get(from), Get(to)) ? to : Set(to, Get(from));

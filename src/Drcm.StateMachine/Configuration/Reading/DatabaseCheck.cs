@@ -5,7 +5,8 @@ internal static class DatabaseCheck
 {
     public static void Check(ClusterDefinition definition, ResourceRows rows, OptionRows options, DiagnosticBag bag)
     {
-        foreach (var slot in Topology.Of(definition).InOrder)
+        if (!definition.Resources.Any(r => r is PostgresDefinition)) return;
+        foreach (var slot in Topology.Of(definition).Databases)
         {
             if (slot.Resource is not PostgresDefinition { Id: var id } database || rows.Rows.FirstOrDefault(r => r.Id == id) is not { } row) continue;
             var nodes = DatabasePromise.NodesOf(definition, slot);

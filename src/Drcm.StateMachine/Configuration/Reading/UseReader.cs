@@ -34,7 +34,9 @@ internal sealed class UseReader(OptionRows options, ResourceRows rows, GroupRows
             ],
         };
         definition = new RelationCheck(options, bag).Check(new OrderCheck(options, groups, bag).Check(definition));
-        CheckHomes(definition, listings);
+        var uses = FilesystemUses.Of(definition);
+        if (uses.IsEmpty) return definition;
+        CheckHomes(definition, uses, listings);
         new UsedHomes(options, rows, bag).Check(definition);
         return definition;
     }
@@ -48,10 +50,12 @@ internal sealed class UseReader(OptionRows options, ResourceRows rows, GroupRows
         && Listing.Find(listings, resource.Id) is { Homes: 1, HasBackups: true };
 
     /// <summary>Reports users of an exclusive file system that have several home nodes. They can only run on the one node where it is mounted.</summary>
-    private void CheckHomes(ClusterDefinition definition, ImmutableSortedDictionary<ResourceId, Listing> listings)
+    private void CheckHomes(
+        ClusterDefinition definition, ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses,
+        ImmutableSortedDictionary<ResourceId, Listing> listings)
     {
         var exclusive = definition.Resources.Where(r => r.IsExclusive).Select(r => r.Id).ToImmutableSortedSet();
-        foreach (var (user, used) in FilesystemUses.Of(definition))
+        foreach (var (user, used) in uses)
         {
             if (Listing.Find(listings, user).Homes < 2 || used.FirstOrDefault(exclusive.Contains) is not { Nickname: not null } filesystem) continue;
             if (rows.Rows.FirstOrDefault(r => r.Id == user) is not { } row) continue;

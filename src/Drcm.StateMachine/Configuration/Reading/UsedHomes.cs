@@ -6,7 +6,6 @@ internal sealed class UsedHomes(OptionRows options, ResourceRows rows, Diagnosti
     public void Check(ClusterDefinition definition)
     {
         var topology = Topology.Of(definition);
-        if (topology.Uses.IsEmpty) return;
         var homes = topology.InOrder.ToLookup(s => s.Id.Resource, s => s.Id.Home);
         var nodes = topology.InOrder.SelectMany(s => s.Candidates.Select(c => (s.Id.Resource, Node: definition.Nodes[c].Id))).ToLookup(c => c.Resource, c => c.Node);
         foreach (var (user, used) in topology.Uses)

@@ -25,7 +25,7 @@ public static class FilesystemUses
         var listings = filesystems.Count > 0 ? Listing.Of(definition) : ImmutableSortedDictionary<ResourceId, Listing>.Empty;
         foreach (var resource in definition.Resources)
         {
-            if (resource.With == None) continue;
+            if (resource.With == None || (resource.With.Length == 0 && filesystems.Count == 0)) continue;
             var above = resource.Paths.SelectMany(PathWords.Directories).SelectMany(d => filesystems[d]);
             var beside = groups.TryGetValue(resource.Id, out var group) ? grouped[group] : [];
             var mounts = above.Concat(beside).Where(f => f.Id != resource.Id && IsShown(resource, f, listings, groups)).Select(f => f.Id);

@@ -82,17 +82,18 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// it.</summary>
     internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host)
     {
-        var here = host.Addresses.Where(a => a.Address == NormalAddress && Devices.Contains(a.Interface) && !IsLinkLocal);
+        var normal = NormalAddress;
+        var here = host.Addresses.Where(a => a.Address == normal && Devices.Contains(a.Interface) && !IsLinkLocal);
         foreach (var own in here.Where(a => !Addresses.IsSameNetmask(Netmask, a.PrefixLength.ToString(CultureInfo.InvariantCulture))))
         {
             yield return Diagnostic.Warning(sources.Of(Id, "address"),
                 $"this host has {own.Address}/{own.PrefixLength} on {own.Interface}, where drcm removes it, because only the owner of {Id} may have it there",
                 "if drcm has not added it with an earlier netmask, delete it from the network configuration of this host");
         }
-        if (!IsLinkLocal && host.Addresses.FirstOrDefault(a => a.Address == NormalAddress && !Devices.Contains(a.Interface)) is { Interface: { } other })
+        if (!IsLinkLocal && host.Addresses.FirstOrDefault(a => a.Address == normal && !Devices.Contains(a.Interface)) is { Interface: { } other })
         {
             yield return Diagnostic.Warning(sources.Of(Id, "address"),
-                $"this host has {NormalAddress} as its own on {other}, which drcm leaves there", $"give {Id} an address that no host has as its own, or remove it from {other}");
+                $"this host has {normal} as its own on {other}, which drcm leaves there", $"give {Id} an address that no host has as its own, or remove it from {other}");
         }
         foreach (var finding in base.Check(sources, host)) yield return finding;
     }
