@@ -48,6 +48,9 @@ internal sealed class LeaseView
     /// <summary>The voters in the log, or newer ones that this node has already reported as applied.</summary>
     public ImmutableSortedSet<NodeId> Voters { get; private set; } = ImmutableSortedSet<NodeId>.Empty;
 
+    /// <summary>The peer of each voter; null for one that this node does not know.</summary>
+    public ImmutableArray<Peer?> VotingPeers { get; private set; } = [];
+
     public bool IsWitness { get; private set; }
 
     /// <summary>Nodes send only to voters and the leader, so that the work of the others does not grow with the
@@ -142,6 +145,7 @@ internal sealed class LeaseView
         FollowVoters();
         FollowTiming();
         if (!ReferenceEquals(state.Definition, old.Definition) || state.Nodes.Count != old.Nodes.Count) MeetPeers(now);
+        VotingPeers = [.. Voters.Select(Peers.GetValueOrDefault)];
     }
 
     private void FollowVoters()

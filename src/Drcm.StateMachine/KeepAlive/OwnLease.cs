@@ -31,13 +31,24 @@ internal class OwnLease(LeaseView view)
         get
         {
             if (view.Voters.IsEmpty || view.IsSuperseded || !view.TakesPart) return null;
-            var acknowledged = new TimeSpan[view.Voters.Count];
-            for (var i = 0; i < acknowledged.Length; i++)
-                acknowledged[i] = view.Peers.TryGetValue(view.Voters[i], out var peer) && peer.AcknowledgedUs is { } known ? known : TimeSpan.MinValue;
-            Array.Sort(acknowledged);
-            var at = acknowledged[^VotesNeeded];
-            return at == TimeSpan.MinValue ? null : at;
+            TimeSpan? latest = null;
+            foreach (var peer in view.VotingPeers)
+            {
+                if (peer?.AcknowledgedUs is { } at && !(latest >= at) && VotesFor(at) >= VotesNeeded) latest = at;
+            }
+            return latest;
         }
+    }
+
+    /// <summary>How many voters have acknowledged the keep-alive of that time, or a later one.</summary>
+    private int VotesFor(TimeSpan at)
+    {
+        var votes = 0;
+        foreach (var peer in view.VotingPeers)
+        {
+            if (peer?.AcknowledgedUs >= at) votes++;
+        }
+        return votes;
     }
 
     private protected virtual int VotesNeeded => (view.Voters.Count / 2) + 1;

@@ -78,9 +78,9 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
     {
         get
         {
-            foreach (var id in view.Voters)
+            foreach (var peer in view.VotingPeers)
             {
-                if (!view.Peers.TryGetValue(id, out var peer) || !(peer.AcknowledgedUs >= peer.SentAt || peer.ToldAt > peer.SentAt)) return false;
+                if (peer is null || !(peer.AcknowledgedUs >= peer.SentAt || peer.ToldAt > peer.SentAt)) return false;
             }
             return true;
         }
@@ -101,9 +101,9 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
             if (node.IsActive && node.Id != view.Node.Self && !view.Voters.Contains(node.Id)) yield return view.Peers[node.Id];
         }
         // A voter may have left the definition, or be inactive in it, and counts until it is removed.
-        foreach (var id in view.Voters)
+        foreach (var peer in view.VotingPeers)
         {
-            if (id != view.Node.Self && view.Peers.TryGetValue(id, out var peer)) yield return peer;
+            if (peer is not null && peer.Id != view.Node.Self) yield return peer;
         }
     }
 

@@ -38,11 +38,11 @@ public sealed class OwnHost
 
     /// <summary>What this host cannot serve at present.</summary>
     /// <param name="known">This node in the log.</param>
-    internal ImmutableArray<UnfitReport> Unfit(NodeState? known) =>
-    [
-        .. _badChecks.Concat(_unfitCopies).Concat(_unfitDisks).Concat(_readiness.Reports(known, Runs))
-            .Take(UnfitReport.CountMax),
-    ];
+    internal ImmutableArray<UnfitReport> Unfit(NodeState? known)
+    {
+        var all = _badChecks.AddRange(_unfitCopies).AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
+        return all.Length <= UnfitReport.CountMax ? all : all[..UnfitReport.CountMax];
+    }
 
     private bool Runs(string what) =>
         ResourceId.TryParse(what, out var resource) && _reconciler.Reports.Any(r => r.Slot.Resource == resource);
