@@ -56,7 +56,7 @@ public sealed partial class ClusterLog
     }
 
     private ValueTask<ReadOnlyMemory<byte>> OnFollowAsync(PeerRequest request, CancellationToken cancellationToken) =>
-        Current is DotNextLog voter && !IsUntouched(voter) ? new FollowServer(voter, () => voter.AppliedIndex).AnswerAsync(request, cancellationToken) : throw NoVoter();
+        Current is DotNextLog voter && !IsUntouched(voter) ? new FollowServer(voter).AnswerAsync(request, cancellationToken) : throw NoVoter();
 
     private async ValueTask<ReadOnlyMemory<byte>> OnBarrierAsync(PeerRequest request, CancellationToken cancellationToken) =>
         Current is DotNextLog voter && await voter.ConfirmAsync(cancellationToken) is { } index ? JoinRequest.WriteAnswer(index) : throw NoVoter();

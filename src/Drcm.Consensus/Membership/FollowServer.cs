@@ -1,10 +1,11 @@
+using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
 
 namespace Drcm.Consensus.Membership;
 
 /// <summary>Sends a voter's committed entries to learners. It keeps no state between two requests, so a learner that does not ask costs nothing.</summary>
-internal sealed class FollowServer(IReplicatedLog log, Func<long> upTo)
+internal sealed class FollowServer(DotNextLog log)
 {
     /// <summary>How long a learner that has every entry waits for new ones before it gets an empty answer.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
@@ -18,51 +19,54 @@ internal sealed class FollowServer(IReplicatedLog log, Func<long> upTo)
             return Answer([], null);
         }
 
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var reader = log.ReadCommittedAsync(wanted.After, end.Token).GetAsyncEnumerator(end.Token);
-        var next = reader.MoveNextAsync().AsTask();
-        try
+        ArgumentOutOfRangeException.ThrowIfNegative(wanted.After);
+        var patience = Task.Delay(Patience, cancellationToken);
+        while (true)
         {
-            await Task.WhenAny(next, Task.Delay(Patience, cancellationToken));
+            var next = log.NextAdvance;
+            var entries = Batch(wanted.After);
+            if (entries is [{ IsSnapshot: true } snapshot])
+            {
+                return Answer([], PartOf(snapshot, wanted));
+            }
+
+            if (entries.Count > 0 || patience.IsCompleted)
+            {
+                return Answer(entries, null);
+            }
+
+            await Task.WhenAny(next, patience);
             cancellationToken.ThrowIfCancellationRequested();
-            List<CommittedEntry> entries = [];
-            for (var bytes = 0; next.IsCompletedSuccessfully && await next;)
-            {
-                var entry = reader.Current;
-                if (entry.IsSnapshot)
-                {
-                    return entries.Count > 0 ? Answer(entries, null) : Answer([], PartOf(entry, wanted));
-                }
-
-                bytes += FollowAnswer.BytesOf(entry);
-                if (entries.Count > 0 && bytes > LogLimits.EntryBytesMax)
-                {
-                    break;
-                }
-
-                entries.Add(entry);
-                next = reader.MoveNextAsync().AsTask();
-            }
-
-            if (next.IsFaulted)
-            {
-                await next;
-            }
-
-            return Answer(entries, null);
         }
-        finally
+    }
+
+    /// <summary>As many entries as an answer holds, or a snapshot by itself.</summary>
+    private List<CommittedEntry> Batch(long after)
+    {
+        List<CommittedEntry> entries = [];
+        var bytes = 0;
+        foreach (var entry in log.ReadApplied(after))
         {
-            await end.CancelAsync();
-            await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await reader.DisposeAsync();
+            bytes += FollowAnswer.BytesOf(entry);
+            if (entries.Count > 0 && (entry.IsSnapshot || bytes > LogLimits.EntryBytesMax))
+            {
+                break;
+            }
+
+            entries.Add(entry);
+            if (entry.IsSnapshot)
+            {
+                break;
+            }
         }
+
+        return entries;
     }
 
     private byte[] Answer(IReadOnlyList<CommittedEntry> entries, SnapshotPart? part)
     {
         var leadership = log.Leadership;
-        return new FollowAnswer(leadership.Term, leadership.Leader, upTo(), MemberList.Of(log.Members), entries, part).ToBytes();
+        return new FollowAnswer(leadership.Term, leadership.Leader, log.AppliedIndex, MemberList.Of(log.Members), entries, part).ToBytes();
     }
 
     private static SnapshotPart PartOf(in CommittedEntry snapshot, in FollowRequest wanted)

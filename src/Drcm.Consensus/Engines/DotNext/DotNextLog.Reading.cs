@@ -44,6 +44,27 @@ public sealed partial class DotNextLog
         }
     }
 
+    /// <summary>Completes when further entries may have been applied. Take it before <see cref="ReadApplied"/>.</summary>
+    internal Task NextAdvance => _committed.NextAdvance;
+
+    /// <summary>The same as <see cref="ReadCommittedAsync"/>, but it ends where that would wait.</summary>
+    internal IEnumerable<CommittedEntry> ReadApplied(long afterIndex)
+    {
+        ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, this);
+        List<CommittedEntry> batch = [];
+        List<StoredEntry> stored = [];
+        for (var cursor = afterIndex; cursor < _committed.AppliedIndex;)
+        {
+            cursor = ReadBatch(cursor, _committed.AppliedIndex, stored, batch);
+            foreach (var entry in batch)
+            {
+                yield return entry;
+            }
+        }
+
+        _committed.ThrowIfFaulty();
+    }
+
     /// <returns>Index of the last entry that was examined.</returns>
     private long ReadBatch(long cursor, long appliedIndex, List<StoredEntry> stored, List<CommittedEntry> batch)
     {
