@@ -22,17 +22,16 @@ internal static class EventsBench
     /// <summary>The metric covers at least 30 s, and a round takes about one.</summary>
     private const int RoundsPerScrape = 10;
 
-    /// <summary>A daemon returns spare memory once a minute.</summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(65);
+    /// <summary>A daemon returns spare memory once a minute, when the load of its host has fallen.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(95);
 
     public static async Task RunAsync(int events)
     {
         await using var ring = await RingCluster.CreateAsync(ClusterConfiguration.Nodes, Addresses, ClusterTiming.Default);
         await ring.SettleAsync();
         var (asked, away) = (ring.Daemons[0], ring.Daemons[^1].Name);
-        int[] processes = [.. ring.Daemons.Select(d => d.ProcessId)];
-        Console.WriteLine($"{"events",9}  anonymous memory of the daemons, MiB; least time left of a lease, ms");
-        var (done, least) = (0, double.MaxValue);
+        Console.WriteLine($"{"events",9}  anonymous memory of the daemons, MiB; least time left of a lease and longest collection, ms");
+        var (done, least, longest) = (0, double.MaxValue, 0.0);
         foreach (var look in Enumerable.Range(1, Looks).Select(l => events / Looks * l).Prepend(FirstLook))
         {
             for (; done < look; done += EventsPerRound)
@@ -41,29 +40,41 @@ internal static class EventsBench
                 await ring.UntilAsync(asked, s => ClusterOfHosts.IsWithout(s, away));
                 await TellAsync(ControlProtocol.NodeActivate);
                 await ring.SettleAsync();
-                if (done / EventsPerRound % RoundsPerScrape == 0) least = Math.Min(least, await LeastLeaseAsync(ring));
+                if (done / EventsPerRound % RoundsPerScrape == 0) await ScrapeAsync();
             }
             Show($"{done}");
             if (look != FirstLook && done < events) continue;
             await Task.Delay(Rest);
+            await ScrapeAsync();
             Show("at rest");
         }
         var nodes = (await asked.Control.StatusAsync(CancellationToken.None)).Nodes;
         Console.WriteLine($"nodes that are up: {nodes.Count(n => n.Status == NodeStatus.Up)}");
 
-        void Show(string when) => Console.WriteLine(
-            $"{when,9}  {string.Join("  ", processes.Select(p => $"{ProcessCost.MiB(p, "Anonymous"),5:0.0}"))}  {least * 1000,5:0}");
+        void Show(string when)
+        {
+            var memory = ring.Daemons.Select(d => $"{ProcessCost.MiB(d.ProcessId, "Anonymous"),5:0.0}");
+            Console.WriteLine($"{when,9}  {string.Join("  ", memory)}  {least * 1000,5:0}  {longest * 1000,5:0}");
+        }
+
+        async Task ScrapeAsync()
+        {
+            var lines = await MetricsAsync(ring);
+            least = Values(lines, "drcm_lease_remaining_min_seconds").Append(least).Min();
+            longest = Values(lines, "drcm_gc_pause_max_seconds").Append(longest).Max();
+        }
 
         Task TellAsync(string word) =>
             asked.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, word, Node: away), CancellationToken.None);
     }
 
-    /// <summary>In seconds. Each pause of the garbage collector shortens it.</summary>
-    private static async Task<double> LeastLeaseAsync(RingCluster ring)
+    private static async Task<string[]> MetricsAsync(RingCluster ring)
     {
         var scrapes = await Task.WhenAll(ring.Daemons.Select(d =>
             d.Host.RunAsync(["curl", "--silent", $"http://{d.Host.Address}:{HttpPort}/metrics"], CancellationToken.None)));
-        return scrapes.SelectMany(s => s.Output.Split('\n')).Where(l => l.StartsWith("drcm_lease_remaining_min_seconds"))
-            .Select(l => double.Parse(l.Split(' ')[1])).DefaultIfEmpty(double.MaxValue).Min();
+        return [.. scrapes.SelectMany(s => s.Output.Split('\n'))];
     }
+
+    private static IEnumerable<double> Values(string[] lines, string metric) =>
+        lines.Where(l => l.StartsWith(metric)).Select(l => double.Parse(l.Split(' ')[1]));
 }

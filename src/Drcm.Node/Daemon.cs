@@ -113,7 +113,6 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         parts.FloatingAddresses.Dispose();
         parts.Udp.Dispose();
         await Task.WhenAll(_pumps);
-        parts.Alerts.Dispose();
         parts.Mounts.Dispose();
         parts.Links.Dispose();
         parts.Checks.Dispose();

@@ -112,7 +112,12 @@ internal sealed class PeerStream : SslStream
 
     /// <summary>The runtime builds a certificate chain before it calls our check. By default, it would download issuers from any address that the other side's
     /// certificate names. Only the public key counts here.</summary>
-    private static X509ChainPolicy NothingRemote() => new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
+    private static X509ChainPolicy NothingRemote() => new()
+    {
+        DisableCertificateDownloads = true,
+        RevocationMode = X509RevocationMode.NoCheck,
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+    };
 
     private void Remember(SslStreamCertificateContext shown)
     {

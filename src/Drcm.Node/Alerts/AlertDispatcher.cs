@@ -20,7 +20,7 @@ namespace Drcm.Node.Alerts;
 /// for longer.</summary>
 internal sealed partial class AlertDispatcher(
     NodeIdentity identity, Incarnation incarnation, NodeLoop loop, IReplicatedLog log, EventHistory history, CommandForwarder commands, AlertSender sender, TimeProvider wallClock,
-    ILogger<AlertDispatcher> logger) : IDisposable
+    ILogger<AlertDispatcher> logger)
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
 
@@ -79,8 +79,6 @@ internal sealed partial class AlertDispatcher(
             return AlertResult.Failed($"no answer within {TestPatience.TotalSeconds:0} s; it may still arrive");
         }
     }
-
-    public void Dispose() => sender.Dispose();
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ using Drcm.StateMachine.Configuration;
 namespace Drcm.Node.Alerts;
 
 /// <summary>Makes one attempt to send a message to a row, with a time limit. Does not throw for errors of the receiver.</summary>
-internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner runner, TimeProvider wallClock) : IDisposable
+internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner runner, TimeProvider wallClock)
 {
     /// <summary>Time limit for a webhook or a program.</summary>
     public static readonly TimeSpan PatienceDefault = TimeSpan.FromSeconds(30);
@@ -45,8 +45,6 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
             return AlertResult.Failed($"no answer within {longest.TotalSeconds:0} s");
         }
     }
-
-    public void Dispose() => _webhook.Dispose();
 
     private MimeKit.MimeMessage Mail(AlertRow row, AlertMessage message, AlertText text) => MailText.Of(row, message, text, hostname, wallClock.GetUtcNow());
 }

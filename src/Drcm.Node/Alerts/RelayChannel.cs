@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
+using Drcm.Node.Certificates;
 using Drcm.StateMachine.Configuration;
 using MailKit;
 using MailKit.Net.Smtp;
@@ -182,7 +182,8 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
         protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(string host, RemoteCertificateValidationCallback remoteCertificateValidationCallback)
         {
             var options = base.GetSslClientAuthenticationOptions(host, remoteCertificateValidationCallback);
-            options.CertificateChainPolicy = new X509ChainPolicy { DisableCertificateDownloads = !_isChecked, RevocationMode = X509RevocationMode.NoCheck, UrlRetrievalTimeout = IssuerTimeout };
+            options.CertificateChainPolicy = _isChecked ? HostAuthorities.Policy() : HostAuthorities.None();
+            options.CertificateChainPolicy.UrlRetrievalTimeout = IssuerTimeout;
             return options;
         }
 

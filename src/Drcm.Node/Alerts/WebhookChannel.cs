@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Drcm.Node.Certificates;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Alerts;
 using Drcm.StateMachine.Configuration;
@@ -10,7 +11,7 @@ namespace Drcm.Node.Alerts;
 
 /// <summary>JSON by HTTP POST, signed as Standard Webhooks 1.0 says (https://www.standardwebhooks.com): <c>webhook-signature: v1,</c> and base64 of HMAC-SHA256 over
 /// <c>id.timestamp.body</c>. Any 2xx is success; redirections are not followed. 410 refuses all further messages; 429, 502, 504 and <c>retry-after</c> ask for a pause.</summary>
-internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock) : IDisposable
+internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock)
 {
     /// <summary>A longer file is not a secret, but the wrong file.</summary>
     private const int SecretBytesMax = 4096;
@@ -22,12 +23,6 @@ internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock) : IDis
 
     /// <summary>Longest <c>retry-after</c> that counts, so that critical alerts do not wait for longer.</summary>
     public static readonly TimeSpan PauseMax = TimeSpan.FromHours(1);
-
-    private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(1) })
-    {
-        MaxResponseContentBufferSize = 64 * 1024,
-        Timeout = Timeout.InfiniteTimeSpan,
-    };
 
     public async Task<AlertResult> SendAsync(AlertRow row, AlertMessage message, AlertText text, CancellationToken cancellationToken)
     {
@@ -43,7 +38,8 @@ internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock) : IDis
             request.Headers.Add("webhook-timestamp", timestamp);
             if (row.SecretFile.Length > 0)
                 request.Headers.Add("webhook-signature", Signature(await SecretAsync(row.SecretFile, cancellationToken), message.Id, timestamp, body));
-            using var response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            using var client = Client();
+            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             return ResultOf(response, now);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or UnauthorizedAccessException or FormatException)
@@ -52,7 +48,15 @@ internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock) : IDis
         }
     }
 
-    public void Dispose() => _client.Dispose();
+    private static HttpClient Client() => new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        SslOptions = { CertificateChainPolicy = HostAuthorities.Policy() },
+    })
+    {
+        Timeout = Timeout.InfiniteTimeSpan,
+    };
 
     private static AlertResult ResultOf(HttpResponseMessage response, DateTimeOffset now)
     {

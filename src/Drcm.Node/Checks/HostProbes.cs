@@ -1,5 +1,6 @@
 using System.Net.Http;
 using System.Net.Sockets;
+using Drcm.Node.Certificates;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Nodes;
 
@@ -37,7 +38,11 @@ internal sealed class HttpProbe(Uri url) : Probe
     private readonly HttpClient _client = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false, UseProxy = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.Zero,
-        SslOptions = { RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null },
+        SslOptions =
+        {
+            CertificateChainPolicy = HostAuthorities.None(),
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+        },
     })
     {
         Timeout = Timeout.InfiniteTimeSpan,

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 namespace Drcm.Node.Logging;
 
 /// <summary>Writes the daemon's log to <c>log_dir</c>. Each line has the UTC time, the level and the text. The host's filters select the lines.</summary>
-internal sealed class FileLoggerProvider(RotatingFile file, TimeProvider time) : ILoggerProvider
+internal sealed class FileLoggerProvider(RotatingFile file, LogWriter writer, TimeProvider time) : ILoggerProvider
 {
-    public ILogger CreateLogger(string categoryName) => new FileLogger(file, time);
+    public ILogger CreateLogger(string categoryName) => new FileLogger(file.Append, writer, time);
 
     public void Dispose() => file.Dispose();
 
-    private sealed class FileLogger(RotatingFile file, TimeProvider time) : ILogger
+    private sealed class FileLogger(Action<string> append, LogWriter writer, TimeProvider time) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
@@ -22,7 +22,7 @@ internal sealed class FileLoggerProvider(RotatingFile file, TimeProvider time) :
             if (!IsEnabled(logLevel)) return;
             var stamp = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
             var cause = exception is null ? "" : $": {exception}";
-            file.Append($"{stamp} {Word(logLevel)} {formatter(state, exception)}{cause}\n");
+            writer.Write(append, $"{stamp} {Word(logLevel)} {formatter(state, exception)}{cause}\n");
         }
 
         private static string Word(LogLevel level) => level switch

@@ -2,6 +2,7 @@ using Drcm.Node.Observation;
 using Drcm.Consensus;
 using Drcm.Node.Clock;
 using Drcm.Node.Datagrams;
+using Drcm.Node.Memory;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
@@ -68,6 +69,8 @@ internal sealed partial class NodeLoop : IDisposable
     public Task Ended => _ended.Task;
 
     public TransportCounts Counts { get; } = new();
+
+    public CollectorPauses Pauses { get; } = new();
 
     /// <summary>The present projection, for callers that only check whether there is work. On any thread; may lack inputs that were received a moment
     /// ago.</summary>
@@ -228,6 +231,7 @@ internal sealed partial class NodeLoop : IDisposable
         var turnEnds = MonotonicClock.Now + TurnMax;
         _queue.TakeTurn(Step, () => MonotonicClock.Now < turnEnds);
         if (_core.NextWake <= MonotonicClock.Now) Tick();
+        Pauses.Look();
     }
 
     private void Tick()

@@ -1,11 +1,10 @@
-using System.Runtime.InteropServices;
 using Drcm.Consensus;
 
 namespace Drcm.Node.Memory;
 
 /// <summary>Keeps an idle daemon small. A busy one may grow, because frequent collections would take a third of its
 /// time; it returns that memory afterwards.</summary>
-internal static partial class SpareMemory
+internal sealed class SpareMemory(OwnMemory memory)
 {
     /// <summary>The pace of the daemon's other periodic checks.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
@@ -22,34 +21,41 @@ internal static partial class SpareMemory
     /// <summary>A full collection pauses the daemon, so it has to be worth that.</summary>
     private const long GrowthBytesMin = 4 * 1024 * 1024;
 
+    /// <summary>Above this load for each core, a collection waits for a processor so long that the lease may end.</summary>
+    private const double LoadMax = 2;
+
+    private long _look;
+    private long _allocated;
+    private long _collected;
+    private long _kept;
+
     public static async Task ReturnAsync(CancellationToken cancellationToken)
     {
-        long collected = 0, allocated = 0, kept = 0;
-        for (var look = 1L; ; look++)
+        var memory = new SpareMemory(new OwnMemory());
+        while (true)
         {
             await CommonPause.EndAsync(LookInterval, cancellationToken);
-            (var before, allocated) = (allocated, GC.GetTotalAllocatedBytes());
-            if (allocated - before < YoungBytesMax && allocated - collected > YoungBytesMax)
-            {
-                GC.Collect(0);
-                collected = allocated;
-            }
-            if (look % LooksPerReturn != FirstReturnLook) continue;
-            if (HeapBytes > kept + GrowthBytesMin) kept = Shrink();
-            ProgramPages.GiveBack();
+            memory.Look();
         }
     }
 
-    private static long HeapBytes => GC.GetGCMemoryInfo().TotalCommittedBytes;
-
-    /// <returns>The size of the heap afterwards.</returns>
-    private static long Shrink()
+    internal void Look()
     {
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive);
-        _ = malloc_trim(0);
-        return HeapBytes;
+        (var before, _allocated) = (_allocated, memory.AllocatedBytes);
+        var isCollectionDue = _allocated - before < YoungBytesMax && _allocated - _collected > YoungBytesMax;
+        var isReturnDue = ++_look % LooksPerReturn == FirstReturnLook;
+        if (!(isCollectionDue || isReturnDue) || memory.LoadPerCore > LoadMax) return;
+        if (isCollectionDue)
+        {
+            memory.CollectYoung();
+            _collected = _allocated;
+        }
+        if (!isReturnDue) return;
+        if (memory.HeapBytes > _kept + GrowthBytesMin)
+        {
+            memory.ShrinkHeap();
+            _kept = memory.HeapBytes;
+        }
+        memory.GivePagesBack();
     }
-
-    [LibraryImport("libc")]
-    private static partial int malloc_trim(nuint pad);
 }

@@ -64,6 +64,9 @@ internal sealed class FigureCollector(NodeIdentity identity, NodeLoop loop, Clus
             StatusReport.ConnectedOf(identity, seen, definition, voters),
             (voters.Count / 2) + 1,
             protection().Lines(definition, identity.Id),
-            answerTime);
+            answerTime)
+        {
+            LongestCollection = loop.Pauses.Longest,
+        };
     }
 }

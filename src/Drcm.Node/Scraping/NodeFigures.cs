@@ -21,4 +21,8 @@ internal sealed record NodeFigures(
     int VotersConnected,
     int VotersNeeded,
     ImmutableArray<ProtectionLine> Protection,
-    TimeSpan AnswerTime);
+    TimeSpan AnswerTime)
+{
+    /// <summary>The longest pause for garbage collection.</summary>
+    public TimeSpan LongestCollection { get; init; }
+}

@@ -266,5 +266,6 @@ internal sealed class NodeGauges : IDisposable
         _single.CreateObservableGauge("process_start_time", () => StartedAt, "s", "When the daemon started, since 1970.");
         _single.CreateObservableGauge("process_open_fds", () => Directory.EnumerateFileSystemEntries("/proc/self/fd").Count(), "", "Open file descriptors of the daemon.");
         _single.CreateObservableCounter("drcm_gc_pause", () => GC.GetTotalPauseDuration().TotalSeconds, "s", "Time for which the runtime paused the daemon.");
+        Gauge("drcm_gc_pause_max", "s", "Longest pause for garbage collection since the daemon's start.", f => f.LongestCollection.TotalSeconds);
     }
 }

@@ -21,6 +21,9 @@ internal sealed class ResourceLogs : IDisposable
                 Path.Combine(settings.LogDir, kind.LogFile()), settings.MaxLogSize, settings.NumLogsToKeep));
     }
 
+    /// <summary>Null: <see cref="Append"/> waits for the disk.</summary>
+    public LogWriter? Writer { get; init; }
+
     /// <summary>Also called after every run; must not wait.</summary>
     public Action<ScriptCall, ScriptResult>? Ended { get; set; }
 
@@ -32,7 +35,9 @@ internal sealed class ResourceLogs : IDisposable
             .Append(stamp).Append(' ').Append(call.Resource).Append(' ').Append(call.Action.Word())
             .Append(" token ").Append(call.Context.Token).Append(": ").Append((result with { Output = "" }).Summary).Append('\n');
         foreach (var line in result.Output.AsSpan().TrimEnd().EnumerateLines()) entry.Append("    ").Append(line).Append('\n');
-        _files[call.Resource.Kind].Append(entry.ToString());
+        var file = _files[call.Resource.Kind];
+        if (Writer is null) file.Append(entry.ToString());
+        else Writer.Write(file.Append, entry.ToString());
     }
 
     /// <inheritdoc cref="RotatingFile.Reopen"/>

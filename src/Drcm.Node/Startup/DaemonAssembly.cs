@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Drcm.Consensus;
 using Drcm.Consensus.Membership;
 using Drcm.Consensus.Transport;
@@ -46,7 +47,7 @@ internal static class DaemonAssembly
 {
     /// <param name="applied">The newest configuration that an earlier run of the daemon has read in the log; null: none.</param>
     /// <exception cref="StartupException">A port, a file or the spool cannot be used.</exception>
-    public static DaemonParts Assemble(NodeIdentity identity, AppliedConfiguration? applied, ILoggerFactory loggers)
+    public static DaemonParts Assemble(NodeIdentity identity, AppliedConfiguration? applied, ILoggerFactory loggers, LogWriter writer)
     {
         var local = identity.Local;
         var runTable = new RunTableFile(local.RunDir, identity.BootId, identity.Id);
@@ -58,7 +59,7 @@ internal static class DaemonAssembly
         var edited = applied?.EditedBy(identity);
         var here = identity.Places.Nodes.First(n => n.Id == identity.Id);
         var ring = new KeyRing(OpenKeys(identity));
-        _ = Task.Run(() => TlsWarming.RunAsync(ring.Transport, CancellationToken.None));
+        if (RuntimeFeature.IsDynamicCodeCompiled) _ = Task.Run(() => TlsWarming.RunAsync(ring.Transport, CancellationToken.None));
         var paths = new PeerPaths { Own = local.BindToKeepAliveIp ? NodeAddresses.Of(here, identity.Places).FurtherLog : [] };
         var log = OpenLog(identity, applied is not null, ring.Transport, paths, LogGenerations.Of(spool.Promises.Generation), loggers.CreateLogger(LogDetail.EngineCategory));
         var history = new EventHistory();
@@ -76,7 +77,7 @@ internal static class DaemonAssembly
         var guard = new GuardLink(local.RunDir, identity.BootId, identity.Id, groups, interfaces, adopted, identity.Definition, local.WatchdogDevice);
         var holder = new AddressHolder(new NeighbourProbe()) { LinksOf = interfaces.Of };
         var floating = Floating(identity, holder, interfaces, loggers);
-        var logs = new ResourceLogs(local, TimeProvider.System);
+        var logs = new ResourceLogs(local, TimeProvider.System) { Writer = writer };
         var databases = new Postgres.OwnCopies(identity.Id, spool.Incarnation);
         var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases);
         var copies = new CopyHistory(local.SpoolDir);

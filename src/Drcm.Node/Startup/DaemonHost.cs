@@ -1,5 +1,6 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Certificates;
 using Drcm.Node.Datagrams;
 using Drcm.Node.Identity;
 using Drcm.Node.Logging;
@@ -10,17 +11,24 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Systemd;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
 
 namespace Drcm.Node.Startup;
 
 /// <summary>Reads the daemon's settings, and runs the daemon until it has to end.</summary>
 internal static class DaemonHost
 {
+    /// <summary>Most lines that wait for the journal: more than a takeover of a thousand resources logs.</summary>
+    private const int ConsoleLinesMax = 10_000;
+
     /// <exception cref="StartupException">The daemon cannot start. Exclusive resources that an earlier run left here have been released.</exception>
     public static async Task<int> RunAsync(DaemonArguments arguments)
     {
         using var signals = new ServiceSignals();
         var identity = IdentityReader.Read(arguments);
+        // The exporter for OpenTelemetry makes its own connections.
+        if (!identity.Local.OtlpEndpoint.StartsWith("https:", StringComparison.OrdinalIgnoreCase))
+            HostAuthorities.HideFromRuntime();
         IdentityReader.PrepareRunDirectory(identity.Local);
         using var instance = DaemonLocks.TakeRunDirectory(identity.Local.RunDir);
         try
@@ -28,7 +36,8 @@ internal static class DaemonHost
             IdentityReader.PrepareLastingDirectories(identity.Local);
             using var spool = DaemonLocks.TakeSpool(identity.Local.SpoolDir);
             var applied = AppliedConfiguration.Read(identity.Local.SpoolDir);
-            identity = identity with { Definition = identity.Definition with { UseRule = applied?.Places?.UseRule ?? identity.Definition.UseRule } };
+            if (applied?.Places?.UseRule is { } rule && rule != identity.Definition.UseRule)
+                identity = identity with { Definition = identity.Definition with { UseRule = rule } };
             identity = identity with { Places = await ChosenPlaces.FindAsync(identity, applied) };
             return await RunAsync(arguments, identity, applied, signals);
         }
@@ -47,11 +56,12 @@ internal static class DaemonHost
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         var detail = new CurrentDetail(LogDetail.Of(identity.Local));
-        var file = AddLogging(builder, identity.Local, detail);
+        using var writer = new LogWriter();
+        var file = AddLogging(builder, identity.Local, detail, writer);
         builder.Services.AddSystemd();
         builder.Services.Configure<HostOptions>(o => o.ShutdownTimeout = Timeout.InfiniteTimeSpan);
         builder.Services.AddSingleton(identity);
-        builder.Services.AddSingleton(s => DaemonAssembly.Assemble(identity, applied, s.GetRequiredService<ILoggerFactory>()));
+        builder.Services.AddSingleton(s => DaemonAssembly.Assemble(identity, applied, s.GetRequiredService<ILoggerFactory>(), writer));
         builder.Services.AddSingleton<Daemon>();
         // Added before the daemon, so that it ends after the daemon and also watches a handover.
         if (SystemdHelpers.IsSystemdService())
@@ -72,7 +82,7 @@ internal static class DaemonHost
 
     /// <summary>Always logs to the console, and to the file unless <c>enable_logging</c> is off. Both have the same level of detail.</summary>
     /// <returns>The file; null: there is none.</returns>
-    private static RotatingFile? AddLogging(HostApplicationBuilder builder, LocalSettings local, CurrentDetail detail)
+    private static RotatingFile? AddLogging(HostApplicationBuilder builder, LocalSettings local, CurrentDetail detail, LogWriter writer)
     {
         builder.Logging.AddFilter(detail.Includes);
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
@@ -83,16 +93,19 @@ internal static class DaemonHost
         var file = new RotatingFile(Path.Combine(local.LogDir, local.LogFileName), local.MaxLogSize, local.NumLogsToKeep);
         // The log of a killed daemon is kept, because people will want to read it.
         if (local.ClearLog) file.BeginAnew();
-        builder.Logging.AddProvider(new FileLoggerProvider(file, TimeProvider.System));
+        builder.Logging.AddProvider(new FileLoggerProvider(file, writer, TimeProvider.System));
         return file;
     }
 
-    private static void AddConsole(ILoggingBuilder logging) => logging.AddSimpleConsole(o =>
-    {
-        o.SingleLine = true;
-        o.IncludeScopes = false;
-        o.TimestampFormat = "HH:mm:ss.fff ";
-    });
+    /// <summary>Drops lines while the journal takes none. By default, the node loop would wait for it.</summary>
+    private static void AddConsole(ILoggingBuilder logging) => logging
+        .AddConsole(o => (o.QueueFullMode, o.MaxQueueLength) = (ConsoleLoggerQueueFullMode.DropWrite, ConsoleLinesMax))
+        .AddSimpleConsole(o =>
+        {
+            o.SingleLine = true;
+            o.IncludeScopes = false;
+            o.TimestampFormat = "HH:mm:ss.fff ";
+        });
 
     /// <summary>Checks who may read the key, and whether the original's hash beside it matches. A missing hash is no fault.</summary>
     private static ImmutableArray<Diagnostic> KeyFaults(NodeIdentity identity)

@@ -29,11 +29,7 @@ public sealed class ChannelTests : IDisposable
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    public void Dispose()
-    {
-        _sender.Dispose();
-        _directory.Dispose();
-    }
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
     public async Task Mail_ThroughARelay_ArrivesReadable()
@@ -162,7 +158,7 @@ public sealed class ChannelTests : IDisposable
         // The kernel accepts the connection. Nobody reads from it.
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        using var hasty = new AlertSender(new NodeId("n2"), "", new ScriptRunner(), TimeProvider.System) { Patience = TimeSpan.FromSeconds(1) };
+        var hasty = new AlertSender(new NodeId("n2"), "", new ScriptRunner(), TimeProvider.System) { Patience = TimeSpan.FromSeconds(1) };
 
         var result = await hasty.SendAsync(Row($"webhook, url=http://{server.LocalEndpoint}/hook/"), Message, Test);
 

@@ -46,7 +46,7 @@ public sealed class MailProgramTests : IDisposable
     public async Task Mail_ThroughAProgramOfTheNode_ReachesAllRecipients(string name, string program, string from, string arguments)
     {
         var ended = TestContext.Current.CancellationToken;
-        using var sender = new AlertSender(new NodeId("n2"), "beta.example.com", new ScriptRunner(), TimeProvider.System) { MailPrograms = [_directory.Write(name, program, isProgram: true)] };
+        var sender = new AlertSender(new NodeId("n2"), "beta.example.com", new ScriptRunner(), TimeProvider.System) { MailPrograms = [_directory.Write(name, program, isProgram: true)] };
 
         var result = await sender.SendAsync(RelayTests.Row($"mail, to=root ops@example.com{from}"), AlertMessage.Of(TestAlert.Of(new NodeId("n2"), DateTimeOffset.UtcNow)), ended);
 

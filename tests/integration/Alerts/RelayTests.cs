@@ -137,7 +137,7 @@ public sealed class RelayTests : IDisposable
 
     private static async Task<AlertResult> SendAsync(string row, AlertMessage? message = null, string hostname = "beta.example.com")
     {
-        using var sender = new AlertSender(new NodeId("n2"), hostname, new Node.Scripts.ScriptRunner(), TimeProvider.System);
+        var sender = new AlertSender(new NodeId("n2"), hostname, new Node.Scripts.ScriptRunner(), TimeProvider.System);
         return await sender.SendAsync(Row(row), message ?? Message, Test);
     }
 

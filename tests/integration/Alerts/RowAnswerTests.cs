@@ -28,11 +28,7 @@ public sealed class RowAnswerTests : IDisposable
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    public void Dispose()
-    {
-        _sender.Dispose();
-        _receiver.Dispose();
-    }
+    public void Dispose() => _receiver.Dispose();
 
     [Fact]
     public async Task Attempts_OfOneMessage_HaveOneId()

@@ -26,11 +26,7 @@ public sealed class RowDeliveryTests : IDisposable
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    public void Dispose()
-    {
-        _sender.Dispose();
-        _directory.Dispose();
-    }
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
     public async Task Step_ProgramMissingThenThere_ToldAfterThreeFailuresThenSentOnce()

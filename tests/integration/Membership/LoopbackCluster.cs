@@ -102,6 +102,8 @@ internal sealed class LoopbackCluster : IDisposable
 
     public Task<int> TerminateAsync(int node, CancellationToken cancellationToken) => _runs[node].TerminateAsync(cancellationToken);
 
+    public Task SignalAsync(int node, string name, CancellationToken cancellationToken) => _runs[node].SignalAsync(name, cancellationToken);
+
     /// <summary>Waits until the daemon has written these words to its log.</summary>
     public Task UntilSaidAsync(int node, string words, CancellationToken cancellationToken) => _runs[node].UntilSaidAsync(words, cancellationToken);
 

@@ -23,12 +23,12 @@ public sealed class ReloadTests : IDisposable
         _directory.Write(_directory.Nodes(1) + "colour = red\n");
         await daemon.SignalAsync("HUP", Test);
         await daemon.UntilSaidAsync("reloaded ", Test);
-        Assert.Contains("colour", await File.ReadAllTextAsync(Log, Test), StringComparison.Ordinal);
 
         _directory.Write("[CM_NODE]\n");
         await daemon.SignalAsync("HUP", Test);
         await daemon.UntilSaidAsync("reload failed", Test);
         Assert.Equal(0, await daemon.TerminateAsync(Test));
+        Assert.Contains("colour", await File.ReadAllTextAsync(Log, Test), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -27,6 +27,8 @@ public sealed class GroupStories
 
         Assert.Equal(["an operator wants group:site on node2"], moved.Lines);
         await cluster.UntilAllAsync("the group has moved", s => IsOn(s, "node2"), Test);
+        await cluster.UntilAllAsync("the logs have it", _ => Told(cluster.Daemons[0], "stopped ")
+            .Concat(Told(cluster.Daemons[1], "started ")).Count() >= 2 * InOrder.Length, Test);
         Assert.Equal(InOrder.Reverse(), Told(cluster.Daemons[0], "stopped "));
         Assert.Equal(InOrder, Told(cluster.Daemons[1], "started "));
     }
