@@ -65,7 +65,8 @@ public sealed class HangingLogStories : IDisposable
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Test);
         patience.CancelAfter(TimeSpan.FromMinutes(2));
 
-        while (File.ReadLines(Log).Count() < ManyLines) await _cluster.SignalAsync(1, "HUP", patience.Token);
+        while ((await File.ReadAllLinesAsync(Log, Test)).Length < ManyLines)
+            await _cluster.SignalAsync(1, "HUP", patience.Token);
 
         await StopAndStartAsync();
     }
