@@ -17,6 +17,9 @@ internal static partial class HostAuthorities
     /// <summary>Debian, RHEL and SUSE have this directory, or a link of this name.</summary>
     private const string UsualDirectory = "/etc/ssl/certs";
 
+    /// <summary>Where OpenSSL looks on Debian and on RHEL if <see cref="FileVariable"/> is not set.</summary>
+    private static readonly string[] UsualFiles = ["/usr/lib/ssl/cert.pem", "/etc/pki/tls/cert.pem"];
+
     /// <summary>An authority that an administrator adds or removes counts after this time.</summary>
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(1);
 
@@ -54,9 +57,9 @@ internal static partial class HostAuthorities
         new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
 
     /// <summary>Files that cannot be read and damaged certificates are left out.</summary>
-    internal static X509Certificate2[] In(IEnumerable<string> directories, string? file) =>
+    internal static X509Certificate2[] In(IEnumerable<string> directories, IEnumerable<string> files) =>
     [
-        .. directories.SelectMany(d => BestEffort.Read(() => Directory.GetFiles(d), [])).Append(file).OfType<string>()
+        .. directories.SelectMany(d => BestEffort.Read(() => Directory.GetFiles(d), [])).Concat(files)
             .SelectMany(path => Blocks(BestEffort.Read(() => File.ReadAllText(path), "")))
             // Most are there three times: in a bundle, under their name, and under their hash.
             .Distinct(StringComparer.Ordinal).Select(Parse).OfType<X509Certificate2>(),
@@ -64,7 +67,7 @@ internal static partial class HostAuthorities
 
     private static X509Certificate2[] Read() => In(
         (Environment.GetEnvironmentVariable(DirectoriesVariable) ?? UsualDirectory).Split(':', StringSplitOptions.RemoveEmptyEntries),
-        Environment.GetEnvironmentVariable(FileVariable) is { Length: > 0 } file ? file : null);
+        Environment.GetEnvironmentVariable(FileVariable) is { Length: > 0 } file ? [file] : UsualFiles);
 
     private static IEnumerable<string> Blocks(string text)
     {

@@ -71,7 +71,7 @@ public sealed class AuthorityTests : IDisposable
         File.CreateSymbolicLink(_files["1a2b.0"], _files["bundle.crt"]);
         File.CreateSymbolicLink(_files["3c4d.0"], _files["removed.pem"]);
 
-        var found = HostAuthorities.In([_files.Root, _files["missing"]], file: _files["missing.pem"]);
+        var found = HostAuthorities.In([_files.Root, _files["missing"]], [_files["missing.pem"]]);
 
         Assert.Equal("CN=authority of a test", Assert.Single(found).Subject);
     }
