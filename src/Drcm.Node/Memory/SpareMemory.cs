@@ -21,7 +21,7 @@ internal sealed class SpareMemory(OwnMemory memory)
     /// <summary>A full collection pauses the daemon, so it has to be worth that.</summary>
     private const long GrowthBytesMin = 4 * 1024 * 1024;
 
-    /// <summary>Above this load for each core, a collection waits for a processor so long that the lease may end.</summary>
+    /// <summary>Highest load per core for a collection. On a busier host, its pause may outlast the lease.</summary>
     private const double LoadMax = 2;
 
     private long _look;
