@@ -8,7 +8,7 @@ namespace Drcm.Node.Datagrams;
 
 /// <summary>The addresses at which this node receives messages. Further ones follow the configuration in force. The main one stays, because it identifies the node.</summary>
 /// <param name="isBound">True: each address has its own socket. False: one socket receives everything.</param>
-internal sealed partial class OwnPaths(NodeId self, bool isBound, UdpLink udp, PeerPaths log, ILogger<OwnPaths> logger)
+internal sealed partial class OwnPaths(NodeId self, bool isBound, IDatagramLink udp, PeerPaths log, ILogger<OwnPaths> logger)
 {
     public static IReadOnlyList<IPEndPoint> Of(NodeDefinition node, ClusterDefinition definition, bool isBound)
     {

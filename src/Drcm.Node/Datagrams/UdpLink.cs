@@ -10,7 +10,7 @@ namespace Drcm.Node.Datagrams;
 /// <summary>The UDP sockets of the keep-alive: one for each own address, or one for all. The node's loop waits for them and reads them itself, so that no other thread
 /// has to wake for an acknowledgement.</summary>
 /// <remarks>No SO_REUSEADDR: it would hide a port in use.</remarks>
-internal sealed class UdpLink : IDisposable
+internal sealed class UdpLink : IDatagramLink, IDisposable
 {
     private const int ReceiveBufferBytes = 65_536;
 
@@ -35,8 +35,6 @@ internal sealed class UdpLink : IDisposable
         SetOwn(own);
     }
 
-    /// <summary>Receives at these addresses from now on. Call only on the loop's thread, like <see cref="Receive"/>.</summary>
-    /// <exception cref="StartupException">An address cannot be bound.</exception>
     public void SetOwn(IReadOnlyList<IPEndPoint> own)
     {
         var before = _listeners;
@@ -56,13 +54,10 @@ internal sealed class UdpLink : IDisposable
     /// <summary>Datagrams that the kernel did not accept, for example because a link is down or a route is missing.</summary>
     public long Unsent => Interlocked.Read(ref _unsent);
 
-    /// <summary>State of the paths to the other nodes.</summary>
     public PathMonitor Paths { get; } = new();
 
     public PathProbes Probes { get; } = new();
 
-    /// <summary>Waits, in whole milliseconds, until a datagram has arrived or the descriptor is readable. Call only on the loop's thread, like <see cref="Receive"/>.</summary>
-    /// <returns>Whether the descriptor is readable.</returns>
     public unsafe bool Wait(Descriptor descriptor, TimeSpan wait)
     {
         var all = stackalloc Posix.PollFd[_listeners.Length + 1];
@@ -73,9 +68,6 @@ internal sealed class UdpLink : IDisposable
         return last->IsReady;
     }
 
-    /// <summary>Reads the datagrams that have arrived.</summary>
-    /// <param name="most">Most datagrams from each socket, so that a flood does not keep the caller from its other work.</param>
-    /// <param name="received">Receives each datagram with its path; null: the sender has none of the cluster's addresses.</param>
     public void Receive(int most, Action<ReadOnlyMemory<byte>, NetworkPath?> received)
     {
         foreach (var listener in _listeners)
@@ -101,7 +93,6 @@ internal sealed class UdpLink : IDisposable
     /// <summary>Own addresses that are on no interface of this host now.</summary>
     public IReadOnlyList<IPAddress> Missing => [.. _listeners.Select(l => l.Asked).Where(o => !IsHere([o])).Select(o => o.Address)];
 
-    /// <summary>The other node that has the address; null: none.</summary>
     public NodeId? NodeAt(IPAddress address) => _peerAddresses.TryGetValue(address, out var node) ? node : null;
 
     public IReadOnlyList<IPEndPoint> EndPointsOf(NodeId peer) => _peers.TryGetValue(peer, out var endPoints) ? endPoints : [];
@@ -123,7 +114,6 @@ internal sealed class UdpLink : IDisposable
         ];
     }
 
-    /// <summary>Sends over every pair of addresses (T1). The protocol handles lost datagrams.</summary>
     public void Send(NodeId to, ReadOnlySpan<byte> datagram)
     {
         if (!_peers.TryGetValue(to, out var endPoints)) return;
@@ -156,7 +146,6 @@ internal sealed class UdpLink : IDisposable
     public IPAddress? OwnAddress(AddressFamily family) =>
         Array.Find(_listeners, l => l.Own.AddressFamily == family)?.Own.Address;
 
-    /// <summary>Sends to the sender of the datagram that <see cref="Receive"/> is handing over, whether it is in the configuration or not.</summary>
     public void Reply(ReadOnlySpan<byte> datagram)
     {
         if (_sender is var (by, to)) Send(by, datagram, to);

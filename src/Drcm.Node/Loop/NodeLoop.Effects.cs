@@ -1,6 +1,5 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
-using Drcm.Node.Clock;
 using Drcm.Node.Datagrams;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
@@ -22,9 +21,9 @@ internal sealed partial class NodeLoop : INodeEffects
     {
         var frame = _parts.Keys.Codec.Encode(message);
         _parts.Udp.Send(to, frame);
-        var (now, pace) = (MonotonicClock.Now, _core.PaceWith(to));
+        var (now, pace) = (_parts.Clock.Now, _core.PaceWith(to));
         if (_core.Peer == to && _secondPath.WhyRouter(now, to, pace) is { } byRouter) _parts.Router.Send(_parts.Udp.EndPointsOf(to), [(byte)byRouter, .. frame]);
-        if (_secondPath.WhyFrame(now, to, pace) is { } byFrame) _parts.Log.Peers.Send(to.Value, (byte[])[(byte)byFrame, .. frame]);
+        if (_secondPath.WhyFrame(now, to, pace) is { } byFrame) _parts.Frames.Send(to.Value, (byte[])[(byte)byFrame, .. frame]);
     }
 
     /// <summary>The loop goes on meanwhile: on a busy disk, a flush may take longer than the lease lasts.</summary>
@@ -60,13 +59,14 @@ internal sealed partial class NodeLoop : INodeEffects
     /// <param name="write">Does not throw.</param>
     private static async Task StoreAsync<T>(Task before, Func<T> write, Action<T> tell)
     {
-        await before.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        // Goes where actions go: to the thread's context if it has one, and in the daemon to the pool.
+        await before.ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
         tell(write());
     }
 
     void INodeEffects.Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor)
     {
-        var batch = new EventBatch(TimeProvider.System.GetUtcNow(), actor, events);
+        var batch = new EventBatch(_parts.Clock.Wall, actor, events);
         _ = AppendAsync(expectedVersion, EventCodec.Encode(batch));
     }
 
@@ -91,7 +91,7 @@ internal sealed partial class NodeLoop : INodeEffects
 
     void INodeEffects.LeaseMoved(TimeSpan? leaseEnd)
     {
-        _parts.LeaseMargin.Moved(MonotonicClock.Now, leaseEnd);
+        _parts.LeaseMargin.Moved(_parts.Clock.Now, leaseEnd);
         _parts.Lease.Write(leaseEnd);
         _parts.FloatingAddresses.LeaseMoved(leaseEnd);
         _parts.Replicator.LeaseMoved(leaseEnd);
@@ -105,7 +105,7 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.History.Add(index, term, batch, events);
         MakeUpForMissed(events);
         var isNews = IsCaughtUp(events);
-        var now = MonotonicClock.Now;
+        var now = _parts.Clock.Now;
         _parts.Meter.Applied(now, _core.State, events, isNews, node => _core.HeardAgo(now, node));
         foreach (var applied in events)
         {

@@ -1,5 +1,4 @@
 using Drcm.Consensus;
-using Drcm.Node.Clock;
 using Drcm.Node.Observation;
 using Drcm.Node.Solo;
 using Drcm.StateMachine;
@@ -30,7 +29,7 @@ internal sealed partial class NodeLoop
         var question = new SampleQuestion(
             [.. definition.ArbitrationAddresses.Select(IPAddress.Parse)],
             [.. definition.Nodes.Where(n => n.Id == peer).SelectMany(n => n.KeepAliveAddresses).Select(IPAddress.Parse)],
-            MonotonicClock.Now,
+            _parts.Clock.Now,
             _core.SampleInterval)
         {
             Cluster = [.. definition.OwnAddresses.Select(IPAddress.Parse)],
@@ -142,7 +141,7 @@ internal sealed partial class NodeLoop
     private void GiveHistoryUp()
     {
         if (_takingOver is not { Generation: var newer } promises || _superseded.Task.IsCompleted || !_storing.IsCompleted) return;
-        _takeOverTriedAt = MonotonicClock.Now;
+        _takeOverTriedAt = _parts.Clock.Now;
         try
         {
             var own = _core.Generation;
@@ -172,7 +171,7 @@ internal sealed partial class NodeLoop
     private void LeaveWord()
     {
         var word = _core.LastWord;
-        var now = MonotonicClock.Now;
+        var now = _parts.Clock.Now;
         if (word == _lastWord && (word is null || now - _wordLeftAt < WordPause)) return;
         (_lastWord, _wordLeftAt) = (word, now);
         if (word is null) _parts.Guard.LeaveWord([], []);

@@ -23,7 +23,7 @@ internal sealed partial class NodeLoop
 
     private void SaveRunTable(RunTable table)
     {
-        _tableTriedAt = Clock.MonotonicClock.Now;
+        _tableTriedAt = _parts.Clock.Now;
         try
         {
             _parts.RunTable.Write(table);
@@ -40,8 +40,8 @@ internal sealed partial class NodeLoop
 
     private void LookForTrouble()
     {
-        if (_unsavedTable is { } table && Clock.MonotonicClock.Now - _tableTriedAt >= TablePause) SaveRunTable(table);
-        if (_takingOver is not null && Clock.MonotonicClock.Now - _takeOverTriedAt >= TablePause) GiveHistoryUp();
+        if (_unsavedTable is { } table && _parts.Clock.Now - _tableTriedAt >= TablePause) SaveRunTable(table);
+        if (_takingOver is not null && _parts.Clock.Now - _takeOverTriedAt >= TablePause) GiveHistoryUp();
         var log = _parts.Log.Trouble is { Length: > 0 } why ? $"its log cannot be written: {why}" : "";
         var what = _tableTrouble.Length > 0 ? _tableTrouble : _promiseTrouble.Length > 0 ? _promiseTrouble : log;
         Step(now => _core.Trouble(now, what));

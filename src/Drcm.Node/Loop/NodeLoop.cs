@@ -1,6 +1,5 @@
 using Drcm.Node.Observation;
 using Drcm.Consensus;
-using Drcm.Node.Clock;
 using Drcm.Node.Datagrams;
 using Drcm.Node.Memory;
 using Drcm.StateMachine;
@@ -134,7 +133,7 @@ internal sealed partial class NodeLoop : IDisposable
     public void DeliverFrame(ReadOnlyMemory<byte> frame)
     {
         if (Read(frame[Math.Min(1, frame.Length)..]) is not { } message) return;
-        _secondPath.FrameFrom(MonotonicClock.Now, message.From, (SecondPathReason)frame.Span[0]);
+        _secondPath.FrameFrom(_parts.Clock.Now, message.From, (SecondPathReason)frame.Span[0]);
         if (!_queue.TryAddMessage(now => _core.Receive(now, message))) Counts.Drop();
     }
 
@@ -204,9 +203,7 @@ internal sealed partial class NodeLoop : IDisposable
     {
         try
         {
-            var now = MonotonicClock.Now;
-            _core = new NodeCore(_parts.Options, now, this);
-            Step(TickCore);
+            Begin();
             while (!_stopping.IsCancellationRequested) StepOnce();
             _ended.TrySetResult();
         }
@@ -222,15 +219,23 @@ internal sealed partial class NodeLoop : IDisposable
         }
     }
 
-    private void StepOnce()
+    /// <summary>Creates the core. The calling thread is the loop's from then on: <see cref="Start"/> does this on a new one.</summary>
+    public void Begin()
     {
-        var wait = _core.NextWake - MonotonicClock.Now;
+        _core = new NodeCore(_parts.Options, _parts.Clock.Now, this);
+        Step(TickCore);
+    }
+
+    /// <summary>One turn: waits until there is something to do, then takes datagrams, other inputs and the tick. Only on the loop's thread.</summary>
+    public void StepOnce()
+    {
+        var wait = _core.NextWake - _parts.Clock.Now;
         if (wait > TimeSpan.Zero && _queue.Await() && _parts.Udp.Wait(_queue.Descriptor, Bounded(wait))) _queue.Silence();
         // Waiting messages are read before silence is counted (O20). Their number is limited, so that a flood cannot stop the clock.
         _parts.Udp.Receive(DatagramsMax, Receive);
-        var turnEnds = MonotonicClock.Now + TurnMax;
-        _queue.TakeTurn(Step, () => MonotonicClock.Now < turnEnds);
-        if (_core.NextWake <= MonotonicClock.Now) Tick();
+        var turnEnds = _parts.Clock.Now + TurnMax;
+        _queue.TakeTurn(Step, () => _parts.Clock.Now < turnEnds);
+        if (_core.NextWake <= _parts.Clock.Now) Tick();
         Pauses.Look();
     }
 
@@ -245,7 +250,7 @@ internal sealed partial class NodeLoop : IDisposable
 
     private void TickCore(TimeSpan now)
     {
-        _core.SetClock(now, TimeProvider.System.GetUtcNow());
+        _core.SetClock(now, _parts.Clock.Wall);
         _core.Tick(now);
     }
 
@@ -259,17 +264,17 @@ internal sealed partial class NodeLoop : IDisposable
             ReceiveOfOldKey(datagram);
             return;
         }
-        if (isByRouter) _secondPath.RouterFrom(MonotonicClock.Now, message.From, (SecondPathReason)datagram.Span[0]);
-        else _secondPath.DatagramFrom(MonotonicClock.Now, message.From);
+        if (isByRouter) _secondPath.RouterFrom(_parts.Clock.Now, message.From, (SecondPathReason)datagram.Span[0]);
+        else _secondPath.DatagramFrom(_parts.Clock.Now, message.From);
         if (path is not { } way || _parts.Udp.Paths.IsFirst(message, way)) StepWith(isByRouter ? default : datagram, now => _core.Receive(now, message));
     }
 
     private void Step(Action<TimeSpan> input)
     {
-        var now = MonotonicClock.Now;
+        var now = _parts.Clock.Now;
         _parts.Guard.Beat(now);
         input(now);
-        while (_own.TryDequeue(out var own)) own(MonotonicClock.Now);
+        while (_own.TryDequeue(out var own)) own(_parts.Clock.Now);
     }
 
     /// <summary>Rounded up to whole milliseconds, the resolution of a wait: a thread that wakes early would only wait again.</summary>

@@ -1,7 +1,9 @@
+using Drcm.Consensus;
 using Drcm.Consensus.Membership;
 using Drcm.Node.Actions;
 using Drcm.Node.Addresses;
 using Drcm.Node.Checks;
+using Drcm.Node.Clock;
 using Drcm.Node.Crontabs;
 using Drcm.Node.Datagrams;
 using Drcm.Node.Fencing;
@@ -20,10 +22,13 @@ namespace Drcm.Node.Loop;
 
 /// <summary>The components that the loop uses.</summary>
 /// <param name="Keys">The keys of the keep-alive messages; their hashes also identify hosts of the DataReel Cluster Manager.</param>
+/// <param name="Frames">The second path of the keep-alives, over the log's port.</param>
 internal sealed record NodeLoopParts(
     NodeCoreOptions Options,
     KeyRing Keys,
-    UdpLink Udp,
+    IClock Clock,
+    IDatagramLink Udp,
+    IPeerChannel Frames,
     ClusterLog Log,
     PromiseFile Promises,
     RunTableFile RunTable,
