@@ -192,6 +192,9 @@ public sealed record LeaderView
     /// <summary>How long each slot has been releasing, as measured by this leader; a new leader starts from zero (O19).</summary>
     public ImmutableSortedDictionary<SlotId, TimeSpan> ReleasingFor { get; init; } = ImmutableSortedDictionary<SlotId, TimeSpan>.Empty;
 
+    /// <summary>How long each takeover of a database has lasted, by the entry that began it; a new leader starts from zero.</summary>
+    public ImmutableSortedDictionary<LogIndex, TimeSpan> TakeoverFor { get; init; } = ImmutableSortedDictionary<LogIndex, TimeSpan>.Empty;
+
     /// <summary>How long each node has needed fencing, as far as this leader has seen.</summary>
     public ImmutableSortedDictionary<NodeId, TimeSpan> FencingNeededFor { get; init; } = ImmutableSortedDictionary<NodeId, TimeSpan>.Empty;
 

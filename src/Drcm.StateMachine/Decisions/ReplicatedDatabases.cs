@@ -64,7 +64,7 @@ internal static class ReplicatedDatabases
         var name = slot.Resource.Nickname;
         if (plan.State.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot);
         else if (DatabaseDecider.Next(database, view) is { } next) plan.Emit(next.Event, next.Reason);
-        else if (WhyNoPrimary.Of(database, view) is { } why) plan.Refuse(why, slot);
+        else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why) plan.Refuse(why, slot);
     }
 
     private static DatabaseView ViewOf(ClusterState state, LeaderView view, SlotTopology slot, PostgresDefinition postgres)
@@ -84,6 +84,7 @@ internal static class ReplicatedDatabases
             IsMaintained = Maintenance.Covers(state, slot.Id),
             IsAlone = state.Pair is { IsSolo: true },
             HasWatched = view.HasWatched,
+            TakeoverFor = view.TakeoverFor.GetValueOrDefault(database?.TakeoverAt ?? LogIndex.None),
         };
     }
 

@@ -82,6 +82,7 @@ internal sealed class ForecastLeader
         UpFor = _clocks.UpFor(now).ToImmutableSortedDictionary(u => u.Key, u => u.Value + UpBefore(u.Key)),
         GoodFor = _first.GoodFor.ToImmutableSortedDictionary(l => l.Key, l => l.Value + now),
         ReleasingFor = _clocks.ReleasingFor(now),
+        TakeoverFor = _clocks.TakeoverFor(now),
         FencingNeededFor = _clocks.FencingNeededFor(now),
         // A forecast is about the next minutes, not about what happens when failures are forgotten.
         ExpiredFailures = [],

@@ -178,6 +178,7 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
         UpFor = _clocks.UpFor(now),
         GoodFor = _clocks.GoodFor(now),
         ReleasingFor = _clocks.ReleasingFor(now),
+        TakeoverFor = _clocks.TakeoverFor(now),
         FencingNeededFor = _clocks.FencingNeededFor(now),
         FenceTries = fencing.TriesAt(now),
         FencedLastHour = fencing.InLastHour(now),

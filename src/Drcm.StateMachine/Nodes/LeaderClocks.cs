@@ -16,6 +16,7 @@ internal sealed class LeaderClocks
     private readonly SortedDictionary<NodeId, TimeSpan> _fencingNeeded = [];
     private readonly SortedDictionary<(SlotId Slot, LogIndex Token), TimeSpan> _releasing = [];
     private readonly SortedDictionary<(SlotId Slot, NodeId Node, int Count), TimeSpan> _failures = [];
+    private readonly SortedDictionary<LogIndex, TimeSpan> _takeovers = [];
 
     public void Follow(TimeSpan now, ClusterState state)
     {
@@ -25,6 +26,7 @@ internal sealed class LeaderClocks
         var troubled = state.Restless.Where(s => s.Phase == SlotPhase.Releasing || !FailureCounts.Of(state, s).IsEmpty).ToArray();
         Keep(_releasing, now, troubled.Where(s => s.Phase == SlotPhase.Releasing).Select(s => (s.Id, s.Token)));
         Keep(_failures, now, troubled.SelectMany(s => FailureCounts.Of(state, s).Select(f => (s.Id, f.Key, f.Value))));
+        Keep(_takeovers, now, state.Databases.Values.Where(d => d.IsTakenOver).Select(d => d.TakeoverAt));
     }
 
     public void Clear()
@@ -35,6 +37,7 @@ internal sealed class LeaderClocks
         _fencingNeeded.Clear();
         _releasing.Clear();
         _failures.Clear();
+        _takeovers.Clear();
     }
 
     public bool NeedsFencing(NodeId node) => _fencingNeeded.ContainsKey(node);
@@ -46,6 +49,9 @@ internal sealed class LeaderClocks
     public ImmutableSortedDictionary<NodeId, TimeSpan> FencingNeededFor(TimeSpan now) => _fencingNeeded.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
 
     public ImmutableSortedDictionary<SlotId, TimeSpan> ReleasingFor(TimeSpan now) => _releasing.ToImmutableSortedDictionary(p => p.Key.Slot, p => now - p.Value);
+
+    public ImmutableSortedDictionary<LogIndex, TimeSpan> TakeoverFor(TimeSpan now) =>
+        _takeovers.Count == 0 ? ImmutableSortedDictionary<LogIndex, TimeSpan>.Empty : _takeovers.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
 
     public ImmutableArray<(SlotId Slot, NodeId Node)> ExpiredFailures(TimeSpan now) =>
         [.. _failures.Where(p => now - p.Value >= FailureExpiry).Select(p => (p.Key.Slot, p.Key.Node))];

@@ -8,27 +8,40 @@ internal static class ChoosePrimary
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
-        // Rule 4: a report counts for one takeover, and only after the replication has ended.
-        HeardCopy[] answers = [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];
-        if (database.Move is { } move && IsAwaited(database, view, answers, move)) return null;
-        var chosen = answers.Where(view.IsAble)
-            .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End)
-            .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
-        if (chosen is null) return null;
+        var answers = Answers(database, view);
+        if (Best(database, view, answers) is not { } chosen || Awaited(database, view, answers, chosen).Length > 0) return null;
         var (node, report) = chosen;
         var list = ListOf(database, view, answers, chosen);
         var rows = database.IsLossAccepted && report.Copy != database.Last.Copy ? "the newest rows that are left" : "every acknowledged row";
         return new ReasonedEvent(
             new DatabasePromoted(database.Name, database.TakeoverAt, node, report.Copy, report.End, list),
-            (database.Move is { } vain && vain.Node != node ? $"{vain.Node} did not take over: " : "")
+            (database.Move is { } vain && vain.Node != node ? $"{vain.Node} did not take over, because {PlannedTarget.WhyPassedOver(database, view, answers, vain)}: " : "")
                 + $"{node} has {rows} of {database.FullName}; its commits wait for {list}");
     }
 
-    /// <summary>The target of a planned move answers within moments. If the former primary, which first has to start again, is
-    /// faster, the target has a fault.</summary>
-    private static bool IsAwaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, PlannedMove move) =>
-        view.Up.Contains(move.Node) && view.Up.Contains(database.Last.Node)
-        && !answers.Any(a => a.Node == move.Node || a.Node == database.Last.Node);
+    /// <summary>A sentence; null: no promotion is held back for the target of a planned move.</summary>
+    public static string? WhyHeldBack(DatabaseState database, DatabaseView view)
+    {
+        if (database is not { IsTakenOver: true, Move: { } move }) return null;
+        var answers = Answers(database, view);
+        return Best(database, view, answers) is { } chosen && Awaited(database, view, answers, chosen) is [_, ..] awaited
+            ? $"{database.FullName} waits up to {Words.Seconds(PlannedTarget.AnswerTime)} for an answer from {Words.List(awaited)}, so that {move.Node} can take over"
+            : null;
+    }
+
+    /// <summary>Rule 4: a report counts for one takeover, and only after the replication has ended.</summary>
+    private static HeardCopy[] Answers(DatabaseState database, DatabaseView view) =>
+        [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];
+
+    private static HeardCopy? Best(DatabaseState database, DatabaseView view, HeardCopy[] answers) => answers.Where(view.IsAble)
+        .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End)
+        .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
+
+    /// <summary>Nodes that get time to answer before a planned move is given up for the chosen copy.</summary>
+    private static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen) =>
+        database.Move is { } move && move.Node != chosen.Node && view.TakeoverFor < PlannedTarget.AnswerTime
+            ? PlannedTarget.Awaited(database, view, answers, move)
+            : [];
 
     private static SyncList ListOf(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen)
     {

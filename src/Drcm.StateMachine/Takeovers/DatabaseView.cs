@@ -32,6 +32,9 @@ public sealed record DatabaseView
     /// of D without an answer from the arbitrator are gaps.</summary>
     public bool HasWatched { get; init; }
 
+    /// <summary>How long the takeover has lasted, as far as this leader has seen.</summary>
+    public TimeSpan TakeoverFor { get; init; }
+
     /// <summary>The list of these copies. Without slots, two of them could be one (<see cref="CopyName.HasSlot"/>).</summary>
     public SyncList ListOf(IEnumerable<string> copies)
     {

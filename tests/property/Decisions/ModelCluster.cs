@@ -3,6 +3,7 @@ using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Property.Tests.Decisions;
 
@@ -16,6 +17,9 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     private const int RoundsMax = 200;
 
     private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    /// <summary>Measures the takeovers of databases by <see cref="Now"/>.</summary>
+    private readonly LeaderClocks _clocks = new();
 
     public ModelCluster() : this(Transition.Apply, Decider.Decide)
     {
@@ -47,7 +51,15 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     /// <summary>Changes that the leader has made to the members of the log.</summary>
     public List<LogStep> LogSteps { get; } = [];
 
-    public NodeId Leader { get; set; } = new("n1");
+    public NodeId Leader
+    {
+        get;
+        set
+        {
+            field = value;
+            _clocks.Clear();
+        }
+    } = new("n1");
 
     /// <summary>State of a pair (T1 to T6); null: the simulated release does not know pairs.</summary>
     public ModelPair? Pair { get; set; }
@@ -75,12 +87,14 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
             host.Clock = Now + host.ClockError;
             if (host.IsHeard) host.Refresh(State);
         }
+        if (!State.Databases.IsEmpty) _clocks.Follow(Now - Epoch, State);
         return new LeaderView
         {
             Reports = Hosts.Values.Where(h => h.LastReport is not null)
                 .ToImmutableSortedDictionary(h => h.Id, h => new HeardReport(h.LastReport!, h.IsHeard)),
             LeadingFor = LeadingFor,
             ReleasingFor = State.Slots.Values.Where(s => s.Phase == SlotPhase.Releasing).ToImmutableSortedDictionary(s => s.Id, _ => ReleasingFor),
+            TakeoverFor = _clocks.TakeoverFor(Now - Epoch),
             UpFor = UpFor.ToImmutableSortedDictionary(),
             GoodFor = GoodFor.ToImmutableSortedDictionary(),
             ExpiredFailures = [.. ExpiredFailures],

@@ -98,6 +98,23 @@ public sealed class ForecastTests
     }
 
     [Fact]
+    public void After_TargetOfAPlannedMoveDoesNotAnswer_TheFormerPrimaryContinuesWhenItsTimeIsOver()
+    {
+        var state = StillView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var (database, n2) = (state.Databases["shop"], new NodeId("n2"));
+        var move = new PlannedMove(state.Version, n2, database.Successors.Copies.First(c => CopyName.IsOn(n2, c)));
+        state = state with { Databases = state.Databases.SetItem("shop", database with { Move = move, TakeoverAt = state.Version }) };
+        var view = StillView.Of(state, DateTimeOffset.UnixEpoch);
+        view = view with { Reports = view.Reports.SetItem(n2, new HeardReport(view.Reports[n2].Report with { Databases = [] }, IsFresh: true)) };
+        var forecast = new Forecast(state, view, RunTimes.None);
+
+        var result = forecast.After(new WhatIf.Commanded(new Activate(N1)));
+
+        Assert.Equal((false, N1), (forecast.State.Databases["shop"].IsTakenOver, forecast.State.Databases["shop"].Last.Node));
+        Assert.Contains(result.Steps, s => s is { Kind: StepKind.Start, At.TotalSeconds: >= 5 } && s.Node == N1);
+    }
+
+    [Fact]
     public void After_StandbyThatEndsByItself_ShowsTheWayThereAndBack()
     {
         var lasts = TimeSpan.FromDays(2);

@@ -12,6 +12,9 @@ internal sealed class DatabaseRun
     /// <summary>Rounds in which every node does everything once.</summary>
     private const int CalmRounds = 60;
 
+    /// <summary>Rounds that the target of the last planned move misses. The former primary answers before it.</summary>
+    private const int SlowRounds = 5;
+
     private readonly SplitMix64 _random;
     private readonly (Action Run, double Weight)[] _steps;
     private readonly double[] _weather;
@@ -70,7 +73,7 @@ internal sealed class DatabaseRun
 
     private void Settle()
     {
-        var rows = 0;
+        var (rows, missed) = (0, 0);
         NodeId? target = null;
         foreach (var copy in World.Copies) copy.IsFull = false;
         for (var i = 0; i < CalmRounds && World.Violation.Length == 0; i++)
@@ -78,6 +81,7 @@ internal sealed class DatabaseRun
             if (i == CalmRounds / 2) rows = World.Acknowledged.Length;
             foreach (var copy in World.Copies)
             {
+                if (copy.Node == target && World.Log.Database.IsTakenOver && missed++ < SlowRounds) continue;
                 copy.Apply();
                 copy.Obey();
                 copy.Write();

@@ -9,9 +9,13 @@ namespace Drcm.Simulation.Databases;
 /// <see cref="DatabaseDecider"/>.</summary>
 internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAlways)
 {
+    /// <summary>The time that passes with each decision.</summary>
+    private static readonly TimeSpan DecisionTime = TimeSpan.FromMilliseconds(500);
+
     private readonly List<CopyReport>[] _sent = [.. world.Copies.Select(_ => new List<CopyReport>())];
     private readonly int[] _heard = [.. world.Copies.Select(_ => -1)];
     private readonly bool[] _isUp = [.. world.Copies.Select(_ => true)];
+    private TimeSpan _takeoverFor;
 
     public void Send(int node) => _sent[node].Add(world.Copies[node].Report());
 
@@ -26,6 +30,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     /// <summary>Another node leads. It may have heard less.</summary>
     public void Replace()
     {
+        _takeoverFor = TimeSpan.Zero;
         for (var i = 0; i < _heard.Length; i++) _heard[i] = world.Random.Below(_heard[i] + 2) - 1;
     }
 
@@ -78,6 +83,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public void Decide()
     {
         var database = world.Log.Database;
+        _takeoverFor = database.IsTakenOver ? _takeoverFor + DecisionTime : TimeSpan.Zero;
         var view = View();
         if (DatabaseDecider.Next(Misread(database), Misheard(database, view)) is not { } decided) return;
         if (decided.Event is DatabasePromoted e) decided = decided with { Event = Promotion(e, database, view) };
@@ -107,6 +113,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         Up = [.. world.Copies.Where((_, i) => _isUp[i]).Select(c => c.Node)],
         Needed = needed,
         IsAlways = isAlways,
+        TakeoverFor = _takeoverFor,
     };
 
     /// <summary>The record as a leader without some rules takes it.</summary>
