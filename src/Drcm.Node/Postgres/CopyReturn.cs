@@ -8,6 +8,9 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Action<do
 {
     private readonly BaseBackup _backup = new(site.Files);
 
+    /// <summary>Completes when data that was replaced earlier is removed. The next base backup needs its room and its folder.</summary>
+    public Task Removal { get; init; } = Task.CompletedTask;
+
     /// <summary>An interrupted pg_rewind has left data that does not start.</summary>
     public bool IsDamaged => server.Running is null && new LocalSettings(site.Files).AreSaved;
 
@@ -60,6 +63,7 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Action<do
     /// <exception cref="DatabaseException">The primary does not answer; the old data is still there.</exception>
     public async Task ReplaceAsync(PrimaryAddress primary, CancellationToken cancellationToken, bool isKept = false)
     {
+        await Removal.WaitAsync(cancellationToken);
         await _backup.CopyAsync(primary, progress, cancellationToken);
         await server.StopAtOnceAsync();
         site.Memory.Replace();

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Databases;
 
@@ -44,7 +45,11 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     /// missing.</summary>
     private bool _mayBePrimary;
 
-    private bool _hasHandedOver;
+    /// <summary>When the server stopped for a planned move; null: it did not, or the takeover has ended.</summary>
+    private long? _handedOverAt;
+
+    /// <summary>The newest removal of replaced data. It may outlast its order.</summary>
+    private Task _removal = Task.CompletedTask;
 
     /// <summary>Read by reports at any time.</summary>
     public CopyProgress Progress
@@ -72,6 +77,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     {
         Progress = new CopyProgress(order.Entry) { Loss = order.Loss };
         Trouble = "";
+        if (order is not FallSilent) _handedOverAt = null;
         // A daemon that was killed during a planned move has left the server closed.
         if (_server.Running is { } server) DatabaseServer.LetClientsIn(server.Id);
         await new ForeignServer(site, _server).EndAsync(cancellationToken);
@@ -105,7 +111,15 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
         }
         var faults = await SettingFaults.FindAsync(session, own?.Host, nodes.Length, cancellationToken);
         Trouble = string.Join("; ", [.. faults, .. await UnusedSlots.FindAsync(session, cancellationToken)]);
-        new KeptData(site.Files).RemoveOld();
+        if (_removal.IsCompleted) await RemoveAsync(new KeptData(site.Files).RemoveOld, cancellationToken);
+    }
+
+    /// <summary>Removing a data directory can take minutes. The next order does not wait for that, because it may be a takeover.</summary>
+    private async Task RemoveAsync(Action remove, CancellationToken cancellationToken)
+    {
+        await _removal.WaitAsync(cancellationToken);
+        _removal = Task.Run(remove, CancellationToken.None);
+        await _removal.WaitAsync(cancellationToken);
     }
 
     /// <summary>Others have set up the data, and may have written settings that override drcm's.</summary>
@@ -127,7 +141,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     private async Task FollowAsync(Follow order, CancellationToken cancellationToken)
     {
         var primary = site.Addresses(order.Primary);
-        var way = new CopyReturn(site, _server, part => Copied = part);
+        var way = new CopyReturn(site, _server, part => Copied = part) { Removal = _removal };
         if (way.IsDamaged || (way.IsNew && IsGivenUp(order)) || (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken)))
         {
             Progress = Progress with { IsReturning = true };
@@ -155,7 +169,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
         _rewound.Remove();
         await StreamAsync(order, cancellationToken);
         Trouble = "";
-        way.Complete();
+        await RemoveAsync(way.Complete, cancellationToken);
     }
 
     /// <summary>An operator has given up rows that this copy may have. It counts for nothing, and is replaced.</summary>
@@ -177,7 +191,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
             if (await stream.ReachAsync(primary, local, text => Trouble = text, cancellationToken)) break;
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
             Progress = Progress with { Followed = null, IsReturning = true };
-            await new CopyReturn(site, _server, part => Copied = part).ReplaceAsync(primary, cancellationToken);
+            await new CopyReturn(site, _server, part => Copied = part) { Removal = _removal }.ReplaceAsync(primary, cancellationToken);
             await stream.StartAsync(primary, _server, cancellationToken);
         }
     }
@@ -188,11 +202,8 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
             throw new DatabaseException("the copy is not complete yet; it needs a primary");
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
         // This copy is asked for only if that one fails.
-        if (_hasHandedOver)
-        {
-            _hasHandedOver = false;
-            await Task.Delay(HandOverPause, cancellationToken);
-        }
+        // The entry that begins the takeover repeats the order, and must not end the pause.
+        if (_handedOverAt is { } at && HandOverPause - Stopwatch.GetElapsedTime(at) is { Ticks: > 0 } rest) await Task.Delay(rest, cancellationToken);
         var end = await ReachSilenceAsync(cancellationToken);
         if (IsGivenUp(order)) throw new DatabaseException("an operator has given up the rows of this copy; it needs a primary to copy from");
         Progress = Progress with { Silent = end };
@@ -239,7 +250,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
         Progress = Progress with { IsHandedOver = true };
         await _server.StopAtOnceAsync();
         _mayBePrimary = false;
-        _hasHandedOver = true;
+        _handedOverAt = Stopwatch.GetTimestamp();
     }
 
     private async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
