@@ -111,6 +111,8 @@ internal sealed class CopyDriver : IAsyncDisposable
     {
         await _cancel.CancelAsync();
         await _running;
+        // The next driver of this database may need the folder that is being removed.
+        await _work.Removal;
         _cancel.Dispose();
         await _workSession.DisposeAsync();
         await _reportSession.DisposeAsync();

@@ -48,8 +48,8 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     /// <summary>When the server stopped for a planned move; null: it did not, or the takeover has ended.</summary>
     private long? _handedOverAt;
 
-    /// <summary>The newest removal of replaced data. It may outlast its order.</summary>
-    private Task _removal = Task.CompletedTask;
+    /// <summary>Completes when the newest removal of replaced data has ended, also if it has failed. It may outlast its order.</summary>
+    public Task Removal { get; private set; } = Task.CompletedTask;
 
     /// <summary>Read by reports at any time.</summary>
     public CopyProgress Progress
@@ -111,15 +111,16 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
         }
         var faults = await SettingFaults.FindAsync(session, own?.Host, nodes.Length, cancellationToken);
         Trouble = string.Join("; ", [.. faults, .. await UnusedSlots.FindAsync(session, cancellationToken)]);
-        if (_removal.IsCompleted) await RemoveAsync(new KeptData(site.Files).RemoveOld, cancellationToken);
+        if (Removal.IsCompleted) await RemoveAsync(new KeptData(site.Files).RemoveOld, cancellationToken);
     }
 
     /// <summary>Removing a data directory can take minutes. The next order does not wait for that, because it may be a takeover.</summary>
     private async Task RemoveAsync(Action remove, CancellationToken cancellationToken)
     {
-        await _removal.WaitAsync(cancellationToken);
-        _removal = Task.Run(remove, CancellationToken.None);
-        await _removal.WaitAsync(cancellationToken);
+        await Removal.WaitAsync(cancellationToken);
+        var removing = Task.Run(remove, CancellationToken.None);
+        Removal = removing.ContinueWith(_ => { }, TaskScheduler.Default);
+        await removing.WaitAsync(cancellationToken);
     }
 
     /// <summary>Others have set up the data, and may have written settings that override drcm's.</summary>
@@ -141,7 +142,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     private async Task FollowAsync(Follow order, CancellationToken cancellationToken)
     {
         var primary = site.Addresses(order.Primary);
-        var way = new CopyReturn(site, _server, part => Copied = part) { Removal = _removal };
+        var way = new CopyReturn(site, _server, part => Copied = part) { Removal = Removal };
         if (way.IsDamaged || (way.IsNew && IsGivenUp(order)) || (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken)))
         {
             Progress = Progress with { IsReturning = true };
@@ -191,7 +192,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
             if (await stream.ReachAsync(primary, local, text => Trouble = text, cancellationToken)) break;
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
             Progress = Progress with { Followed = null, IsReturning = true };
-            await new CopyReturn(site, _server, part => Copied = part) { Removal = _removal }.ReplaceAsync(primary, cancellationToken);
+            await new CopyReturn(site, _server, part => Copied = part) { Removal = Removal }.ReplaceAsync(primary, cancellationToken);
             await stream.StartAsync(primary, _server, cancellationToken);
         }
     }
