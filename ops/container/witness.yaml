@@ -39,7 +39,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: witness
-          image: localhost/drcm-witness:2.0.0
+          image: localhost/drcm-witness:VERSION
           imagePullPolicy: IfNotPresent
           args: [--node, witness]
           securityContext:

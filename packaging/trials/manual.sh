@@ -35,8 +35,8 @@ until_healthy() { until_true $patience "health" on "$asked" drcm status --check;
 until_served_by() { until_true $patience "clients reach $1" prints "^$1\$" "$hosts" client curl -fsm 1 "http://$net.50/"; }
 
 install_on() {
-    "$hosts" push "$1" "$package" /root/drcm_2.0.0_amd64.deb
-    typed "$1" 'apt-get install ./drcm_2.0.0_amd64.deb >/dev/null'
+    "$hosts" push "$1" "$package" "/root/drcm_$(dpkg-deb --field "$package" Version)_amd64.deb"
+    typed "$1" 'apt-get install ./drcm_*_amd64.deb >/dev/null'
     on "$1" sh -c "echo n$1 >/var/www/html/index.html"
 }
 

@@ -17,6 +17,9 @@ public sealed class EarlierReleases : IDisposable
     /// <summary>The release with feature level 2.</summary>
     public const string Second = "7c04e8ed";
 
+    /// <summary>The release with feature level 3, and the one before this release.</summary>
+    public const string Third = "fc604ebd";
+
     private static readonly string Packages = Path.GetFullPath(Path.Combine(RepositoryScripts.Root, "..", "shared", "releases"));
 
     private readonly TemporaryDirectory _directory = new();
@@ -31,10 +34,17 @@ public sealed class EarlierReleases : IDisposable
     /// <returns>Path of its drcm. If the package is missing, the test is skipped with the reason.</returns>
     internal async Task<string> CliAsync(string release) => Path.Combine(await ProgramsAsync(release), "drcm");
 
-    private Task<string> ProgramsAsync(string release)
+    /// <returns>Path of its Debian package. If that is missing, the test is skipped with the reason.</returns>
+    internal static string PackageOf(string release)
     {
         var package = Path.Combine(Packages, release, "drcm_amd64.deb");
         Assert.SkipUnless(File.Exists(package), $"needs the package of release {release}, {package}");
+        return package;
+    }
+
+    private Task<string> ProgramsAsync(string release)
+    {
+        var package = PackageOf(release);
         lock (_unpacking)
         {
             if (!_unpacked.TryGetValue(release, out var programs)) _unpacked[release] = programs = UnpackAsync(package, _directory[release]);
