@@ -21,7 +21,13 @@ internal sealed class StoredSample(string directory)
     /// <summary>As <see cref="Pair"/>, from release 7c04e8ed: the wishes are in the snapshot.</summary>
     public const string SecondPair = "2/pair";
 
-    public static ImmutableArray<string> All { get; } = [Three, Pair, SecondThree, SecondPair];
+    /// <summary>As <see cref="SecondThree"/>, from release fc604ebd: with checks, a stop with an end, and an address in maintenance.</summary>
+    public const string ThirdThree = "3/three";
+
+    /// <summary>As <see cref="SecondPair"/>, from release fc604ebd: the checks and the new wishes are in the snapshot.</summary>
+    public const string ThirdPair = "3/pair";
+
+    public static ImmutableArray<string> All { get; } = [Three, Pair, SecondThree, SecondPair, ThirdThree, ThirdPair];
 
     /// <summary>Boot ID of the host on which the daemons wrote the run directories.</summary>
     public const string BootId = "sample";

@@ -11,6 +11,9 @@ programs=$(realpath "$1") out=$(realpath -m "$2")
 base=/tmp/drcm-stored       # The stored configuration has the path of the scripts' marks: the same for every sample.
 rm -rf "$base" && mkdir -p "$base" "$out"
 export DRCM_BOOT_ID=sample
+# Since release fc604ebd, the run directory has the kernel's boot ID. Only the processes of this script see the mount.
+echo "$DRCM_BOOT_ID" >"$base/boot_id"
+mount --bind "$base/boot_id" /proc/sys/kernel/random/boot_id
 declare -A daemon
 
 finish() { for pid in "${daemon[@]}"; do kill -KILL "$pid" 2>/dev/null || true; done; }
@@ -110,6 +113,22 @@ else
     group="" home="" backup="" own="" others=""
 fi
 
+# A check that is good, one that fails, and a service to stop for a while. The release that brought checks also brought wishes with an end.
+knows_checks() { "$programs/drcm" resource stop --help 2>/dev/null | grep -q -- '--for '; }
+if knows_checks; then
+    group+="
+[CM_CHECKS]
+present, file /tmp
+absent, file /nowhere
+[CM_SERVICES]
+news, newsd, $script
+cache, cached, $script
+[CM_OPTIONS]
+service:news, with=check:present
+service:cache, with=check:absent"
+    own+=", news, cache"
+fi
+
 ask() { local node=$1; shift; "$programs/drcm" "$@" --socket "$base/nodes/$node/run/drcm.sock"; }
 
 # until_status NODE PATTERN: the status of that node, as JSON on one line, matches.
@@ -161,6 +180,9 @@ wishes() {
     ask n1 resource move group:shop n2 && until_status n2 "$(slot service:shop@n1 n2)"
     ask n1 resource stop service:mail
     ask n1 alerts silence n2 365d
+    knows_checks || return 0
+    ask n1 resource stop service:news --for 365d
+    ask n1 maintenance on ip:site
 }
 
 config "" >"$base/first.cfg"
@@ -175,8 +197,8 @@ ask n1 node standby n1 && until_status n2 "$(slot ip:web@n1 n2)"
 ask n2 node activate n1 && until_status n2 "$(slot ip:web@n1 n1)"
 ask n1 config apply "$base/second.cfg" && until_status n3 "$(slot ip:late@n1 n1)"
 ask n1 alerts silence n3 1h
-wishes
 ask n2 maintenance on && ask n2 maintenance off
+wishes
 ask n2 auth rotate
 kill -KILL "${daemon[n1]}"
 until_status n2 "$(slot ip:web@n1 n2)"

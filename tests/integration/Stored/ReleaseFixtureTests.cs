@@ -21,6 +21,7 @@ public sealed class ReleaseFixtureTests : IDisposable
     [Theory]
     [InlineData(EarlierReleases.First)]
     [InlineData(EarlierReleases.Second)]
+    [InlineData(EarlierReleases.Third)]
     public async Task Fixture_OpenedByThisRelease_SaysWhatTheReleasePrinted(string release)
     {
         var directory = Path.Combine(Releases, release);
@@ -34,7 +35,9 @@ public sealed class ReleaseFixtureTests : IDisposable
         await Node("node1").AssertLogAsync(Printed(directory, "verify-node1.json"), Printed(directory, "inspect-node1.json"), "--last", "200");
         await Node("node2").AssertAuditAsync(Printed(directory, "audit.json.gz"));
         // The shutdown at the end of that day has cancelled the move.
-        if (release == EarlierReleases.Second) StoredWishes.AssertHold(Node("node3").State(cluster.GetProperty("applied").GetInt64()), new("node1"), new("node2"));
+        var state = Node("node3").State(cluster.GetProperty("applied").GetInt64());
+        if (release != EarlierReleases.First) StoredWishes.AssertHold(state, new("node1"), new("node2"));
+        if (release == EarlierReleases.Third) StoredWishes.AssertAsPrinted(state, Printed(directory, "status.json"));
     }
 
     private static string Here([CallerFilePath] string file = "") => file;

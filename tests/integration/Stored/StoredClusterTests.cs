@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stored;
 
-/// <summary>Today's daemon on the files of a daemon of release 370a1c6 that was killed.</summary>
+/// <summary>Today's daemon on the files of a daemon of an earlier release that was killed.</summary>
 public sealed class StoredClusterTests : IDisposable
 {
     /// <summary>Only a failure waits this long.</summary>
@@ -22,10 +22,12 @@ public sealed class StoredClusterTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     /// <summary>The daemon is alone and has no majority, so it changes nothing. All of its answers come from the stored data.</summary>
-    [Fact]
-    public async Task Start_OnTheFilesOfAKilledDaemon_IsInTheSameCluster()
+    [Theory]
+    [InlineData(StoredSample.Three)]
+    [InlineData(StoredSample.ThirdThree)]
+    public async Task Start_OnTheFilesOfAKilledDaemon_IsInTheSameCluster(string name)
     {
-        var sample = StoredSample.Unpack(StoredSample.Three, _files.Root);
+        var sample = StoredSample.Unpack(name, _files.Root);
         var stored = sample.Printed("status");
         var applied = stored.GetProperty("cluster").GetProperty("applied").GetInt64();
         string[] words = ["--config", Path.Combine(sample.DirectoryOf("n1"), "cm.cfg"), "--node", "n1", "--run-dir", sample.RunOf("n1"), "--spool-dir", sample.SpoolOf("n1"), "--log-dir", _files.Make("log")];
@@ -38,7 +40,7 @@ public sealed class StoredClusterTests : IDisposable
 
             // The first release still showed the last failure of an owner after that owner was fenced.
             PrintedJson.AssertWithin(stored.GetProperty("slots"), status.GetProperty("slots"), "last_failure");
-            PrintedJson.AssertWithin(stored.GetProperty("nodes"), status.GetProperty("nodes"), "heard_ms", "applied", "config_matches", "paths");
+            PrintedJson.AssertWithin(stored.GetProperty("nodes"), status.GetProperty("nodes"), "heard_ms", "applied", "config_matches", "paths", "version");
             Assert.True(status.GetProperty("cluster").GetProperty("config_matches").GetBoolean());
         }
         finally

@@ -65,7 +65,7 @@ public sealed class StoredDataTests : IDisposable
             Assert.Equal(node.Incarnation.Value + 1, IncarnationFile.Next(sample.SpoolOf(id), new StoppedClock()).Value);
             Assert.Equal(state.Voters, promises.Voters);
             Assert.Equal(state.Pair?.Generation ?? default, promises.Generation);
-            Assert.Equal(state.DefinitionText, CanonicalText.Render(file.Definition!));
+            Assert.Equal(state.DefinitionText, CanonicalText.Under(state.Definition!.UseRule, CanonicalText.Render(file.Definition!)));
         }
     }
 
@@ -73,11 +73,23 @@ public sealed class StoredDataTests : IDisposable
     [Theory]
     [InlineData(StoredSample.SecondThree)]
     [InlineData(StoredSample.SecondPair)]
+    [InlineData(StoredSample.ThirdThree)]
+    [InlineData(StoredSample.ThirdPair)]
     public void Wishes_OfOperators_StillHold(string name)
     {
         var sample = StoredSample.Unpack(name, _files.Root);
 
         Assert.All(sample.Nodes, node => StoredWishes.AssertHold(new StoredNode(sample.SpoolOf(node)).State(), new("n1"), new("n2")));
+    }
+
+    [Theory]
+    [InlineData(StoredSample.ThirdThree)]
+    [InlineData(StoredSample.ThirdPair)]
+    public void Wishes_OfTheThirdRelease_KeepTheirAuthorAndEnd(string name)
+    {
+        var sample = StoredSample.Unpack(name, _files.Root);
+
+        Assert.All(sample.Nodes, node => StoredWishes.AssertAsPrinted(new StoredNode(sample.SpoolOf(node)).State(), sample.Printed("status")));
     }
 
     /// <summary>An older release has to be able to read what this release writes.</summary>
@@ -98,6 +110,8 @@ public sealed class StoredDataTests : IDisposable
     [InlineData(StoredSample.Pair, "n2")]
     [InlineData(StoredSample.SecondThree, "n1")]
     [InlineData(StoredSample.SecondPair, "n2")]
+    [InlineData(StoredSample.ThirdThree, "n1")]
+    [InlineData(StoredSample.ThirdPair, "n2")]
     public void RunDirectory_OfAKilledDaemon_ListsWhatItLeft(string name, string node)
     {
         var sample = StoredSample.Unpack(name, _files.Root);
@@ -112,7 +126,7 @@ public sealed class StoredDataTests : IDisposable
         Assert.All(entries, e => Assert.Equal(state.Definition!.Resources.Single(r => r.Id == e.Slot.Resource), e.Definition));
         Assert.True(table.TryLoad(guard, guard.TableNumber));
         // Since the second release, the guard also stops what uses exclusive resources.
-        var hasUsers = name is StoredSample.SecondThree or StoredSample.SecondPair;
+        var hasUsers = name is not (StoredSample.Three or StoredSample.Pair);
         var topology = Topology.Of(state.Definition!);
         Assert.Equal(entries.Count(e => e.Definition!.IsExclusive || (hasUsers && topology.UsesExclusive(e.Slot.Resource))), table.Count);
     }

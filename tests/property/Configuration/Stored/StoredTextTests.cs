@@ -1,7 +1,9 @@
+using Drcm.Property.Tests.Replay;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Configuration.Lines;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
+using Drcm.Tests.Stored;
 using FsCheck.Fluent;
 using Xunit;
 
@@ -20,6 +22,22 @@ public sealed class StoredTextTests
         site, ip:web, /srv/site, mirror, every=60, handover=0, key=/root/.ssh/push, mounted=yes
         logs, ip:web, /srv/logs, copy, bandwidth=1000, user=drcm, port=2222
         """;
+
+    public static TheoryData<string> Samples => [.. StoredSample.All];
+
+    [Theory]
+    [MemberData(nameof(Samples))]
+    public void Read_WhatAReleaseHasStored_IsRenderedAsTheSameText(string sample)
+    {
+        var texts = SampleLog.OfStored(sample).States().Select(s => s.DefinitionText).Where(t => t.Length > 0).ToHashSet(StringComparer.Ordinal);
+
+        Assert.NotEmpty(texts);
+        foreach (var text in texts)
+        {
+            var definition = StoredText.Read(text);
+            Assert.Equal(text, CanonicalText.Under(definition.UseRule, CanonicalText.Render(definition)));
+        }
+    }
 
     [FsCheck.Xunit.Property(MaxTest = 100)]
     public FsCheck.Property Read_AnyRenderedDefinition_IsThatDefinition() => Prop.ForAll(Definitions.Any(), definition =>
