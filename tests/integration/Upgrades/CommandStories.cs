@@ -58,12 +58,14 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [Theory]
     [InlineData(EarlierReleases.First, FeatureLevel.First)]
     [InlineData(EarlierReleases.Second, FeatureLevel.Second)]
+    [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
     public async Task Drcm_OfThisRelease_WorksWithAnEarlierDaemon(string release, int level) =>
         await TryAllAsync(RunProgram.Drcm, await releases.DaemonAsync(release), level, "use a drcm of the same release");
 
     [Theory]
     [InlineData(EarlierReleases.First, FeatureLevel.First)]
     [InlineData(EarlierReleases.Second, FeatureLevel.Second)]
+    [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
     public async Task Drcm_OfAnEarlierRelease_WorksWithThisDaemon(string release, int level) =>
         await TryAllAsync(await releases.CliAsync(release), TestPrograms.Daemon, level, "--help");
 

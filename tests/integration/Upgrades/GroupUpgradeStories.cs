@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Upgrades;
 
-/// <summary>Three nodes with two groups, a disk in each, and a single service are upgraded from the release with feature level 2, one after the other.</summary>
+/// <summary>Three nodes with two groups, a disk in each, and a single service are upgraded from an earlier release, one after the other.</summary>
 public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
 {
     private static readonly int[] All = [1, 2, 3];
@@ -60,15 +60,25 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
     }
 
     [LongStory]
-    public Task Upgrade_LeaderFirst_NothingRunsTwice() => UpgradeAsync((node, leader) => node == leader ? 0 : 1);
+    public Task Upgrade_LeaderFirst_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Second, LeaderFirst);
 
     [LongStory]
-    public Task Upgrade_LeaderLast_NothingRunsTwice() => UpgradeAsync((node, leader) => node == leader ? 1 : 0);
+    public Task Upgrade_LeaderLast_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Second, LeaderLast);
+
+    [LongStory]
+    public Task Upgrade_FromTheThirdReleaseLeaderFirst_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Third, LeaderFirst);
+
+    [LongStory]
+    public Task Upgrade_FromTheThirdReleaseLeaderLast_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Third, LeaderLast);
+
+    private static int LeaderFirst(int node, int leader) => node == leader ? 0 : 1;
+
+    private static int LeaderLast(int node, int leader) => node == leader ? 1 : 0;
 
     /// <param name="turn">Of a node and the leader: nodes with lower numbers are upgraded first.</param>
-    private async Task UpgradeAsync(Func<int, int, int> turn)
+    private async Task UpgradeAsync(string release, Func<int, int, int> turn)
     {
-        var old = await releases.DaemonAsync(EarlierReleases.Second);
+        var old = await releases.DaemonAsync(release);
         foreach (var node in All) Start(node, old);
         await AtHomeAsync();
         var first = await LeaderAsync();
@@ -81,10 +91,13 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
         await ReplaceAsync(order[1]);
         await MoveAsync(through: order[2]);
         await TakeOverAsync(dies: order[1], asked: order[2]);
-        foreach (var node in order[..2])
+        if (release == EarlierReleases.Second)
         {
-            AssertRefused($"restart in [CM_OPTIONS] needs a newer drcm on n{order[2]} (2.0.0+7c04e8e)", await ApplyNewKeyAsync(node));
-            AssertRefused("this needs a newer release on every node", await _cluster.RunAsync(node, ["maintenance", "on", "n1"], Test));
+            foreach (var node in order[..2])
+            {
+                AssertRefused($"restart in [CM_OPTIONS] needs a newer drcm on n{order[2]} (2.0.0+7c04e8e)", await ApplyNewKeyAsync(node));
+                AssertRefused("this needs a newer release on every node", await _cluster.RunAsync(node, ["maintenance", "on", "n1"], Test));
+            }
         }
 
         await ReplaceAsync(order[2]);
@@ -144,7 +157,7 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
         return int.Parse(status.Cluster.Leader![1..], CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Applies a configuration with a key that the former release does not know.</summary>
+    /// <summary>Applies a configuration with a key that the second release does not know.</summary>
     private Task<ProgramResult> ApplyNewKeyAsync(int through) => _cluster.ApplyAsync(
         through,
         Text.Replace("[CM_GROUPS]", $"[CM_APPLICATIONS]\nnap, {Me.User}:{Me.Group}, setsid sleep 600 >/dev/null 2>&1 &, true\n[CM_GROUPS]", StringComparison.Ordinal)

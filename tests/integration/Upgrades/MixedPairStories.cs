@@ -6,17 +6,22 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Upgrades;
 
-/// <summary>Two nodes without a witness, one of the first release and one of this.</summary>
+/// <summary>Two nodes without a witness, one of an earlier release and one of this.</summary>
 public sealed class MixedPairStories(EarlierReleases releases)
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>A generation begins with a snapshot, so the returning node has to read a snapshot of the other release.</summary>
     [LongStory]
-    public async Task PowerOff_EachInTurn_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot()
+    public Task PowerOff_EachInTurn_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() => PowerOffEachAsync(EarlierReleases.First);
+
+    [LongStory]
+    public Task PowerOff_EachInTurnWithTheThirdRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() => PowerOffEachAsync(EarlierReleases.Third);
+
+    /// <summary>A generation begins with a snapshot, so the returning node has to read a snapshot of the other release.</summary>
+    private async Task PowerOffEachAsync(string release)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        var old = await releases.DaemonAsync(EarlierReleases.First);
+        var old = await releases.DaemonAsync(release);
         await using var cluster = await ClusterOfHosts.StartAsync(
             ClusterTiming.Story, PairConfiguration.Text(ClusterTiming.Story, ThirdNode.None), _ => { }, Test, hosts: 2, program: n => n == 1 ? old : TestPrograms.Daemon);
         using var observer = cluster.Observe();

@@ -37,6 +37,23 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         Assert.Single(after.Nodes.Select(n => n.Version).Distinct());
     }
 
+    [Fact]
+    public async Task Status_BesideTheThirdRelease_EachNodeShowsBothVersions()
+    {
+        var old = await releases.DaemonAsync(EarlierReleases.Third);
+        var text = _cluster.Text([1, 2, 3]);
+        _cluster.Start(1, text);
+        _cluster.Start(2, text, old);
+        _cluster.Start(3, text, old);
+
+        var ofThis = await _cluster.UntilAsync(1, "all have reported", s => s.Nodes.Count(n => n.Version is not null) == 3, Test);
+        var ofOld = await _cluster.UntilAsync(2, "all have reported", s => s.Nodes.Count(n => n.Version is not null) == 3, Test);
+
+        Assert.Equal([ofThis.Nodes[0].Version, "2.0.0+fc604eb", "2.0.0+fc604eb"], ofThis.Nodes.Select(n => n.Version));
+        Assert.Equal(ofThis.Nodes.Select(n => n.Version), ofOld.Nodes.Select(n => n.Version));
+        Assert.StartsWith(ofOld.Nodes[0].Version, ofThis.Cluster.Version, StringComparison.Ordinal);
+    }
+
     /// <summary>The older nodes would neither know nor end it.</summary>
     [Fact]
     public async Task StandbyWithAnEnd_OtherNodesAreOlder_IsRefusedAndChangesNothing()

@@ -1,15 +1,20 @@
 using Drcm.Integration.Tests.Membership;
 using Drcm.Integration.Tests.Scripts;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Upgrades;
 
-/// <summary>Three nodes and a witness are upgraded from the first release one after the other while they serve. Each status is compared: nodes of both releases must have
+/// <summary>Three nodes and a witness are upgraded from an earlier release one after the other while they serve. Each status is compared: nodes of both releases must have
 /// the same state at the same index.</summary>
 public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
 {
     private const int Witness = 4;
+
+    /// <summary>The first node that keeps this release.</summary>
+    private const int Upgraded = 2;
+
     private static readonly int[] Workers = [1, 2, 3];
     private static readonly int[] All = [.. Workers, Witness];
     private readonly LoopbackCluster _cluster = new();
@@ -32,33 +37,51 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
     public async Task Upgrade_NodeByNode_EitherReleaseLeadsTheOtherUntilNewFeaturesComeAndTheOldOneIsRefused()
     {
         var old = await releases.DaemonAsync(EarlierReleases.First);
+        await LeadInTurnAsync(old);
+
+        Assert.DoesNotContain("features.enabled", (await _cluster.RunAsync(Upgraded, ["events", "tail", "-n", "1000"], Test)).Output, StringComparison.Ordinal);
+        foreach (var node in All.Where(n => n != Upgraded)) await ReplaceAsync(node, program: null);
+        foreach (var node in All) await _cluster.UntilEventAsync(node, "features.enabled", about: null, Test);
+
+        Assert.Equal(0, await _cluster.TerminateAsync(Upgraded, Test));
+        Start(Upgraded, old);
+        Assert.NotEqual(0, await _cluster.ExitAsync(Upgraded, Test));
+        Assert.Contains("start the release that wrote it", _cluster.SaidBy(Upgraded), StringComparison.Ordinal);
+        Start(Upgraded, program: null);
+        await AtHomeAsync();
+    }
+
+    /// <summary>Both releases have the same feature level, so a node can go back after the last upgrade.</summary>
+    [LongStory]
+    public async Task Upgrade_FromTheThirdRelease_EitherReleaseLeadsTheOtherAndANodeCanGoBack()
+    {
+        var old = await releases.DaemonAsync(EarlierReleases.Third);
+        await LeadInTurnAsync(old);
+
+        foreach (var node in All.Where(n => n != Upgraded)) await ReplaceAsync(node, program: null);
+        foreach (var node in All) await _cluster.UntilAsync(node, "all features are there", s => s.Cluster.FeatureLevel == FeatureLevel.Newest, Test);
+
+        await ReplaceAsync(Upgraded, old);
+    }
+
+    /// <summary>Starts a cluster of the old release, and lets each release lead the other. In the end, only <see cref="Upgraded"/> has this release.</summary>
+    private async Task LeadInTurnAsync(string old)
+    {
         var program = _files.Write("alert.sh", $"#!/bin/sh\necho >>{Alerts}\n", isProgram: true);
         _text = $"{_cluster.Text(All, witness: Witness)}[CM_ALERTS]\nexec, program={program}\n";
         foreach (var node in All) Start(node, old);
         await AtHomeAsync();
 
         // The old release leads two newer nodes. n1 is the first candidate of an election, and n2 is the first without n1.
-        await ReplaceAsync(2, program: null);
+        await ReplaceAsync(Upgraded, program: null);
         await ReplaceAsync(3, program: null);
         await LedByAsync(1);
         await ServeAsync(dies: 2, asked: 1);
 
         // A newer node leads, and all its followers are old.
-        const int newest = 2;
         await ReplaceAsync(3, old);
-        await LedByAsync(newest);
-        await ServeAsync(dies: 1, asked: newest);
-
-        Assert.DoesNotContain("features.enabled", (await _cluster.RunAsync(newest, ["events", "tail", "-n", "1000"], Test)).Output, StringComparison.Ordinal);
-        foreach (var node in All.Where(n => n != newest)) await ReplaceAsync(node, program: null);
-        foreach (var node in All) await _cluster.UntilEventAsync(node, "features.enabled", about: null, Test);
-
-        Assert.Equal(0, await _cluster.TerminateAsync(newest, Test));
-        Start(newest, old);
-        Assert.NotEqual(0, await _cluster.ExitAsync(newest, Test));
-        Assert.Contains("start the release that wrote it", _cluster.SaidBy(newest), StringComparison.Ordinal);
-        Start(newest, program: null);
-        await AtHomeAsync();
+        await LedByAsync(Upgraded);
+        await ServeAsync(dies: 1, asked: Upgraded);
     }
 
     /// <summary>Applies a new configuration, tests an alert, changes the key during a standby, and kills a node so that another one takes over.</summary>
