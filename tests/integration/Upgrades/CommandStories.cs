@@ -21,15 +21,16 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (3, 0, "drill n1 --dry-run --force"),
         (1, 0, "alerts list"), (1, 0, "alerts list --json"), (1, 0, "alerts test"), (1, 0, "alerts silence n2 1h"),
         (1, 0, "sync status"), (1, 2, "sync run nothing"), (1, 0, "sync begin nothing n1 n2"), (1, 1, "sync end nothing n1 n2 --token 1"),
-        (1, 0, "config apply "), (3, 0, "config apply --dry-run "),
+        (3, 0, "config apply --dry-run "), (1, 0, "config apply "),
         (3, 1, "drbd accept-loss nothing n1"), (3, 1, "drbd init r9 --disk /dev/null --nodes n1,n2 --yes"), (3, 1, "postgres init nothing"), (3, 1, "postgres accept-loss nothing n1 --yes"), (3, 1, "postgres restart nothing"),
         (1, 0, "maintenance on"), (1, 0, "maintenance off"), (1, 0, "node standby n3"), (1, 0, "node activate n3"), (1, 1, "node confirm-down n3 --yes --reason test"),
-        (3, 0, "node standby n3 --for 1h"), (3, 0, "resource move app1 n2 --until 23:59"), (3, 0, "resource stop app1 --for 1h"),
-        (3, 0, "maintenance on --for 1h"), (3, 0, "node standby n3 --dry-run"), (3, 0, "simulate --fail n3"),
+        (3, 0, "node standby n3 --dry-run"), (3, 0, "simulate --fail n3"),
         (1, 0, "resource move app1 n2"), (1, 0, "resource move app1"), (1, 1, "resource clear app1"),
         (2, 0, "resource restart app2"), (2, 0, "resource stop app2"), (2, 0, "resource start app2"),
         (1, 0, "audit --since 1h"), (1, 0, "audit --owners --json"), (1, 0, "audit verify"), (1, 0, "audit rebuild"),
-        (2, 1, "cluster recover --dry-run"), (1, 0, "auth rotate"), (1, 0, "status --json"),
+        (2, 1, "cluster recover --dry-run"), (1, 0, "auth rotate"),
+        (3, 0, "resource move app1 n2 --until 23:59"), (3, 0, "resource stop app1 --for 1h"), (3, 0, "node standby n3 --for 1h"), (3, 0, "maintenance on --for 1h"),
+        (1, 0, "status --json"),
     ];
 
     /// <summary>They have no request of their own: they read files and variables first, or what every daemon answers to <c>status</c>.</summary>
