@@ -3,7 +3,7 @@
 # release.sh --time: the time of the commit, in seconds since 1970.
 # The number comes from the time of the commit, because a shallow clone and an archive know nothing of earlier commits.
 set -eu
-cd "$(dirname "$0")/.."
+CDPATH='' cd "$(dirname "$0")/.."
 
 # Only a repository of these sources counts, not one into which they were unpacked. git archive fills in the file.
 newest=
@@ -26,7 +26,8 @@ if ! echo "$version" | grep -Eqx '[0-9][0-9A-Za-z.]*(-[0-9A-Za-z.]+)?'; then
     echo "drcm: VERSION=$version cannot be the version of a package. Use a form such as 2.1.0 or 2.1.0-rc1" >&2
     exit 1
 fi
-if ! printf '%s\n' "$own" "$version" | sort -C -V; then
+# Packages have a ~ for the hyphen, which sorts before the version without it.
+if ! printf '%s\n' "$own" "$version" | tr - '~' | sort -C -V; then
     echo "drcm: VERSION=$version sorts before $own, the number of these sources." \
         "apt and dnf may take the package for a downgrade" >&2
 elif [ -z "$commit${1-}" ]; then

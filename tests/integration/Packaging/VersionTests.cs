@@ -32,6 +32,7 @@ public sealed class VersionTests : IDisposable
     [InlineData("2.1.0", "2.1.0+abc\n", "")]
     [InlineData("2.1.0-rc1", "2.1.0-rc1+abc\n", "")]
     [InlineData("2.0.1", "2.0.1+abc\n", "VERSION=2.0.1 sorts before 2.0.20270115.093000")]
+    [InlineData("2.0.20270115.093000-1", "2.0.20270115.093000-1+abc\n", "sorts before 2.0.20270115.093000")]
     [InlineData("v2", "", "VERSION=v2 cannot be the version of a package")]
     [InlineData("2.1-a-b", "", "cannot be the version of a package")]
     public async Task Release_WithAVersion_TakesItOrSaysWhatIsWrong(string version, string output, string warning)
