@@ -32,13 +32,13 @@ internal static class PlannedTarget
     }
 
     /// <summary>A clause about the target; null: it is well, or a new leader has no report from it yet.</summary>
+    /// <remarks>A server that is reported as down may only be stalled, and one that has ended is started again. Both get their time.</remarks>
     private static string? WhyUnfit(DatabaseView view, PlannedMove move) => view.Of(move.Node) switch
     {
         _ when !view.Up.Contains(move.Node) => "is down or no longer listed",
         _ when view.Parting.Contains(move.Node) => "is shutting down",
         null => null,
         { IsUnable: true } => "cannot be the primary at present",
-        { Role: CopyRole.Down } => "does not run PostgreSQL",
         var report => report.Copied is not null || report.Copy != move.Copy ? "is replacing its copy" : null,
     };
 }

@@ -18,6 +18,9 @@ internal sealed class ModelCopy(string database, NodeId node)
     /// <summary>PostgreSQL crashes, and starts as a standby.</summary>
     public void Crash() => _last = _last with { Role = CopyRole.Standby };
 
+    /// <summary>PostgreSQL has not answered its daemon for D. That ends with <see cref="IsSlow"/>.</summary>
+    public void Stall() => (IsSlow, _last) = (true, _last with { Role = CopyRole.Down });
+
     public void Fill(bool isFull) => _last = _last with { IsUnable = isFull };
 
     /// <summary>From now on, it receives through a slot of its own.</summary>

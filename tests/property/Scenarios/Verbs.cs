@@ -74,6 +74,7 @@ internal static class Verbs
         ["weak"] = (run, words) => Copies(run, words, copy => copy.IsWeak = true),
         ["sound"] = (run, words) => Copies(run, words, copy => copy.IsWeak = false),
         ["slow"] = (run, words) => Copies(run, words, copy => copy.IsSlow = true),
+        ["stall"] = (run, words) => Copies(run, words, copy => copy.Stall()),
         ["quick"] = (run, words) => Copies(run, words, copy => copy.IsSlow = false),
         ["linked"] = (run, words) => run.Cluster.GoodFor[(run.Node(words[0]), words[1])] = Seconds(words[2]),
         ["forget"] = (run, words) => run.Cluster.ExpiredFailures.Add((run.Slot(words[0]), run.Node(words[2]))),
