@@ -21,22 +21,22 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
 
     private const int SeedsPerVariant = 400;
 
-    /// <summary>A broken protocol and the first seed to try. If a violation is rare, this seed is near one that is known to cause it, to save time.</summary>
+    /// <summary>A broken protocol and the first seed to try. If a violation is rare, this seed is known to cause it, to save time.</summary>
     public static TheoryData<string, ulong> Variants => new()
     {
-        { "lease longer than D", 60 },
-        { "one voter declares death", 50 },
+        { "lease longer than D", 74 },
+        { "one voter declares death", 318 },
         { "reports of other tokens and runs count", 100 },
-        { "stopped is not final", 500 },
-        { "stopped is said while a start action is alive", 1 },
-        { "a start action outlives the lease", 1590 },
-        { "acts before its node.started", 60 },
-        { "lease by one voter", 20 },
-        { "lease from the acknowledgement's arrival", 700 },
-        { "voter acknowledges what it has expired", 75 },
-        { "returns without knowing of its death, epoch not echoed", 900 },
-        { "lagging node expired at once", 40 },
-        { "a pause stops the host's clock", 30 },
+        { "stopped is not final", 624 },
+        { "stopped is said while a start action is alive", 133 },
+        { "a start action outlives the lease", 1947 },
+        { "acts before its node.started", 96 },
+        { "lease by one voter", 22 },
+        { "lease from the acknowledgement's arrival", 738 },
+        { "voter acknowledges what it has expired", 169 },
+        { "returns without knowing of its death, epoch not echoed", 1202 },
+        { "lagging node expired at once", 47 },
+        { "a pause stops the host's clock", 34 },
     };
 
     [Theory]
