@@ -14,7 +14,7 @@ internal sealed class HeldAudits : IDisposable
 
     public static async Task<HeldAudits> TakeAsync(ClusterOfHosts cluster)
     {
-        await cluster.BeHealthyAsync(CancellationToken.None);
+        await cluster.UntilAtHomeAsync(CancellationToken.None);
         var audits = new HeldAudits();
         foreach (var daemon in cluster.Daemons)
         {

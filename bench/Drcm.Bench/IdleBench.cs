@@ -17,7 +17,7 @@ internal static class IdleBench
         var (timing, none) = (ClusterTiming.Default, CancellationToken.None);
         await using var cluster = await ClusterOfHosts.StartAsync(
             timing, RingConfiguration.Text(ClusterConfiguration.Nodes, addresses: 1, timing), _ => { }, none, program: OwnCopy);
-        await cluster.BeHealthyAsync(none);
+        await cluster.UntilAtHomeAsync(none);
         var leader = await cluster.LeaderAsync(none);
         await Task.Delay(WarmUp);
         int[] processes = [.. cluster.Daemons.SelectMany(d => new[] { d.ProcessId, GuardOf(d) })];

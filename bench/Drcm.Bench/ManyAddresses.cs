@@ -36,12 +36,7 @@ internal static class ManyAddresses
         {
             await MeasureAsync(
                 "drcm", cluster.Network, addresses, runs, ready,
-                async () =>
-                {
-                    await cluster.Daemons[0].Host.PowerOnAsync(none);
-                    await cluster.Daemons[0].StartAsync(none);
-                    await cluster.UntilAllAsync("everything is back at home", ClusterOfHosts.IsAtHome, none);
-                });
+                () => TakeoverBench.BeHealthyAsync(cluster));
         }
         catch (TimeoutException e)
         {

@@ -59,7 +59,7 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
                 if (!_started.Add(daemon)) TellEnd(daemon);
                 await daemon.StartAsync(none);
             }
-            var status = await ClusterOfHosts.AttendAsync(by, none);
+            var status = await Operator.AttendAsync(by, none);
             if (status is not null && condition(status)) return status;
             if (Stopwatch.GetElapsedTime(began) > Patience) throw new TimeoutException(Tell(by, status));
             await Task.Delay(TimeSpan.FromMilliseconds(3 * Daemons.Length), none);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Drcm.Cli.Connection;
 using Drcm.Integration.Tests.Membership;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Control;
 
 namespace Drcm.Bench;
@@ -18,7 +19,7 @@ internal static class SightBench
 
     public static async Task RunAsync(int resources)
     {
-        using var cluster = new LoopbackCluster { HttpPort = HttpPort, Times = "dead_node_count = 50" };
+        using var cluster = new LoopbackCluster { HttpPort = HttpPort, Timing = new ClusterTiming(200, 50, 5000) };
         var text = cluster.Text([1, 2, 3], witness: 3);
         foreach (var node in (int[])[1, 2, 3]) cluster.Start(node, text);
         await cluster.UntilAtHomeAsync(1, [1, 2, 3], CancellationToken.None);

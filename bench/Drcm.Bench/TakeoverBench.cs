@@ -7,8 +7,6 @@ internal static class TakeoverBench
 {
     public const int RunsDefault = 10;
 
-    private static readonly TimeSpan RestartPause = TimeSpan.FromMilliseconds(200);
-
     /// <param name="whose">Which host fails: that of the leader, or another one.</param>
     /// <param name="how">How the host fails.</param>
     /// <param name="holdsAudit">Whether no node can write its audit history during the runs. This must not change the results.</param>
@@ -56,14 +54,19 @@ internal static class TakeoverBench
     {
         var none = CancellationToken.None;
         foreach (var daemon in cluster.Daemons.Where(d => !d.Host.IsOn)) await daemon.Host.PowerOnAsync(none);
-        var healthy = Task.CompletedTask;
-        do
-        {
-            foreach (var daemon in cluster.Daemons.Where(d => !d.IsRunning)) await daemon.StartAsync(none);
-            if (healthy == Task.CompletedTask) healthy = cluster.BeHealthyAsync(none);
-        }
-        while (await Task.WhenAny(healthy, Task.Delay(RestartPause, none)) != healthy);
-        await healthy;
+        await cluster.Network.HealAsync(none);
+        await cluster.UntilAsync(
+            "everything runs at home",
+            async limit =>
+            {
+                foreach (var daemon in cluster.Daemons.Where(d => !d.IsRunning)) await daemon.StartAsync(limit);
+                foreach (var daemon in cluster.Daemons)
+                {
+                    if (await Operator.AttendAsync(daemon, limit) is not { } status || !ClusterOfHosts.IsAtHome(status)) return false;
+                }
+                return true;
+            },
+            none);
     }
 
     internal static void Row(string name, List<double> values)

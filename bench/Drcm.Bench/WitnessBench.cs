@@ -14,7 +14,7 @@ internal static class WitnessBench
         var none = CancellationToken.None;
         var timing = ClusterTiming.Default;
         await using var cluster = await ClusterOfHosts.StartAsync(timing, Text(timing), _ => { }, none);
-        await cluster.BeHealthyAsync(none);
+        await cluster.UntilAtHomeAsync(none);
         var witness = cluster.Daemons[2];
         using var loop = await SeparateAsync([.. cluster.Daemons.Take(2)], witness);
         await cluster.Network.ForwardOnAsync(witness.Host, processor: 0, none);

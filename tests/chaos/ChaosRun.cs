@@ -57,7 +57,7 @@ public sealed class ChaosRun : IAsyncDisposable
     public static async Task<ChaosReport> RunAsync(ChaosOptions options, CancellationToken cancellationToken)
     {
         var variant = options.Broken is { } name ? BrokenVariants.All[name] : null;
-        var timing = variant is { IsForgetful: true } ? ClusterTiming.Patient : options.IsFast ? ClusterTiming.Fast : ClusterTiming.Default;
+        var timing = variant is { IsForgetful: true } ? ClusterTiming.Calm : options.IsFast ? ClusterTiming.Fast : ClusterTiming.Default;
         var file = ClusterFile.First(timing, options.Hosts, RowGroups.All);
         var empty = Directory.CreateTempSubdirectory("drcm-chaos-");
         try
@@ -65,7 +65,7 @@ public sealed class ChaosRun : IAsyncDisposable
             await File.WriteAllTextAsync(Path.Combine(empty.FullName, "libnftables.so.1"), "", cancellationToken);
             await using var cluster = await ClusterOfHosts.StartAsync(
                 timing, file.Text(), HostScripts.Prepare, cancellationToken, options.Hosts, SpoolMiB,
-                variant?.Environment(empty.FullName));
+                variant?.Environment(empty.FullName), mayEnd: true);
             await using var run = new ChaosRun(options, cluster, file);
             return variant switch
             {
@@ -235,7 +235,7 @@ public sealed class ChaosRun : IAsyncDisposable
     {
         foreach (var daemon in _cluster.Daemons.Where(d => d.Host.Number != _file.Away))
         {
-            if (!daemon.IsRunning || await ClusterOfHosts.AttendAsync(daemon, cancellationToken) is not { } status || !ClusterOfHosts.IsAtHome(status)) return false;
+            if (!daemon.IsRunning || await Operator.AttendAsync(daemon, cancellationToken) is not { } status || !ClusterOfHosts.IsAtHome(status)) return false;
         }
         return true;
     }

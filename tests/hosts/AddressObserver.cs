@@ -9,7 +9,7 @@ namespace Drcm.TestHosts;
 public sealed record HolderChange(TimeSpan At, IPAddress Address, IReadOnlyList<string> Holders);
 
 /// <summary>Observes from outside, every few milliseconds, which hosts have which addresses. One sample looks at all hosts in well below
-/// a millisecond, so two holders in one sample have the address at the same time.</summary>
+/// a millisecond, so two holders in one sample have the address at the same time. That fails the running test, however it ends.</summary>
 public sealed class AddressObserver : IDisposable
 {
     /// <summary>Time between two samples if the machine is not busy; see <see cref="LongestGap"/>.</summary>
@@ -19,6 +19,7 @@ public sealed class AddressObserver : IDisposable
     private readonly IPAddress[] _addresses;
     private readonly AddressReader[] _readers;
     private readonly ConcurrentQueue<HolderChange> _changes = new();
+    private readonly TestRecord? _record = TestRecord.Current;
     private readonly Thread _thread;
     private volatile bool _isStopping;
 
@@ -27,9 +28,13 @@ public sealed class AddressObserver : IDisposable
         _network = network;
         _addresses = addresses;
         _readers = [.. network.Hosts.Select(h => new AddressReader(h))];
-        _thread = new Thread(Watch) { IsBackground = true, Name = "address observer" };
+        var asked = network.Now;
+        _thread = new Thread(() => Watch(asked)) { IsBackground = true, Name = "address observer" };
         _thread.Start();
     }
+
+    /// <summary>The test itself puts an address on two hosts.</summary>
+    public bool ExpectsOverlap { get; init; }
 
     public long Samples { get; private set; }
 
@@ -65,17 +70,21 @@ public sealed class AddressObserver : IDisposable
         _isStopping = true;
         _thread.Join();
         foreach (var reader in _readers) reader.Dispose();
+        if (DoubleSamples == 0) _record?.Doubt(Observation.Doubt(LongestGap));
+        else if (!ExpectsOverlap) _record?.Violate($"an address was on two hosts: {string.Join("; ", Changes.Select(c => $"{c.At} {c.Address} {string.Join('+', c.Holders)}"))}");
     }
 
-    private void Watch()
+    /// <param name="last">When the observation was asked for: the time until the first sample is a gap too.</param>
+    private void Watch(TimeSpan last)
     {
         var known = new string?[_addresses.Length];
         var doubleSince = new TimeSpan?[_addresses.Length];
-        var last = _network.Now;
-        while (!_isStopping)
+        _ = Observation.TryRealTime();
+        while (true)
         {
             var now = _network.Now;
             if (now - last > LongestGap) LongestGap = now - last;
+            if (_isStopping) return;
             last = now;
             var seen = _readers.Select((r, h) => _network.Hosts[h].IsLosingPower ? new bool[_addresses.Length] : r.Look(_addresses)).ToArray();
             Samples++;

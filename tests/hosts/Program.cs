@@ -1,5 +1,11 @@
 using Drcm.TestHosts;
 
+if (args is [PauseWatcher.Verb])
+{
+    PauseWatcher.Run();
+    return;
+}
+
 // Without arguments: clears what killed runs of tests have left on this machine. With the name of a run: what that run has left.
 if (args is [var name])
 {

@@ -25,6 +25,9 @@ public sealed class TestHost : IAsyncDisposable
         Disk = Path.Combine(network.Root, Name);
     }
 
+    /// <summary>All its processes are about to be killed.</summary>
+    public event EventHandler? Dying;
+
     /// <summary>Starts at 1.</summary>
     public int Number { get; }
 
@@ -166,6 +169,7 @@ public sealed class TestHost : IAsyncDisposable
     private async Task KillAsync()
     {
         if (_supply is null) return;
+        Dying?.Invoke(this, EventArgs.Empty);
         _responder?.Dispose();
         _responder = null;
         // After the end of the supply, another process of the machine may have the number of the first one.

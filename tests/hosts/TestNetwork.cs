@@ -60,6 +60,7 @@ public sealed partial class TestNetwork : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(hosts);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(hosts, HostsMax);
+        TestRecord.Current?.NeedsHosts();
         if (!IsAvailable) throw new InvalidOperationException(WhyUnavailable);
         await Leftovers.SweepAsync(cancellationToken);
         var network = new TestNetwork($"{RunName.Own}-{Interlocked.Increment(ref _count)}", spoolMiB) { _isPair = isPair };

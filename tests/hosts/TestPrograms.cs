@@ -12,6 +12,9 @@ public static class TestPrograms
     /// <summary>Compiled ahead of time, so without an assembly beside the daemon.</summary>
     public static bool ArePackaged => !File.Exists($"{Daemon}.dll");
 
+    /// <summary>Words before a daemon's command that let it run before a build or a test beside it. That needs root.</summary>
+    public static IReadOnlyList<string> Priority { get; } = Environment.IsPrivilegedProcess ? ["nice", "-n", "-10"] : [];
+
     /// <summary>drcm, with drcmd beside it.</summary>
     public static string Cli { get; } = Path.Combine(Directory, "drcm");
 }

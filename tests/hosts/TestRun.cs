@@ -10,6 +10,9 @@ public sealed class TestRun : IAsyncDisposable
     /// the input means that the run is dead.</summary>
     private const string Cleaner = """trap '' INT TERM HUP; read -r _ || exec "$@" """;
 
+    /// <summary>Tests that compute or block keep their threads. With one thread for each core, servers inside other tests would not answer meanwhile.</summary>
+    private const int ThreadsMin = 32;
+
     private const UnixFileMode OthersPass = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>For hundreds of daemons that run for seconds: no write protection of code, no profile, no debugger, and no second compilation of frequent code in the
@@ -34,7 +37,7 @@ public sealed class TestRun : IAsyncDisposable
     public static async Task<TestRun> BeginAsync(CancellationToken cancellationToken, bool isMeasured = false)
     {
         await Leftovers.SweepAsync(cancellationToken);
-        Quiet.Disturb();
+        if (!isMeasured) ThreadPool.SetMinThreads(ThreadsMin, ThreadsMin);
         var cleaner = StartCleaner();
         var directory = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), RunName.Own.ToString())).FullName;
         File.SetUnixFileMode(directory, OthersPass);

@@ -22,8 +22,6 @@ public sealed class CopiesRun : IAsyncDisposable
 
     private static readonly IPAddress Address = TestNetwork.FloatingAddress(1);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
-
     private readonly ClusterOfHosts _cluster;
     private readonly RowWriter _writer;
     private readonly List<double> _takeovers = [];
@@ -50,7 +48,7 @@ public sealed class CopiesRun : IAsyncDisposable
     /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the logs.</exception>
     public static async Task<CopiesReport> RunAsync(TimeSpan time, Random random, Action<string> progress, CancellationToken cancellationToken)
     {
-        await using var cluster = await StartAsync(cancellationToken, SpoolMiB);
+        await using var cluster = await StartAsync(cancellationToken, SpoolMiB, mayEnd: true);
         await using var run = new CopiesRun(cluster);
         return await run.RunOnAsync(time, random, progress, cancellationToken);
     }
@@ -69,13 +67,16 @@ public sealed class CopiesRun : IAsyncDisposable
     public ValueTask DisposeAsync() => _writer.DisposeAsync();
 
     internal static async Task<ClusterOfHosts> StartAsync(
-        CancellationToken cancellationToken, int spoolMiB = 0, string lastNode = Backup)
+        CancellationToken cancellationToken, int spoolMiB = 0, string lastNode = Backup, bool mayEnd = false)
     {
         var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story, Configuration("available", lastNode), _ => { }, cancellationToken, site: CopiedDatabase.Site, spoolMiB: spoolMiB);
-        await cluster.UntilAllAsync("all nodes are up", s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == StateMachine.Cluster.NodeStatus.Up), cancellationToken);
-        var begun = await cluster.DaemonOf("node1").Control.InitPostgresAsync(Database, cancellationToken);
-        return begun.Outcome == CommandOutcome.Committed ? cluster : throw new InvalidOperationException(string.Join('\n', begun.Lines));
+            ClusterTiming.Story, Configuration("available", lastNode), _ => { }, cancellationToken, site: CopiedDatabase.Site, spoolMiB: spoolMiB, mayEnd: mayEnd);
+        return await cluster.ReadyAsync(async () =>
+        {
+            await cluster.UntilAllAsync("all nodes are up", s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == StateMachine.Cluster.NodeStatus.Up), cancellationToken);
+            var begun = await cluster.DaemonOf("node1").Control.InitPostgresAsync(Database, cancellationToken);
+            if (begun.Outcome != CommandOutcome.Committed) throw new InvalidOperationException(string.Join('\n', begun.Lines));
+        });
     }
 
     private async Task<CopiesReport> RunOnAsync(TimeSpan time, Random random, Action<string> progress, CancellationToken cancellationToken)
@@ -158,7 +159,7 @@ public sealed class CopiesRun : IAsyncDisposable
     private async Task<bool> AreAllBackAsync(CopyFaults faults, CancellationToken cancellationToken)
     {
         await faults.KeepRunningAsync(cancellationToken);
-        var status = await ClusterOfHosts.AttendAsync(_cluster.Daemons[0], cancellationToken);
+        var status = await Operator.AttendAsync(_cluster.Daemons[0], cancellationToken);
         return status?.Databases is [{ Primary: not null } line] && line.Successors.Length == _cluster.Daemons.Length - 1;
     }
 
@@ -224,19 +225,12 @@ public sealed class CopiesRun : IAsyncDisposable
         return await LineOfAsync(primary, CancellationToken.None) is { WhyNoSuccessor: null } line && line.Primary == primary.Name;
     }
 
-    private async Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken)
-    {
-        var since = _cluster.Network.Now;
-        while (!await condition())
-        {
-            if (_cluster.Network.Now - since > TimeSpan.FromSeconds(60)) throw new TimeoutException(await TellAsync(what, cancellationToken));
-            await Task.Delay(LookInterval, cancellationToken);
-        }
-    }
+    private Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken) =>
+        Wait.UntilAsync(what, _ => condition(), cancellationToken, () => TellAsync(cancellationToken));
 
-    private async Task<string> TellAsync(string what, CancellationToken cancellationToken)
+    private async Task<string> TellAsync(CancellationToken cancellationToken)
     {
-        var text = await _cluster.TellAsync($"not in time: {what}", cancellationToken);
+        var text = await _cluster.TellAsync("", cancellationToken);
         foreach (var daemon in _cluster.Daemons.Where(d => d.Host.IsOn))
             text += $"== PostgreSQL on {daemon.Name}\n{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
         return text;

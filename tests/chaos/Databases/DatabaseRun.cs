@@ -159,7 +159,7 @@ public sealed class DatabaseRun : IAsyncDisposable
     {
         foreach (var daemon in _cluster.Daemons)
         {
-            if (await ClusterOfHosts.AttendAsync(daemon, CancellationToken.None) is not { } status || status.Slots.IsEmpty
+            if (await Operator.AttendAsync(daemon, CancellationToken.None) is not { } status || status.Slots.IsEmpty
                 || status.Nodes.Any(n => n.Status != NodeStatus.Up) || status.Slots.Any(s => s.Phase != SlotPhase.Started)) return false;
         }
         return true;

@@ -68,7 +68,7 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
         }
     }
 
-    /// <summary>Starts ended daemons, as a service manager does. Must be called repeatedly: a daemon that was killed while frozen ends a little after the thaw.</summary>
+    /// <summary>Starts ended daemons, as a service manager does; a crash ends the run. Must be called repeatedly: a daemon that was killed while frozen ends a little after the thaw.</summary>
     public async Task KeepRunningAsync(CancellationToken cancellationToken)
     {
         foreach (var daemon in cluster.Daemons)

@@ -1,17 +1,13 @@
-using System.Runtime.InteropServices;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Observation;
 
 /// <summary>Looks at all hosts every few milliseconds, on a thread of its own, with a real-time priority if that is allowed. One sample looks at all hosts within about a
 /// millisecond. So two holders in one sample mean two at the same time, unless a resource is released and moves within that millisecond.</summary>
-internal sealed partial class ResourceObserver : IDisposable
+internal sealed class ResourceObserver : IDisposable
 {
     /// <summary>Time between two samples if the machine is not busy; see <see cref="LongestGap"/>.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(5);
-
-    private const int Fifo = 1;
-    private const int Priority = 20;
 
     private readonly Lock _lock = new();
     private readonly TestNetwork _network;
@@ -122,17 +118,20 @@ internal sealed partial class ResourceObserver : IDisposable
         _thread.Join();
         foreach (var eye in _eyes) eye.Dispose();
         _locks.Dispose();
+        if (Violations.Count > 0 || TestHosts.Observation.Doubt(LongestGap) is not { } doubt) return;
+        if (TestRecord.Current is not { } record) throw new InvalidOperationException($"not judged: {doubt}");
+        record.Doubt(doubt);
     }
 
     private void Run()
     {
-        var priority = Priority;
-        IsRealTime = SetScheduler(0, Fifo, ref priority) == 0;
+        IsRealTime = TestHosts.Observation.TryRealTime();
         var last = _network.Now;
-        while (!_isStopping)
+        while (true)
         {
             var now = _network.Now;
             if (now - last > LongestGap) LongestGap = now - last;
+            if (_isStopping) return;
             if (now - last > 2 * Interval) LateSamples++;
             last = now;
             lock (_lock) Sample(now);
@@ -187,7 +186,4 @@ internal sealed partial class ResourceObserver : IDisposable
     private static uint Bit(int host) => 1u << host;
 
     private string Names(uint holders) => holders == 0 ? "nowhere" : string.Join('+', _network.Hosts.Where((_, h) => (holders & Bit(h)) != 0).Select(h => h.Name));
-
-    [LibraryImport("libc", EntryPoint = "sched_setscheduler")]
-    private static partial int SetScheduler(int thread, int policy, ref int priority);
 }

@@ -141,7 +141,7 @@ internal sealed class PairTable : IAsyncDisposable
     {
         foreach (var daemon in _cluster.Daemons)
         {
-            if (!daemon.IsRunning || await ClusterOfHosts.AttendAsync(daemon, cancellationToken) is not { } status || !ClusterOfHosts.IsAtHome(status)
+            if (!daemon.IsRunning || await Operator.AttendAsync(daemon, cancellationToken) is not { } status || !ClusterOfHosts.IsAtHome(status)
                 || status.Cluster.Pair is not { MayGoAlone: true, IsAlone: false }) return false;
         }
         return _watch.AreHeld(_watch.Sights);

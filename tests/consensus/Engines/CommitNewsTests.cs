@@ -6,6 +6,7 @@ namespace Drcm.Consensus.Tests.Engines;
 
 /// <summary>Every member has to learn of a commit soon. A follower that learns of it only with the next heartbeat would start its part of a takeover that much
 /// later.</summary>
+[Timed]
 public sealed class CommitNewsTests
 {
     private const int Appends = 9;

@@ -6,6 +6,7 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 
 namespace Drcm.Consensus.Tests.Engines;
 
+[Timed]
 public sealed class DamagedLogTests
 {
     private const int PayloadBytes = 4096;

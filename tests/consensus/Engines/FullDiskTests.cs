@@ -4,6 +4,7 @@ using Drcm.Consensus.Tests.Support;
 namespace Drcm.Consensus.Tests.Engines;
 
 /// <summary>The engine stops for good if a term or a vote cannot be written. Our log has to recover when the disk has space again.</summary>
+[Timed]
 public sealed class FullDiskTests
 {
     private readonly Dictionary<string, WatchedFiles> _files = new(StringComparer.Ordinal) { ["a"] = new(), ["b"] = new(), ["c"] = new() };

@@ -3,6 +3,7 @@ using Drcm.Consensus.Tests.Support;
 namespace Drcm.Consensus.Tests.Engines;
 
 /// <summary>Kills real processes with SIGKILL while they append.</summary>
+[Timed]
 public sealed class KilledProcessTests
 {
     private const int AcknowledgedMin = 200;

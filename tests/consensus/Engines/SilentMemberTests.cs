@@ -4,6 +4,7 @@ using Drcm.Consensus.Tests.Support;
 namespace Drcm.Consensus.Tests.Engines;
 
 /// <summary>Tests members that do not answer at all. In an election the engine waits for every member, so our sockets have to limit this wait.</summary>
+[Timed]
 public sealed class SilentMemberTests
 {
     [Fact]

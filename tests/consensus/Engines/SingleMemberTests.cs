@@ -3,6 +3,7 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 
 namespace Drcm.Consensus.Tests.Engines;
 
+[Timed]
 public sealed class SingleMemberTests
 {
     [Fact]

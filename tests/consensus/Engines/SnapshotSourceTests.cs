@@ -6,6 +6,7 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 namespace Drcm.Consensus.Tests.Engines;
 
 /// <summary>A member that was away receives a snapshot through Raft, in hundreds of blocks. The member that sends it dies after any of them.</summary>
+[Timed]
 public sealed class SnapshotSourceTests
 {
     private const int StateBytes = 4 * 1024 * 1024;
@@ -18,14 +19,14 @@ public sealed class SnapshotSourceTests
     };
 
     [Theory]
-    [InlineData(1, true, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    [InlineData(2, true, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    [InlineData(3, true, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    [InlineData(4, true, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    [InlineData(3, true)]
+    [InlineData(4, true)]
     [InlineData(5, false)]
-    [InlineData(6, false, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    [InlineData(7, false, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    [InlineData(8, false, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
+    [InlineData(6, false)]
+    [InlineData(7, false)]
+    [InlineData(8, false)]
     public async Task Source_DiesInTheMiddle_AnotherOneSendsItAndNothingIsHalf(int seed, bool isProcess)
     {
         using var limit = new Limit();

@@ -11,8 +11,8 @@ public sealed class LogCheckTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    [InlineData(3, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
+    [InlineData(2)]
+    [InlineData(3)]
     public async Task Verify_AnyDamage_SaysWhatOpeningDoes(int seed)
     {
         using var sound = await FilledAsync();

@@ -4,6 +4,7 @@ using Drcm.TestHosts;
 namespace Drcm.Consensus.Tests.Linear;
 
 /// <summary>A short run of <c>tests/simulation -- linear</c>, which can run for any time, with real processes and real faults.</summary>
+[Timed, Full]
 public sealed class LinearRunTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -17,8 +18,8 @@ public sealed class LinearRunTests
     }
 
     [Theory]
-    [InlineData("serve-a-stale-read", Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    [InlineData("refuse-what-was-written", Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
+    [InlineData("serve-a-stale-read")]
+    [InlineData("refuse-what-was-written")]
     public async Task History_MembersThatMisbehave_IsNot(string breakName) => Assert.NotEmpty((await RunAsync(seconds: 3, breakName)).Violations);
 
     private static async Task<LinearRun> RunAsync(int seconds, string breakName)

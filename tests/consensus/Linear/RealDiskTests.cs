@@ -5,6 +5,7 @@ namespace Drcm.Consensus.Tests.Linear;
 
 /// <summary>Members run as processes, each on a small disk of its own that fills up, is read-only, or breaks. The member has to report this and stop leading, and
 /// the others have to continue. When the disk works again, the member takes part again with all entries. At the end, the whole history is checked.</summary>
+[Timed, Full]
 public sealed class RealDiskTests
 {
     private const int DiskMegabytes = 24;
@@ -29,7 +30,7 @@ public sealed class RealDiskTests
         await cluster.AssertWholeAsync(Test);
     }
 
-    [LongStory]
+    [Fact]
     public async Task ReadOnlyDisk_AtTheStart_RefusedWithARemedyAndWellAfterwards()
     {
         await using var cluster = await StartAsync(m => m.MountAsync(DiskMegabytes, Test));

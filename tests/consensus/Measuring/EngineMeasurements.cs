@@ -5,6 +5,7 @@ using Drcm.Consensus.Tests.Support;
 namespace Drcm.Consensus.Tests.Measuring;
 
 /// <summary>Prints the figures of docs/internals/engine.md. Runs only on demand, and does not check any times.</summary>
+[Full]
 public sealed class EngineMeasurements(ITestOutputHelper output)
 {
     private const int Appends = 2000;

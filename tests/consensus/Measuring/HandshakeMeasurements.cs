@@ -6,6 +6,7 @@ using Drcm.Consensus.Transport;
 namespace Drcm.Consensus.Tests.Measuring;
 
 /// <summary>Measures the first TLS handshake of a process. Each run needs a new process.</summary>
+[Full]
 public sealed class HandshakeMeasurements(ITestOutputHelper output)
 {
     [Fact(Explicit = true)]

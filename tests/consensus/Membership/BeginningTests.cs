@@ -6,6 +6,7 @@ using Drcm.Consensus.Transport;
 namespace Drcm.Consensus.Tests.Membership;
 
 /// <summary>Tests what a node answers to others that want to start a cluster with it.</summary>
+[Timed]
 public sealed class BeginningTests
 {
     [Fact]

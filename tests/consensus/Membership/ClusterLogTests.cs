@@ -3,6 +3,7 @@ using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Membership;
 
+[Timed]
 public sealed class ClusterLogTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Drcm.Consensus.Tests.Support;
 namespace Drcm.Consensus.Tests.Membership;
 
 /// <summary>One of two nodes continues alone with a new log (T5).</summary>
+[Timed]
 public sealed class GenerationTests
 {
     private static readonly LogGeneration Next = new("1 a 17", "raft-1-a-17");

@@ -3,6 +3,7 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 
 namespace Drcm.Consensus.Tests.Membership;
 
+[Timed]
 public sealed class MemberChangeTests
 {
     [Fact]
@@ -147,7 +148,7 @@ public sealed class MemberChangeTests
         await cluster.AllHaveAsync(version, limit.Token);
     }
 
-    [LongStory]
+    [Fact]
     public async Task Change_WithoutSense_Rejected()
     {
         using var limit = new Limit();

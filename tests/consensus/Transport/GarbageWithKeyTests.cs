@@ -8,6 +8,7 @@ namespace Drcm.Consensus.Tests.Transport;
 
 /// <summary>Opens many bad connections at once to a working cluster: strangers that send little or nothing, and peers with the right key that send invalid data. The
 /// cluster has to continue to commit. Afterwards, no resources of these connections may be left.</summary>
+[Timed]
 public sealed class GarbageWithKeyTests
 {
     private const int SilentPerMember = 40;

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Consensus.Tests.Transport;
 
+[Timed]
 public sealed class PeerChannelTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 
 namespace Drcm.Consensus.Tests.Transport;
 
+[Timed]
 public sealed class PeerRequestTests
 {
     private const byte Kind = 200;

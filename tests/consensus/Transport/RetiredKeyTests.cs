@@ -6,6 +6,7 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 namespace Drcm.Consensus.Tests.Transport;
 
 /// <summary>After a key was retired (O22), nobody can use it any more, whether it was stolen or not.</summary>
+[Timed]
 public sealed class RetiredKeyTests
 {
     private const byte Kind = 200;
@@ -13,7 +14,7 @@ public sealed class RetiredKeyTests
     private static readonly byte[] Old = Secret.Seed("old");
     private static readonly byte[] New = Secret.Seed("new");
 
-    [LongStory]
+    [Fact]
     public async Task Replace_OldKeyRetired_NoConnectionOfItIsLeftAndTheLeaderStays()
     {
         using var limit = new Limit();

@@ -7,6 +7,7 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 
 namespace Drcm.Consensus.Tests.Transport;
 
+[Timed]
 public sealed class UninvitedConnectionTests
 {
     public static TheoryData<string> Openings => new("GET / HTTP/1.1\r\n\r\n", "DRC1X", "DRC2R", "\0\0\0\0\0", "DR");

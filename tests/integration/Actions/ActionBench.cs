@@ -4,6 +4,7 @@ using Drcm.Node.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.TestHosts;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -60,7 +61,7 @@ internal sealed class ActionBench : IDisposable
 
     public async Task UntilThereAsync(string name)
     {
-        while (!File.Exists(Directory[name])) await Task.Delay(5, Test);
+        await Wait.UntilAsync(() => File.Exists(Directory[name]), Test);
     }
 
     public void Dispose() => Directory.Dispose();

@@ -29,6 +29,7 @@ public sealed class ApplicationEndTests : IDisposable
     }
 
     /// <summary>The start command ends at once, and leaves a program that waits for a file.</summary>
+    [Calm]
     [Theory]
     [InlineData("exit 0", false, "it has ended with exit code 0")]
     [InlineData("exit 7", true, "it has ended with exit code 7")]

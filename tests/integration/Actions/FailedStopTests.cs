@@ -61,6 +61,7 @@ public sealed class FailedStopTests : IDisposable
     }
 
     /// <summary>A program that makes itself a daemon leaves the process group of its start, but not its control group.</summary>
+    [Calm]
     [Fact]
     public async Task Stop_DaemonHasLeftItsProcessGroup_StoppedWhenItHasEnded()
     {
@@ -82,6 +83,7 @@ public sealed class FailedStopTests : IDisposable
     }
 
     /// <summary>Both commands are missing on this host. If the start has left a daemon before it noticed that, something runs.</summary>
+    [Calm]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

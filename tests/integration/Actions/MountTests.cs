@@ -16,7 +16,8 @@ namespace Drcm.Integration.Tests.Actions;
 
 /// <summary>A real file system is never mounted over files in use, and does not count as unmounted while somebody writes to it.</summary>
 /// <remarks>No other test may run at the same time: a test that creates its own host copies the mounts that it finds.</remarks>
-[Collection(Stories.RealHosts.Name)]
+[Calm]
+[Collection(Alone.Name)]
 public sealed class MountTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -40,6 +40,7 @@ public sealed class ProcessEndTests : IDisposable
     }
 
     /// <summary>The process is found only through its control group.</summary>
+    [Calm]
     [Fact]
     public async Task DaemonOfItsOwnSessionKilled_IsTold()
     {

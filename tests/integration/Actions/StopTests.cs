@@ -5,6 +5,7 @@ using Drcm.Node.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Actions;
@@ -41,7 +42,7 @@ public sealed class StopTests : IDisposable
 
         Assert.Equal(ActionOutcome.Succeeded, result.Outcome);
         await File.WriteAllTextAsync(mark, "", Test);
-        while (!File.Exists(mark + ".seen")) await Task.Delay(5, Test);
+        await Wait.UntilAsync(() => File.Exists(mark + ".seen"), Test);
     }
 
     /// <summary>A stop ends the background processes of its own resource, and of no other.</summary>
@@ -86,7 +87,7 @@ public sealed class StopTests : IDisposable
         using (var make = Process.Start("mkfifo", [gate])) await make.WaitForExitAsync(Test);
         var hanging = Enumerable.Range(0, ScriptTurns.PlacesMax)
             .Select(i => actions.RunAsync(Request(Patient($"s{i}", $": >{mark}.{i}; : <{gate}; exit 0"), ActionKind.Start), Test)).ToArray();
-        while (Directory.GetFiles(Files.Root, "mark.*").Length < hanging.Length) await Task.Delay(5, Test);
+        await Wait.UntilAsync(() => Directory.GetFiles(Files.Root, "mark.*").Length >= hanging.Length, Test);
         var late = Request(Patient("late", $": >{mark}; : <{gate}; exit 0"), ActionKind.Start);
         var waiting = actions.RunAsync(late, Test);
 

@@ -14,6 +14,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Addresses;
 
+[Calm]
 public sealed class AddressHolderTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Addresses;
 
+[Calm]
 public sealed class RouteSocketTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -1,17 +1,17 @@
 using System.Text.RegularExpressions;
 using Drcm.Integration.Tests.Membership;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Alerts;
 
 /// <summary>Three real daemons and a real mail server: a node dies, then the majority is gone.</summary>
+[Calm]
 public sealed partial class AlertStories : IAsyncDisposable
 {
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-
     private readonly LoopbackCluster _cluster = new();
     private readonly SmtpListener _relay = new();
 
@@ -23,9 +23,11 @@ public sealed partial class AlertStories : IAsyncDisposable
         await _relay.DisposeAsync();
     }
 
-    [LongStory]
+    [Timed, Full]
+    [Fact]
     public async Task NodeDies_OneMailOfIt_ThenTheLastOneCallsForHelp()
     {
+        _cluster.Timing = ClusterTiming.Loopback;
         var text = $"{_cluster.Text([1, 2, 3])}[CM_ALERTS]\nmail, to=ops@example.com, relay={_relay.Endpoint}\n";
         foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text);
         var status = await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
@@ -55,7 +57,7 @@ public sealed partial class AlertStories : IAsyncDisposable
         Assert.Single(_relay.Mails, m => m.Data.Contains($"n{dies} is down", StringComparison.Ordinal));
     }
 
-    [LongStory]
+    [Fact]
     public async Task Receiver_Answers410_RowIsDisabledUntilATestArrives()
     {
         using var receiver = new HttpCatcher();
@@ -76,10 +78,7 @@ public sealed partial class AlertStories : IAsyncDisposable
 
     private async Task<ReceivedMail> MailAsync(int number, int asked)
     {
-        for (var begin = TimeProvider.System.GetTimestamp(); _relay.Mails.Count < number; await Task.Delay(Pace, Test))
-        {
-            if (TimeProvider.System.GetElapsedTime(begin) > Patience) Assert.Fail($"mail {number} does not come; n{asked} says\n{_cluster.SaidBy(asked)}");
-        }
+        await Wait.UntilAsync($"mail {number} comes", () => _relay.Mails.Count >= number, Test, () => Task.FromResult($"n{asked} says\n{_cluster.SaidBy(asked)}"));
         return _relay.Mails.ElementAt(number - 1);
     }
 

@@ -11,6 +11,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Alerts;
 
 /// <summary>Which certificate authorities a daemon trusts, and when it reads them.</summary>
+[Calm]
 public sealed class AuthorityTests : IDisposable
 {
     private readonly TestCertificates _certificates = new();

@@ -48,6 +48,7 @@ public sealed class ChannelTests : IDisposable
         Assert.Contains("  type    drcm why n1\n", mail.Data, StringComparison.Ordinal);
     }
 
+    [Calm]
     [Fact]
     public async Task Mail_ThroughAServerThatOthersWrote_LiesInTheMailbox()
     {

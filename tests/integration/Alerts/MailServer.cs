@@ -10,8 +10,6 @@ internal sealed class MailServer : IAsyncDisposable
 {
     private const string Program = "/usr/sbin/smtpd";
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
-
     private readonly TemporaryDirectory _directory = new();
     private readonly Process _process;
     private readonly int _port = FreePort.Next();
@@ -39,27 +37,27 @@ internal sealed class MailServer : IAsyncDisposable
 
     public string Endpoint => $"127.0.0.1:{_port}";
 
-    public async Task UntilReadyAsync(CancellationToken cancellationToken)
-    {
-        while (true)
+    public Task UntilReadyAsync(CancellationToken cancellationToken) => Wait.UntilAsync(
+        "the mail server listens",
+        async limit =>
         {
             using var client = new TcpClient();
             try
             {
-                await client.ConnectAsync(IPAddress.Loopback, _port, cancellationToken);
-                return;
+                await client.ConnectAsync(IPAddress.Loopback, _port, limit);
+                return true;
             }
             catch (SocketException) when (!_process.HasExited)
             {
-                await Task.Delay(LookInterval, cancellationToken);
+                return false;
             }
-        }
-    }
+        },
+        cancellationToken);
 
     /// <summary>Waits for the mail, and returns it as stored in the mailbox.</summary>
     public async Task<string> MailAsync(CancellationToken cancellationToken)
     {
-        while (!File.Exists(_directory["mail"])) await Task.Delay(LookInterval, cancellationToken);
+        await Wait.UntilAsync(() => File.Exists(_directory["mail"]), cancellationToken);
         return await File.ReadAllTextAsync(_directory["mail"], cancellationToken);
     }
 

@@ -51,6 +51,7 @@ public sealed class RelayTests : IDisposable
     }
 
     /// <summary>A site without internet access: the certificate authority is known, but its revocation list cannot be downloaded.</summary>
+    [Calm]
     [Theory]
     [InlineData("starttls")]
     [InlineData("tls")]

@@ -6,6 +6,7 @@ using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Events;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Alerts;
@@ -149,7 +150,7 @@ public sealed class RowAnswerTests : IDisposable
 
     private static async Task UntilAsync(Func<bool> holds)
     {
-        while (!holds()) await Task.Delay(TimeSpan.FromMilliseconds(5), Test);
+        await Wait.UntilAsync(() => holds(), Test);
     }
 
     private static ImmutableArray<(string Key, IncidentRecord Record)> Owed(int index, AlertSeverity severity = AlertSeverity.Warning, string what = "n2 is down") =>

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Announcements;
 
+[Calm]
 public sealed class ClaimMonitorTests
 {
     private static readonly TimeSpan Lease = TimeSpan.FromMinutes(5);

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Announcements;
 
+[Calm]
 public sealed class NeighbourProbeTests
 {
     private const int Count = 2000;

@@ -3,6 +3,7 @@ using Drcm.Node.Audit;
 using Drcm.Node.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
+using Drcm.TestHosts;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -123,6 +124,7 @@ public sealed class AuditWriterTests : IDisposable
         Assert.Equal(straight, _file.Dump());
     }
 
+    [Calm]
     [Fact]
     public async Task Run_DiskIsFull_SaysSoAndGoesOnWhenThereIsRoom()
     {
@@ -147,6 +149,7 @@ public sealed class AuditWriterTests : IDisposable
 
     /// <summary>On a hanging disk, a system call does not return; on a full disk, it returns an error. Only the thread of the history waits
     /// for it. The daemon can still end.</summary>
+    [Calm]
     [Fact]
     public async Task Run_DiskHangs_HoldsUpNobodyElseAndGoesOn()
     {
@@ -164,7 +167,7 @@ public sealed class AuditWriterTests : IDisposable
         // The writer was disposed, although its thread still hangs.
         await disk.ThawAsync(Token);
         // In a daemon, the thread ends with the process. Here it would continue to write beside the next one.
-        while (Directory.EnumerateFiles("/proc/self/fd").Any(f => new FileInfo(f).LinkTarget == disk.Path)) await Task.Delay(5, Token);
+        await Wait.UntilAsync(() => Directory.EnumerateFiles("/proc/self/fd").All(f => new FileInfo(f).LinkTarget != disk.Path), Token);
         _log.Add(_history.Entries.Skip(150));
         using (var writer = Start(disk.Path))
         {
@@ -186,15 +189,8 @@ public sealed class AuditWriterTests : IDisposable
         return writer;
     }
 
-    /// <summary>Waits until the condition holds. Only a failed test waits long.</summary>
-    private static async Task UntilAsync(AuditWriter writer, Func<bool> holds)
-    {
-        for (var waited = 0; !holds(); waited++)
-        {
-            if (waited > 6000) throw new TimeoutException($"it stands at entry {writer.Applied}, and says '{writer.Trouble}'");
-            await Task.Delay(5, Token);
-        }
-    }
+    private static Task UntilAsync(AuditWriter writer, Func<bool> holds) =>
+        Wait.UntilAsync("the writer is as expected", holds, Token, () => Task.FromResult($"it stands at entry {writer.Applied}, and says '{writer.Trouble}'"));
 
     private static ScriptCall Call(ScriptAction action) => new()
     {

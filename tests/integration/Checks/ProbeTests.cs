@@ -96,6 +96,7 @@ public sealed class ProbeTests : IDisposable
         Assert.EndsWith(": 4 of 500 GB left", (await bad.LookAsync(Test)).Why, StringComparison.Ordinal);
     }
 
+    [Calm]
     [Fact]
     public async Task Ocf_Dummy_IsGoodWhileItRuns()
     {

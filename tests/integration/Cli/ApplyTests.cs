@@ -6,6 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>What <c>drcm config apply</c> adds to a file and asks before it sends it.</summary>
+[Calm]
 public sealed class ApplyTests : IDisposable
 {
     private const string Terminal = "/usr/bin/script";

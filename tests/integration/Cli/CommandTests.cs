@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
+[Calm]
 public sealed class CommandTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -1,10 +1,12 @@
 using System.Text.Json;
 using Drcm.Integration.Tests.Startup;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>An administrator changes the configuration of a real daemon, looks back, and returns.</summary>
+[Calm]
 public sealed class ConfigHistoryTests : IDisposable
 {
     private const string Mail = "[CM_SERVICES]\nmail, postfix, /etc/drcm/resources/service.sh\n[CM_NODE]\n";
@@ -80,12 +82,12 @@ public sealed class ConfigHistoryTests : IDisposable
     /// <summary>The daemon writes a version shortly after it has come into force.</summary>
     private async Task<Line[]> HistoryAsync(int count)
     {
-        while (true)
-        {
-            var told = await AskAsync("history", "--json");
-            if (told.Exit == 0 && JsonSerializer.Deserialize<List>(told.Output, JsonSerializerOptions.Web)!.Versions is var lines && lines.Length == count) return lines;
-            await Task.Delay(50, Test);
-        }
+        Line[] lines = [];
+        await Wait.UntilAsync(
+            $"the history has {count} versions",
+            async _ => await AskAsync("history", "--json") is { Exit: 0 } told
+                && (lines = JsonSerializer.Deserialize<List>(told.Output, JsonSerializerOptions.Web)!.Versions).Length == count, Test);
+        return lines;
     }
 
     private Task<ProgramResult> AskAsync(params string[] words) =>

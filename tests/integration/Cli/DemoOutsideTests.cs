@@ -1,13 +1,12 @@
 using System.Net.Sockets;
 using Drcm.Integration.Tests.Scripts;
-using Drcm.Integration.Tests.Stories;
 using Drcm.Property.Tests.Configuration;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>The demo with a production configuration. Stand-ins replace everything that the file names: a program that records each call, files, and a loopback port.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class DemoOutsideTests : IDisposable
 {
     private readonly TemporaryDirectory _outside = new();
@@ -21,7 +20,7 @@ public sealed class DemoOutsideTests : IDisposable
         _outside.Dispose();
     }
 
-    [LongStory]
+    [Fact]
     public Task Demo_FileWithEveryKey_TouchesNothingOutside() => PlayAsync(EveryKey.Text(Program, _outside.Root, Port));
 
     /// <summary>In production, the owner of an exclusive application without a watchdog is fenced when it dies, and an alert is sent. The name of this application has characters

@@ -2,14 +2,13 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Drcm.Integration.Tests.Scripts;
-using Drcm.Integration.Tests.Stories;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>The demo with real daemons. Times depend on the machine, so they are only compared with each other. A daemon that stands still for a second is killed by its guard,
 /// and the demo has failed then, so nothing else runs at the same time.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed partial class DemoTests : IDisposable
 {
     /// <summary>Limit for a takeover, as a multiple of D. It allows for a machine that is busy with other work.</summary>
@@ -40,7 +39,7 @@ public sealed partial class DemoTests : IDisposable
         Assert.True(story.GetProperty("failback_ms").GetDouble() > 0);
     }
 
-    [LongStory]
+    [Fact]
     public async Task Demo_TwoNodes_AddsAWitnessAndSaysSo()
     {
         var config = _directory.Write("cm.cfg", TwoNodes);

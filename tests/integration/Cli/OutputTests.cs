@@ -3,6 +3,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>Output that cannot be written, or that nobody reads any more, and the message for an invalid number.</summary>
+[Calm]
 public sealed class OutputTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
+[Calm]
 public sealed class PostgresInitTests
 {
     private static readonly PostgresPlan Possible = new(

@@ -3,6 +3,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>Times are printed as <c>date</c> prints them.</summary>
+[Calm]
 public sealed class TimeZoneTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Crontabs;
 
 /// <summary>A real daemon releases its crontab in one minute and takes it again in another. The test waits for the real clock, at worst for most of a minute.</summary>
+[Calm]
 public sealed class CatchUpDaemonTests : IDisposable
 {
     private readonly StartupDirectory _directory = new();
@@ -13,7 +14,7 @@ public sealed class CatchUpDaemonTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [LongStory]
+    [Fact]
     public async Task MissedMinute_RunsOnce_AndNotAgainWhenTheDaemonIsKilled()
     {
         var ran = _directory["ran"];

@@ -7,6 +7,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.TestHosts;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -51,6 +52,7 @@ public sealed class CatchUpTests : IDisposable
         Assert.Contains("said", await File.ReadAllTextAsync(Path.Combine(Path.GetDirectoryName(_host.RunDir)!, "crontab_resource.log"), Test), StringComparison.Ordinal);
     }
 
+    [Calm]
     [Fact]
     public async Task Missed_LineOfAnotherUser_RunsAsThatUser()
     {
@@ -122,7 +124,7 @@ public sealed class CatchUpTests : IDisposable
         _host.Own(Long);
         var groups = new StartedGroups(_host.RunDir, isSameBoot: false);
         var run = Runner(groups).RunAsync(crontab, CronHost.Token, Test);
-        while (!File.Exists(Ran)) await Task.Delay(5, Test);
+        await Wait.UntilAsync(() => File.Exists(Ran), Test);
 
         // Like the reconciler when a lease ends: it writes the run table, then stops the crontab at once.
         _host.Own(TimeSpan.FromMilliseconds(-1), isSettled: false);

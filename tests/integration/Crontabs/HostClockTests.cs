@@ -4,11 +4,9 @@ using Xunit;
 namespace Drcm.Integration.Tests.Crontabs;
 
 /// <summary>Changes the time zone of this process, so no other test runs beside it.</summary>
-[Collection(Name)]
-[CollectionDefinition(Name, DisableParallelization = true)]
+[Collection(Alone.Name)]
 public sealed class HostClockTests : IDisposable
 {
-    private const string Name = "time zone";
     private const string Variable = "TZ";
 
     private static readonly DateTimeOffset Winter = new(2026, 1, 15, 12, 0, 0, TimeSpan.Zero);
@@ -24,6 +22,7 @@ public sealed class HostClockTests : IDisposable
     }
 
     /// <summary><c>timedatectl set-timezone</c> replaces the file that describes the zone.</summary>
+    [Calm]
     [Fact]
     public void LocalTimeZone_ChangedWhileTheDaemonRuns_IsTheNewOne()
     {

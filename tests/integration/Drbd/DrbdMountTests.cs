@@ -5,6 +5,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Drbd;
 
 /// <summary>The script for file systems makes its host primary before it mounts a disk of DRBD, and secondary after the unmount.</summary>
+[Calm]
 public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHost>, IDisposable
 {
     private const string Target = "/var/drbd-data";

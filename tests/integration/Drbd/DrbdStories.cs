@@ -9,7 +9,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Drbd;
 
 /// <summary>Real daemons, and a disk that a stand-in for DRBD keeps on two of their hosts.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class DrbdStories : IDisposable
 {
     private readonly DrbdHosts _drbd = new("node1", "node2");
@@ -124,17 +124,11 @@ public sealed class DrbdStories : IDisposable
             configuration.IndexOf(backups, StringComparison.Ordinal) + backups.Length, ", node1:disk1");
         var cluster = await ClusterOfHosts.StartAsync(
             ClusterTiming.Story, configuration, _ => { }, Test, site: $"mount --bind {_drbd.Programs} /usr/local/sbin");
-        try
+        return await cluster.ReadyAsync(async () =>
         {
             await cluster.UntilAllAsync("the disk is mounted at home", s => IsOn(s, "node1"), Test);
             await UntilToldAsync(cluster, "disk.guarded");
-            return cluster;
-        }
-        catch
-        {
-            await cluster.DisposeAsync();
-            throw;
-        }
+        });
     }
 
     /// <returns>Why it is refused; empty: it is not.</returns>
@@ -154,10 +148,7 @@ public sealed class DrbdStories : IDisposable
 
     private static SlotLine? Disk(ClusterStatus status) => status.Slots.FirstOrDefault(s => s.Nickname == "disk1");
 
-    private static async Task UntilToldAsync(ClusterOfHosts cluster, string name)
-    {
-        while ((await ClusterOfHosts.EventsAsync(cluster.Daemons[1], Test)).All(e => e.Event != name)) await Task.Delay(100, Test);
-    }
+    private static Task UntilToldAsync(ClusterOfHosts cluster, string name) => cluster.UntilEventAsync(cluster.Daemons[1], name, e => e.Event == name, Test);
 
     /// <summary>On the word of the second daemon.</summary>
     private static Task<ClusterStatus> UntilAsync(ClusterOfHosts cluster, string what, Func<ClusterStatus, bool> isSo) =>

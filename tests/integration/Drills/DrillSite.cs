@@ -13,7 +13,7 @@ internal sealed class DrillSite : IDisposable
     private readonly StandIns _host = new();
     private readonly TemporaryDirectory _files = new();
 
-    public LoopbackCluster Cluster { get; } = new() { Times = "dead_node_count = 100" };
+    public LoopbackCluster Cluster { get; } = new();
 
     /// <summary>Succeeds while httpd runs on any node.</summary>
     public string Probe => $"test -e {_files["served"]} || {{ touch {_files["missed"]}; echo refused >&2; exit 7; }}";

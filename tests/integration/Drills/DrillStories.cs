@@ -8,6 +8,7 @@ namespace Drcm.Integration.Tests.Drills;
 
 /// <summary><c>drcm drill</c> with real daemons: however it ends, the cluster is as it was before. The drills are
 /// forced, because a cluster of tests may be degraded by what its host lacks.</summary>
+[Calm]
 public sealed class DrillStories : IDisposable
 {
     private static readonly string[] Drill = ["drill", "n1", "--yes", "--force"];

@@ -5,6 +5,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Configuration.Fencing;
 using Drcm.StateMachine.Decisions;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Fencing;
@@ -173,7 +174,7 @@ public sealed class FenceAgentsTests : IDisposable
         using var patience = new CancellationTokenSource();
         var agent = Agent("trap '' TERM\ntouch \"$0.started\"\nwhile :; do sleep 600; done");
         var fencing = FenceAsync(Step(agent), patience.Token);
-        while (!File.Exists(agent + ".started")) await Task.Delay(5, Test);
+        await Wait.UntilAsync(() => File.Exists(agent + ".started"), Test);
 
         await patience.CancelAsync();
 

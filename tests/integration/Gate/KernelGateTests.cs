@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Gate;
 
+[Calm]
 public sealed class KernelGateTests
 {
     private const string Table = "drcm-test";
@@ -37,7 +38,7 @@ public sealed class KernelGateTests
         gate.Order(new GateOrder([Four, Six], [Four, Six], until));
         Assert.True(done.Take(Test));
         // From here on nobody renews the gate, as if the daemon were frozen.
-        while (MonotonicClock.Now < until + Rounding) await Task.Delay(10, Test);
+        await Wait.UntilAsync(() => MonotonicClock.Now >= until + Rounding, Test);
         await AssertUnreachableAsync(network);
         Assert.True(await AnswersPingAsync(network, network.Hosts[0].Address, isExpected: true));
         Assert.True(await AnswersPingAsync(network, IPAddress.Parse("fd88::11"), isExpected: true));

@@ -13,6 +13,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Guarding;
 
 /// <summary>The guard's loop within the test process, to measure its allocations, and the data in the shared memory.</summary>
+[Calm]
 public sealed class GuardLoopTests : IDisposable
 {
     private const string Boot = "boot-1";

@@ -12,6 +12,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Guarding;
 
 /// <summary>A real guard process: what it does at the deadline, what it leaves alone, and when it ends.</summary>
+[Calm]
 public sealed class GuardProcessTests : IDisposable
 {
     private static readonly TimeSpan Ago = TimeSpan.FromTicks(1);

@@ -5,15 +5,13 @@ using Drcm.Node.Identity;
 using Drcm.Node.Native;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Guarding;
+using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Guarding;
 
 /// <summary>A real guard with a run directory of its own. The daemon that it watches over is a sleeping shell, and the test writes what a daemon would.</summary>
 internal sealed class GuardRun : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(2);
-
     private readonly TemporaryDirectory _directory = new();
     private string _program = GuardStarter.Program;
     private readonly Process _daemon = Process.Start(new ProcessStartInfo("/bin/sleep", "600"))!;
@@ -84,15 +82,8 @@ internal sealed class GuardRun : IDisposable
         wake.Ring();
     }
 
-    public async Task UntilAsync(string what, Func<bool> holds, CancellationToken cancellationToken)
-    {
-        var since = Stopwatch.GetTimestamp();
-        while (!holds())
-        {
-            if (Stopwatch.GetElapsedTime(since) > Patience) throw new TimeoutException($"not within {Patience.TotalSeconds} s: {what}; the guard said:\n{Said}");
-            await Task.Delay(Pace, cancellationToken);
-        }
-    }
+    public Task UntilAsync(string what, Func<bool> holds, CancellationToken cancellationToken) =>
+        Wait.UntilAsync(what, holds, cancellationToken, () => Task.FromResult($"the guard said:\n{Said}"));
 
     /// <summary>Removes the run directory, which also ends the guard.</summary>
     public void Dispose()

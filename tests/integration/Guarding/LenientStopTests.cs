@@ -13,6 +13,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Guarding;
 
 /// <summary>The daemon is dead and the deadline has passed: cases in which the guard accepts a failed stop script, because nothing of the resource is left. In other cases it would reset the host.</summary>
+[Calm]
 public sealed class LenientStopTests : IDisposable
 {
     private static readonly NodeId Self = new("n1");

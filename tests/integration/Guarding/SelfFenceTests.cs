@@ -15,6 +15,7 @@ namespace Drcm.Integration.Tests.Guarding;
 
 /// <summary><c>self_fence</c> of the guard in <see cref="TestGuard"/>: a file replaces the watchdog device, and another
 /// one the kernel's trigger. No test may touch the real ones.</summary>
+[Calm]
 public sealed class SelfFenceTests : IDisposable
 {
     private const string Food = "\0";

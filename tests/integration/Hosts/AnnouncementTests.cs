@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Hosts;
 
+[Calm]
 public sealed class AnnouncementTests
 {
     private static readonly byte[] Mac = [2, 0, 0, 0x88, 0, 11];

@@ -8,6 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Hosts;
 
 /// <summary>A test run that is killed leaves processes and files only for a short time. An ordinary run leaves none.</summary>
+[Calm]
 public sealed class LeftoversTests
 {
     /// <summary>Process 1 exists, but did not start in the second clock tick: this run is dead.</summary>
@@ -25,7 +26,7 @@ public sealed class LeftoversTests
         // Every new network of another test sweeps too. So the process gets the name of its run when its child is complete: the sweep would miss one that is just being started.
         const string leave = "env -i sleep 600 & until [ $(cat /proc/$!/comm) = sleep ]; do :; done; TMPDIR=$0 exec sleep 600";
         using var left = RunProgram.Start("sh", ["-c", leave, directory.FullName]);
-        while (!left.HasExited && !RunName.In(Processes.Environment(left.Id)).Contains(DeadRun)) await Task.Delay(1, Test);
+        await Wait.UntilAsync(() => left.HasExited || RunName.In(Processes.Environment(left.Id)).Contains(DeadRun), Test);
 
         var sweep = await RunProgram.ToEndAsync(Path.Combine(AppContext.BaseDirectory, "Drcm.TestHosts"), [], Test);
 
@@ -55,19 +56,16 @@ public sealed class LeftoversTests
     public async Task Run_Killed_ItsDaemonAndGuardEndAndItsFilesAreGone()
     {
         using var files = new TemporaryDirectory();
-        using var run = RunProgram.Start(Environment.ProcessPath!, ["-explicit", "only", "-method", $"{typeof(LeftoversTests)}.{nameof(Run_ToBeKilled)}"], (Ready, files["ready"]));
-        while (!File.Exists(files["ready"]))
-        {
-            if (run.HasExited) Assert.Fail(await run.StandardOutput.ReadToEndAsync(Test));
-            await Task.Delay(20, Test);
-        }
+        using var run = RunProgram.Start(Environment.ProcessPath!, ["-explicit", "only", "-method", $"{typeof(LeftoversTests)}.{nameof(Run_ToBeKilled)}"], (Ready, files["ready"]), ("DRCM_RESULTS", files.Root));
+        await Wait.UntilAsync(() => run.HasExited || File.Exists(files["ready"]), Test);
+        if (run.HasExited) Assert.Fail(await run.StandardOutput.ReadToEndAsync(Test));
         var directory = await File.ReadAllTextAsync(files["ready"], Test);
         // The daemon starts its guard beside its other work.
-        while (ProcessesOf(directory) != 2) await Task.Delay(20, Test);
+        await Wait.UntilAsync(() => ProcessesOf(directory) == 2, Test);
 
         run.Kill();
 
-        while (ProcessesOf(directory) > 0 || Directory.Exists(directory)) await Task.Delay(20, Test);
+        await Wait.UntilAsync(() => ProcessesOf(directory) == 0 && !Directory.Exists(directory), Test);
     }
 
     /// <summary>Not a test by itself: the test above runs it and kills it.</summary>

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Hosts;
 
+[Calm]
 public sealed class TestNetworkTests
 {
     private static readonly IPAddress Floating = TestNetwork.FloatingAddress(0);
@@ -113,12 +114,12 @@ public sealed class TestNetworkTests
         Assert.False(await a.IsAnsweredByAsync(b.Address, Soon));
     }
 
-    [LongStory]
+    [Fact]
     public async Task Observers_AddressMoved_WhoHadItAndWhoAnswered()
     {
         await using var network = await CreateAsync(2);
         var (a, b) = (network.Hosts[0], network.Hosts[1]);
-        using var observer = new AddressObserver(network, Floating);
+        using var observer = new AddressObserver(network, Floating) { ExpectsOverlap = true };
         using var asker = network.Client.Ask(Floating);
         await RunAsync(a, $"ip addr add {Floating}/24 dev eth0");
         await asker.FirstAsync(h => h == a.Name, TimeSpan.Zero, Test);

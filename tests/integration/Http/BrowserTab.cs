@@ -1,6 +1,7 @@
 using System.Net.WebSockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Http;
 
@@ -26,10 +27,8 @@ internal class BrowserTab : IAsyncDisposable
     public Task UntilShownAsync(string text, CancellationToken cancellationToken) =>
         UntilAsync($"document.body && document.body.innerText.includes({JsonSerializer.Serialize(text)})", cancellationToken);
 
-    public async Task UntilAsync(string condition, CancellationToken cancellationToken)
-    {
-        while (await EvaluateAsync(condition, cancellationToken) != "true") await Task.Delay(Pace, cancellationToken);
-    }
+    public Task UntilAsync(string condition, CancellationToken cancellationToken) =>
+        Wait.UntilAsync(condition, async limit => await EvaluateAsync(condition, limit) == "true", cancellationToken);
 
     public async Task ResizeAsync(int width, int height, CancellationToken cancellationToken) => await CallAsync(
         "Emulation.setDeviceMetricsOverride", new JsonObject { ["width"] = width, ["height"] = height, ["deviceScaleFactor"] = 1, ["mobile"] = width < 600 }, cancellationToken);

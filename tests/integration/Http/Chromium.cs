@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Drcm.Integration.Tests.Scripts;
+using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Http;
 
@@ -56,7 +57,7 @@ internal sealed class Chromium : BrowserTab
     private async Task ConnectAsync(CancellationToken cancellationToken)
     {
         var file = Path.Combine(_profile["profile"], "DevToolsActivePort");
-        while (!File.Exists(file) || (await File.ReadAllLinesAsync(file, cancellationToken)).Length < 2) await Task.Delay(Pace, cancellationToken);
+        await Wait.UntilAsync(() => File.Exists(file) && File.ReadAllLines(file).Length >= 2, cancellationToken);
         var port = int.Parse((await File.ReadAllLinesAsync(file, cancellationToken))[0], CultureInfo.InvariantCulture);
         _address = $"http://127.0.0.1:{port}";
         using var client = new HttpClient();

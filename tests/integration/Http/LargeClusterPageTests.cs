@@ -7,6 +7,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Http;
 
 /// <summary>The status page with 500 resources, in a real browser.</summary>
+[Calm]
 public sealed class LargeClusterPageTests
 {
     private const string Names =

@@ -3,6 +3,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Http;
 
 /// <summary>A browser opens six connections to a host, for all of its tabs together.</summary>
+[Calm]
 public sealed class ManyTabsTests
 {
     private const int Tabs = 9;

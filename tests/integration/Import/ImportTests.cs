@@ -223,6 +223,7 @@ public sealed class ImportTests : IDisposable
         Assert.Equal(expected, thrown.Message);
     }
 
+    [Calm]
     [Fact]
     public async Task Heartbeat_AsACommand_WritesTheFileOnceAndTellsWhatIsLeft()
     {
@@ -266,6 +267,7 @@ public sealed class ImportTests : IDisposable
     }
 
     /// <summary>The text was copied from a terminal that showed it in colours.</summary>
+    [Calm]
     [Theory]
     [InlineData("heartbeat", "ha.cf", "--dir", "")]
     [InlineData("keepalived", "lb1.conf", "", "lb1.conf")]

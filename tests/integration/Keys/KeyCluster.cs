@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Drcm.Cli.Connection;
 using Drcm.Integration.Tests.Scripts;
 using Drcm.Integration.Tests.Startup;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
@@ -9,14 +10,11 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Keys;
 
-/// <summary>Three real daemons on loopback addresses, each with its own cm.cfg and auth key file. A silent node counts as dead only after two minutes, so that a
-/// restart on a busy machine is not a death.</summary>
+/// <summary>Three real daemons on loopback addresses, each with its own cm.cfg and auth key file.</summary>
 internal sealed class KeyCluster : IDisposable
 {
     public static readonly string[] Names = ["node-a", "node-b", "node-c"];
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
     private static int _count;
     private readonly Dictionary<string, TemporaryDirectory> _directories = Names.ToDictionary(n => n, _ => new TemporaryDirectory());
     private readonly Dictionary<string, DaemonRun> _runs = [];
@@ -35,9 +33,7 @@ internal sealed class KeyCluster : IDisposable
                 http_port = 0
                 udpport = {port}
                 tcpport = {port}
-                keep_alive_interval_ms = 200
-                dead_node_count = 600
-                election_timeout_ms = 4000
+                {ClusterTiming.Calm.Lines}
                 {nodes}
                 """);
             Directory.CreateDirectory(directory[".auth"], AuthKeyRules.DirectoryMode);
@@ -79,26 +75,22 @@ internal sealed class KeyCluster : IDisposable
 
     public async Task<ClusterStatus> UntilAsync(string node, string what, Func<ClusterStatus, bool> condition, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
-        while (true)
-        {
-            if (limit.IsCancellationRequested || _runs.Values.Any(r => r.HasFailed)) throw new TimeoutException($"{node}: not {what}; the daemons said\n{string.Join("\n==\n", _runs.Select(r => $"{r.Key}\n{r.Value.Text}"))}");
-            try
+        ClusterStatus? status = null;
+        await Wait.UntilAsync(
+            $"{node}: {what}",
+            async limit =>
             {
-                if (await Client(node).StatusAsync(limit.Token) is var status && condition(status)) return status;
-                await Task.Delay(LookInterval, limit.Token);
-            }
-            catch (ControlException)
-            {
-                // The daemon has not started yet, or it was killed.
-                await Task.Delay(LookInterval, CancellationToken.None);
-            }
-            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-            {
-                // The beginning of the loop reports the timeout.
-            }
-        }
+                try
+                {
+                    return condition(status = await Client(node).StatusAsync(limit));
+                }
+                catch (ControlException)
+                {
+                    return false; // The daemon does not listen yet.
+                }
+            },
+            cancellationToken);
+        return status!;
     }
 
     public void Dispose()

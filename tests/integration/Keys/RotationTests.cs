@@ -6,11 +6,12 @@ using Xunit;
 namespace Drcm.Integration.Tests.Keys;
 
 /// <summary>O22 on real daemons: the auth key is replaced, and no node counts as silent meanwhile.</summary>
+[Calm]
 public sealed class RotationTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Fact]
     public async Task Rotate_AFollowerKilledInEveryStep_NobodyIsDownTheLeaderStaysAndTheOldKeyIsRefused()
     {
         using var cluster = new KeyCluster();
@@ -39,7 +40,7 @@ public sealed class RotationTests
     }
 
     /// <summary>The next leader continues at the same step, because the steps are in the log and the key is on every disk.</summary>
-    [LongStory]
+    [Fact]
     public async Task Rotate_TheLeaderKilledInTheMiddle_TheNextOneGoesOn()
     {
         using var cluster = new KeyCluster();

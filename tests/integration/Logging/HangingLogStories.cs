@@ -7,6 +7,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Logging;
 
 /// <summary>A daemon goes on while nothing takes its log: a snapshot has frozen the disk, or the journal hangs.</summary>
+[Calm]
 public sealed class HangingLogStories : IDisposable
 {
     private const int DiskMebibytes = 16;

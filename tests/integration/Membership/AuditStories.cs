@@ -1,22 +1,25 @@
 using System.Text.Json;
 using Drcm.Integration.Tests.Cli;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.Node.AuditTool;
 using Drcm.StateMachine.Cluster;
+using Drcm.TestHosts;
 using Microsoft.Data.Sqlite;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>The audit history of real daemons: it delays no takeover, survives SIGKILL, and can be read without a daemon.</summary>
+[Timed]
 public sealed class AuditStories : IDisposable
 {
-    private readonly LoopbackCluster _cluster = new();
+    private readonly LoopbackCluster _cluster = new() { Timing = ClusterTiming.Loopback };
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     public void Dispose() => _cluster.Dispose();
 
-    [LongStory]
+    [Fact]
     public async Task Audit_StalledDuringATakeoverAndKilled_HasEachEventOnceAndTellsTheStory()
     {
         var text = _cluster.Text([1, 2, 3]);
@@ -74,26 +77,22 @@ public sealed class AuditStories : IDisposable
         return connection;
     }
 
-    private async Task WrittenAsync(int node, long index)
-    {
-        for (var waited = 0; ; waited++)
+    private Task WrittenAsync(int node, long index) => Wait.UntilAsync(
+        $"entry {index} is in the history of n{node}",
+        () =>
         {
-            if (File.Exists(PathOf(node)))
+            if (!File.Exists(PathOf(node))) return false;
+            try
             {
-                try
-                {
-                    using var book = AuditQueries.Open(PathOf(node));
-                    if (book.Applied >= index) return;
-                }
-                catch (Exception e) when (e is SqliteException or Drcm.Node.Audit.AuditDamagedException)
-                {
-                    // The daemon is still creating the file.
-                }
+                using var book = AuditQueries.Open(PathOf(node));
+                return book.Applied >= index;
             }
-            if (waited > 1200) throw new TimeoutException($"entry {index} is not in the history of n{node}:\n{_cluster.SaidBy(node)}");
-            await Task.Delay(50, Test);
-        }
-    }
+            catch (Exception e) when (e is SqliteException or Drcm.Node.Audit.AuditDamagedException)
+            {
+                return false; // The daemon is still creating the file.
+            }
+        },
+        Test, () => Task.FromResult(_cluster.SaidBy(node)));
 
     private string PathOf(int node) => Path.Combine(_cluster.SpoolOf(node), "audit.db");
 

@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.TestHosts;
 using Xunit;
@@ -5,19 +6,23 @@ using Xunit;
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>cm.cfg is edited, copied to the nodes, and read when their daemons restart.</summary>
+[Calm]
 public sealed class EditedFileStories : IDisposable
 {
     /// <summary>These tests restart daemons often. D is long, so that a slow start on a busy machine does not count as a death.</summary>
-    private readonly LoopbackCluster _cluster = new() { Times = "dead_node_count = 100" };
+    private readonly LoopbackCluster _cluster = new();
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     public void Dispose() => _cluster.Dispose();
 
     /// <summary>This is how sites of the DataReel Cluster Manager change their configuration.</summary>
+    [Timed, Full]
     [Fact]
     public async Task FileEditedCopiedAndNodesRestarted_IsInForceAndReachesTheNodeThatWasDown()
     {
+        // A daemon without a majority tries to hand over for a time that follows from D.
+        _cluster.Timing = ClusterTiming.Calm with { DeadCount = 50 };
         var text = _cluster.Text([1, 2, 3]);
         await StartAsync(text, 1, 2, 3);
         var edited = text.Replace("app2", "job2", StringComparison.Ordinal);
@@ -42,7 +47,7 @@ public sealed class EditedFileStories : IDisposable
     }
 
     /// <summary>Nodes that use different ports do not reach each other.</summary>
-    [LongStory]
+    [Fact]
     public async Task PortsEditedAndNodesRestarted_ChangeWhenTheLastNodeKnowsThem()
     {
         var text = _cluster.Text([1, 2, 3]);

@@ -7,6 +7,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>An application that every node lists as its own.</summary>
+[Calm]
 public sealed class EverywhereStories : IDisposable
 {
     private readonly LoopbackCluster _cluster = new() { HttpPort = FreePort.Next() };

@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
 using Xunit;
@@ -5,9 +6,10 @@ using Xunit;
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>An application that <c>keep_applications</c> leaves running while drcm is stopped on its node.</summary>
+[Timed]
 public sealed class KeptStories : IDisposable
 {
-    private readonly LoopbackCluster _cluster = new();
+    private readonly LoopbackCluster _cluster = new() { Timing = ClusterTiming.Loopback };
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 

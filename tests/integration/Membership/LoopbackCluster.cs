@@ -4,6 +4,7 @@ using Drcm.Cli.Connection;
 using Drcm.Integration.Tests.Cli;
 using Drcm.Integration.Tests.Scripts;
 using Drcm.Integration.Tests.Startup;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
@@ -11,12 +12,9 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Membership;
 
-/// <summary>Real daemons on loopback addresses, each with files of its own. An application only creates a file that names its node, so that two owners would be noticed. Times are
-/// long, so that no node looks dead while a build runs beside the tests.</summary>
+/// <summary>Real daemons on loopback addresses, each with files of its own. An application only creates a file that names its node, so that two owners would be noticed.</summary>
 internal sealed class LoopbackCluster : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
     private static int _count;
 
     private readonly TemporaryDirectory _shared = new();
@@ -29,8 +27,8 @@ internal sealed class LoopbackCluster : IDisposable
 
     public LoopbackCluster() => Directory.CreateDirectory(Running);
 
-    /// <summary>Lines of [CM_SERVER]: the time until a silent node counts as dead, and the time without heartbeats of the leader until an election.</summary>
-    public string Times { get; init; } = "dead_node_count = 20";
+    /// <summary>Applies to each <see cref="Text"/> from then on.</summary>
+    public ClusterTiming Timing { get; set; } = ClusterTiming.Calm;
 
     /// <summary>Port of the HTTP servers; 0: no HTTP.</summary>
     public int HttpPort { get; init; }
@@ -52,7 +50,7 @@ internal sealed class LoopbackCluster : IDisposable
     public string Text(IReadOnlyList<int> nodes, Func<int, string>? more = null, int witness = 0)
     {
         var own = nodes.Where(n => n != witness).ToArray();
-        var text = new StringBuilder($"[CM_SERVER]\nudpport = {_port}\ntcpport = {_port}\nhttp_port = {HttpPort}\nkeep_alive_interval_ms = 200\n{Times}\ninitdead = 20\n");
+        var text = new StringBuilder($"[CM_SERVER]\nudpport = {_port}\ntcpport = {_port}\nhttp_port = {HttpPort}\n{Timing.Lines}\ninitdead = 20\n");
         text.Append("[CM_APPLICATIONS]\n");
         foreach (var n in own)
             text.Append(CultureInfo.InvariantCulture, $"app{n}, {Me.User}:{Me.Group}, touch {Running}/app{n}.$DRCM_NODE, rm -f {Running}/app{n}.$DRCM_NODE, test -e {Running}/app{n}.$DRCM_NODE\n");
@@ -100,6 +98,9 @@ internal sealed class LoopbackCluster : IDisposable
     /// <summary>Waits until the daemon ends by itself, and returns its exit status.</summary>
     public Task<int> ExitAsync(int node, CancellationToken cancellationToken) => _runs[node].ExitAsync(cancellationToken);
 
+    /// <inheritdoc cref="DaemonRun.ExpectEnd"/>
+    public void ExpectEnd(int node) => _runs[node].ExpectEnd();
+
     public Task<int> TerminateAsync(int node, CancellationToken cancellationToken) => _runs[node].TerminateAsync(cancellationToken);
 
     public Task SignalAsync(int node, string name, CancellationToken cancellationToken) => _runs[node].SignalAsync(name, cancellationToken);
@@ -131,23 +132,28 @@ internal sealed class LoopbackCluster : IDisposable
     /// <summary>Waits until the status of one daemon fulfils the condition.</summary>
     public async Task<ClusterStatus> UntilAsync(int asked, string what, Func<ClusterStatus, bool> holds, CancellationToken cancellationToken)
     {
-        var started = TimeProvider.System.GetTimestamp();
         ClusterStatus? last = null;
-        while (TimeProvider.System.GetElapsedTime(started) < Patience && !_runs.Values.Any(r => r.HasFailed) && last?.Slots.Any(HasFailedEverywhere) != true)
-        {
-            try
+        await Wait.UntilAsync(
+            what,
+            async limit =>
             {
-                last = await Control(asked).StatusAsync(cancellationToken);
+                try
+                {
+                    last = await Control(asked).StatusAsync(limit);
+                }
+                catch (ControlException)
+                {
+                    return false; // The daemon does not listen yet.
+                }
                 Compare(asked, last);
-                if (holds(last)) return last;
-            }
-            catch (ControlException)
-            {
-                // The daemon does not listen yet.
-            }
-            await Task.Delay(Pace, cancellationToken);
-        }
-        throw new TimeoutException($"{what}: not on {Name(asked)}'s word: {Describe(last)}\n{string.Join('\n', _runs.Select(r => $"--- {Name(r.Key)}\n{Tail(r.Value.Text)}"))}");
+                if (holds(last)) return true;
+                return last.Slots.Any(HasFailedEverywhere) ? throw new InvalidOperationException($"{what}: {await TellAsync()}") : false;
+            },
+            cancellationToken, TellAsync);
+        return last!;
+
+        Task<string> TellAsync() => Task.FromResult(
+            $"not on {Name(asked)}'s word: {Describe(last)}\n{string.Join('\n', _runs.Select(r => $"--- {Name(r.Key)}\n{Tail(r.Value.Text)}"))}");
     }
 
     /// <summary>Waits until every running daemon has applied the same index, and checks that their states are equal.</summary>
@@ -167,24 +173,11 @@ internal sealed class LoopbackCluster : IDisposable
     }
 
     /// <summary>Reads the events of one daemon from the first one until this event arrives. A state that lasts only for a moment could be missed in the status.</summary>
-    public async Task UntilEventAsync(int asked, string name, int? about, CancellationToken cancellationToken)
-    {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(Patience);
-        var all = new ControlRequest(ControlProtocol.Version, ControlProtocol.Events) { Follow = true };
-        try
-        {
-            await foreach (var line in Control(asked).EventsAsync(all, patience.Token))
-            {
-                if (line.Event == name && (about is not { } node || line.Node == Name(node))) return;
-            }
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            // The exception below reports the timeout.
-        }
-        throw new TimeoutException($"{name}{(about is { } of ? $" of {Name(of)}" : "")}: not among the events of {Name(asked)}\n{Tail(_runs[asked].Text)}");
-    }
+    public Task UntilEventAsync(int asked, string name, int? about, CancellationToken cancellationToken) => Wait.ForAsync(
+        $"{name}{(about is { } of ? $" of {Name(of)}" : "")} is among the events of {Name(asked)}",
+        async limit => await Control(asked).EventsAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.Events) { Follow = true }, limit)
+            .FirstAsync(line => line.Event == name && (about is not { } node || line.Node == Name(node)), limit),
+        cancellationToken, () => Task.FromResult(Tail(_runs[asked].Text)));
 
     /// <summary>Waits until every application runs at home, and these nodes vote.</summary>
     public Task<ClusterStatus> UntilAtHomeAsync(int asked, int[] voters, CancellationToken cancellationToken) => UntilAsync(

@@ -1,25 +1,26 @@
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>A cluster of twelve daemons, of which only five vote.</summary>
+[Timed, Full]
 public sealed class ManyNodesStories : IDisposable
 {
     private static readonly int[] All = [.. Enumerable.Range(1, 12)];
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(200);
 
     /// <summary>With twelve processes on a few cores, each may stall for longer than with three.</summary>
-    private readonly LoopbackCluster _cluster = new() { Times = "dead_node_count = 40\nelection_timeout_ms = 3000" };
+    private readonly LoopbackCluster _cluster = new() { Timing = new ClusterTiming(200, 40, 3000) };
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     public void Dispose() => _cluster.Dispose();
 
     /// <summary>The first five nodes of the file vote, the other seven are learners. A voter dies for good; a learner dies and comes back.</summary>
-    [LongStory]
+    [Fact]
     public async Task TwelveNodes_AVoterDiesAndALearnerRestarts_TakenOverAndAllHaveTheSameState()
     {
         var text = _cluster.Text(All);
@@ -46,18 +47,18 @@ public sealed class ManyNodesStories : IDisposable
     private async Task AgreeAsync(int[] nodes)
     {
         Dictionary<long, string> digests = [];
-        var started = TimeProvider.System.GetTimestamp();
-        while (TimeProvider.System.GetElapsedTime(started) < Patience)
-        {
-            var seen = await Task.WhenAll(nodes.Select(n => _cluster.Control(n).StatusAsync(Test)));
-            foreach (var cluster in seen.Select(s => s.Cluster))
+        await Wait.UntilAsync(
+            $"all of {nodes.Length} nodes have read equally far",
+            async limit =>
             {
-                digests.TryAdd(cluster.Applied, cluster.StateDigest);
-                Assert.True(digests[cluster.Applied] == cluster.StateDigest, $"{cluster.Node} has another state than another node at entry {cluster.Applied}");
-            }
-            if (seen.Select(s => s.Cluster.Applied).Distinct().Count() == 1) return;
-            await Task.Delay(Pace, Test);
-        }
-        Assert.Fail($"not all of {nodes.Length} nodes have read equally far within {Patience.TotalMinutes:0} minutes");
+                var seen = await Task.WhenAll(nodes.Select(n => _cluster.Control(n).StatusAsync(limit)));
+                foreach (var cluster in seen.Select(s => s.Cluster))
+                {
+                    digests.TryAdd(cluster.Applied, cluster.StateDigest);
+                    Assert.True(digests[cluster.Applied] == cluster.StateDigest, $"{cluster.Node} has another state than another node at entry {cluster.Applied}");
+                }
+                return seen.Select(s => s.Cluster.Applied).Distinct().Count() == 1;
+            },
+            Test);
     }
 }

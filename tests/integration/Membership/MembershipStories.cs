@@ -3,6 +3,7 @@ using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
 using Drcm.Integration.Tests.Cli;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -11,6 +12,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>What an operator does to a running cluster, on real daemons (O11, O12, O14).</summary>
+[Calm]
 public sealed class MembershipStories : IDisposable
 {
     private readonly LoopbackCluster _cluster = new();
@@ -42,7 +44,7 @@ public sealed class MembershipStories : IDisposable
         Assert.Equal("n4", _cluster.RunnerOf("app4"));
     }
 
-    [LongStory]
+    [Fact]
     public async Task Apply_NodeGoneAndBack_ItStopsWhatItHasThenServesAgainAlsoAfterARestart()
     {
         await StartAsync(_cluster.Text([1, 2, 3, 4]), 1, 2, 3, 4);
@@ -82,7 +84,7 @@ public sealed class MembershipStories : IDisposable
         Assert.Contains("nothing was changed", applied.Errors, StringComparison.Ordinal);
     }
 
-    [LongStory]
+    [Fact]
     public async Task Apply_NobodyLeads_ExitsWithThree()
     {
         var text = _cluster.Text([1, 2, 3]);
@@ -112,9 +114,11 @@ public sealed class MembershipStories : IDisposable
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
     }
 
-    [LongStory]
+    [Timed]
+    [Fact]
     public async Task WipedVoter_JoinsAnewAndVotesAgain()
     {
+        _cluster.Timing = ClusterTiming.Loopback;
         var text = _cluster.Text([1, 2, 3]);
         await StartAsync(text, 1, 2, 3);
         _cluster.Kill(3);
@@ -129,7 +133,7 @@ public sealed class MembershipStories : IDisposable
 
     /// <summary>n3 is a member of the log from the beginning, but it cannot start with the list of that time any more. The same happens to a node that loses its spool before the
     /// first configuration is in the log.</summary>
-    [LongStory]
+    [Fact]
     public async Task Start_VoterThatComesAfterTheMembersChanged_KeepsTheLogToo()
     {
         var text = _cluster.Text([1, 2, 3]);
@@ -149,9 +153,11 @@ public sealed class MembershipStories : IDisposable
     }
 
     /// <summary>n1 has a log without entries, because n2 and n3 lost their spools before the first configuration. Such a log cannot commit anything.</summary>
+    [Timed]
     [Fact]
     public async Task Start_AMajorityLostItsSpoolBeforeTheFirstConfiguration_TheClusterStartsByItself()
     {
+        _cluster.Timing = ClusterTiming.Loopback;
         var text = _cluster.Text([1, 2, 3]);
         _cluster.Start(1, text);
         await _cluster.UntilSaidAsync(1, "it waits for a majority", Test);
@@ -166,9 +172,11 @@ public sealed class MembershipStories : IDisposable
         foreach (var node in new[] { 1, 2, 3 }) await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test);
     }
 
+    [Timed]
     [Fact]
     public async Task Witness_VotesAndRunsNothing()
     {
+        _cluster.Timing = ClusterTiming.Loopback;
         var text = _cluster.Text([1, 2, 3], witness: 3);
         await StartAsync(text, 1, 2, 3);
 
@@ -180,7 +188,7 @@ public sealed class MembershipStories : IDisposable
     }
 
     /// <summary>A witness has no guard, because it runs nothing that could outlive a lease. It gets a guard as soon as it may run resources.</summary>
-    [LongStory]
+    [Fact]
     public async Task Apply_WitnessBecomesANode_ItIsGuardedAndServes()
     {
         await StartAsync(_cluster.Text([1, 2, 3], witness: 3), 1, 2, 3);

@@ -1,10 +1,12 @@
 using Drcm.Integration.Tests.Cli;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>Commands of an operator, sent to real daemons. Each daemon forwards them to the leader.</summary>
+[Calm]
 public sealed class OperatorStories : IDisposable
 {
     private readonly LoopbackCluster _cluster = new();
@@ -13,9 +15,11 @@ public sealed class OperatorStories : IDisposable
 
     public void Dispose() => _cluster.Dispose();
 
+    [Timed]
     [Fact]
     public async Task ConfirmDown_ExclusiveApplicationOfADeadNode_RefusedWhileItIsUpThenTakenOver()
     {
+        _cluster.Timing = ClusterTiming.Loopback;
         await StartAsync(_cluster.Text([1, 2, 3]) + "[CM_OPTIONS]\napplication:app3, exclusive=yes\n");
 
         var early = await _cluster.RunAsync(1, ["node", "confirm-down", "n3", "--yes"], Test);
@@ -36,7 +40,7 @@ public sealed class OperatorStories : IDisposable
         Assert.Contains("\"actor\":\"operator:", events.Output, StringComparison.Ordinal);
     }
 
-    [LongStory]
+    [Fact]
     public async Task MoveStandbyMaintenance_ThroughAnyNode_HappenAndAreRefusedWordForWord()
     {
         await StartAsync(_cluster.Text([1, 2, 3]));
@@ -60,9 +64,11 @@ public sealed class OperatorStories : IDisposable
     }
 
     /// <summary>The answer names the node that has not heard the dead one.</summary>
+    [Timed]
     [Fact]
     public async Task Why_AskedOnAFollower_IsAnsweredByTheLeader()
     {
+        _cluster.Timing = ClusterTiming.Loopback;
         await StartAsync(_cluster.Text([1, 2, 3]));
         _cluster.Kill(3);
         var seen = await _cluster.UntilAsync(1, "n3 is down", s => s.Nodes[2].Status == NodeStatus.Down && s.Cluster.Leader is not null, Test);

@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Events;
@@ -6,17 +7,18 @@ using Xunit;
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>The spool of one of three daemons is on a disk that refuses writes. The node reports this and hands its slots over, and its daemon continues.</summary>
+[Timed]
 public sealed class OwnTroubleStories : IDisposable
 {
     private const int DiskMebibytes = 40;
 
-    private readonly LoopbackCluster _cluster = new();
+    private readonly LoopbackCluster _cluster = new() { Timing = ClusterTiming.Loopback };
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     public void Dispose() => _cluster.Dispose();
 
-    [LongStory]
+    [Fact]
     public async Task Spool_IsFull_SlotsAreHandedOverInOrderAndComeBackWhenThereIsRoom()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
@@ -40,6 +42,7 @@ public sealed class OwnTroubleStories : IDisposable
     }
 
     /// <summary>A flush may take seconds while a database writes. The daemon goes on meanwhile: otherwise the death of one node would take others with it.</summary>
+    [Full]
     [Fact]
     public async Task Spool_Hangs_WhenAnotherNodeDies_TheDaemonKeepsItsLease()
     {

@@ -1,16 +1,19 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary>Small sites with ordinary services, run by real daemons.</summary>
+[Calm]
 public sealed class SiteStories : IDisposable
 {
-    private readonly LoopbackCluster _cluster = new() { Times = "dead_node_count = 100" };
+    private readonly LoopbackCluster _cluster = new();
 
     private readonly StandIns _host = new();
 
@@ -67,9 +70,11 @@ public sealed class SiteStories : IDisposable
     }
 
     /// <summary>Somebody works on the database. Meanwhile, the web server on the same node crashes, and then the whole node.</summary>
+    [Timed]
     [Fact]
     public async Task MaintenanceOfAPart_ItIsLeftAlone_EverythingElseIsRepairedAndMoves()
     {
+        _cluster.Timing = ClusterTiming.Loopback;
         await StartAsync(
             $"[CM_SERVICES]\ndb, db, {_host.Script}\nweb, web, {_host.Script}\n", "node_services = db, web\n", "node_backup_services = n1:db, n1:web\n");
         await DoneAsync("maintenance", "on", "db");
@@ -147,7 +152,7 @@ public sealed class SiteStories : IDisposable
 
     private static async Task<string> UntilWrittenAsync(string path)
     {
-        while (!File.Exists(path) || (await File.ReadAllTextAsync(path, Test)).Length == 0) await Task.Delay(20, Test);
+        await Wait.UntilAsync(() => new FileInfo(path) is { Exists: true, Length: > 0 }, Test);
         return (await File.ReadAllTextAsync(path, Test)).Trim();
     }
 
@@ -209,6 +214,6 @@ public sealed class SiteStories : IDisposable
         const string checks = "services_check = 1\nfilesystems_check = 1\napplications_check = 1\n";
         var nodes = new[] { checks + first, checks + second, "witness = 1\n" }
             .Select((lines, i) => $"[CM_NODE]\nnodename = n{i + 1}\nhostname = n{i + 1}\nkeep_alive_ip = {_cluster.Address(i + 1)}\n{lines}");
-        return $"[CM_SERVER]\nudpport = {port}\ntcpport = {port}\nhttp_port = 0\nkeep_alive_interval_ms = 200\n{_cluster.Times}\ninitdead = 20\n{rows}{string.Concat(nodes)}";
+        return $"[CM_SERVER]\nudpport = {port}\ntcpport = {port}\nhttp_port = 0\n{_cluster.Timing.Lines}\ninitdead = 20\n{rows}{string.Concat(nodes)}";
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Drcm.Integration.Tests.Scripts;
+using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Metrics;
 
@@ -8,7 +9,6 @@ namespace Drcm.Integration.Tests.Metrics;
 internal sealed class PrometheusServer : IDisposable
 {
     private const string Program = "/usr/bin/prometheus";
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
 
     private readonly TemporaryDirectory _files = new();
     private readonly Process _process;
@@ -60,21 +60,20 @@ internal sealed class PrometheusServer : IDisposable
     }
 
     /// <summary>Waits until the expression has a result.</summary>
-    public async Task UntilAsync(string expression, CancellationToken cancellationToken)
-    {
-        while (true)
+    public Task UntilAsync(string expression, CancellationToken cancellationToken) => Wait.UntilAsync(
+        expression,
+        async limit =>
         {
             try
             {
-                if ((await QueryAsync(expression, cancellationToken)).GetArrayLength() > 0) return;
+                return (await QueryAsync(expression, limit)).GetArrayLength() > 0;
             }
             catch (HttpRequestException) when (!_process.HasExited)
             {
-                // Prometheus does not listen yet.
+                return false; // Prometheus does not listen yet.
             }
-            await Task.Delay(Pace, cancellationToken);
-        }
-    }
+        },
+        cancellationToken);
 
     public void Dispose()
     {

@@ -12,6 +12,7 @@ namespace Drcm.Integration.Tests.Metrics;
 
 /// <summary>What monitoring shows of real daemons while one of them dies and comes back, and when the majority is gone: rules, alerts, dashboard, health and the status page. No
 /// expression may fail, and none may be empty where a value is expected.</summary>
+[Calm]
 public sealed partial class PrometheusTests
 {
     /// <summary>A scrape that never comes must not hang the tests.</summary>
@@ -22,11 +23,12 @@ public sealed partial class PrometheusTests
 
     private static CancellationToken Ended => TestContext.Current.CancellationToken;
 
-    [LongStory(Timeout = LimitMs)]
+    [Timed]
+    [Fact(Timeout = LimitMs)]
     public async Task EveryExpression_AfterATakeover_HasAResult()
     {
         if (!PrometheusServer.IsInstalled) Assert.Skip("needs prometheus (apt-get install prometheus)");
-        using var cluster = new LoopbackCluster { HttpPort = FreePort.Next() };
+        using var cluster = new LoopbackCluster { HttpPort = FreePort.Next(), Timing = ClusterTiming.Loopback };
         using var prometheus = new PrometheusServer(
             $"{cluster.Address(250)}:{FreePort.Next()}", Path.Combine(Ops, "prometheus"), Enumerable.Range(1, 3).Select(n => (LoopbackCluster.Name(n), HttpOf(cluster, n))));
 
@@ -96,15 +98,14 @@ public sealed partial class PrometheusTests
         await StatusPageStory.SeeEndAsync(page, HttpOf(cluster, 2), Ended);
     }
 
-    private static async Task UntilReadyAsync(HttpClient client, HttpStatusCode code, string words)
-    {
-        while (true)
+    private static Task UntilReadyAsync(HttpClient client, HttpStatusCode code, string words) => Wait.UntilAsync(
+        $"/readyz answers {code}: {words}",
+        async limit =>
         {
-            using var ready = await client.GetAsync(new Uri("/readyz", UriKind.Relative), Ended);
-            if (ready.StatusCode == code && (await ready.Content.ReadAsStringAsync(Ended)).Contains(words, StringComparison.Ordinal)) return;
-            await Task.Delay(100, Ended);
-        }
-    }
+            using var ready = await client.GetAsync(new Uri("/readyz", UriKind.Relative), limit);
+            return ready.StatusCode == code && (await ready.Content.ReadAsStringAsync(limit)).Contains(words, StringComparison.Ordinal);
+        },
+        Ended);
 
     /// <summary>Seen by <see cref="Stories.PostgresStories"/>, which has one.</summary>
     private static bool IsOfDatabase(string expression) => expression.Contains("drcm_database_", StringComparison.Ordinal);

@@ -8,12 +8,11 @@ using Xunit;
 namespace Drcm.Integration.Tests.Monitoring;
 
 /// <summary>What monitoring, the page and the history show of real daemons with a group.</summary>
+[Calm]
 public sealed class MonitoredClusterTests
 {
     /// <summary>A value that never comes must not hang the tests.</summary>
     private const int LimitMs = 300_000;
-
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
 
     private static CancellationToken Ended => TestContext.Current.CancellationToken;
 
@@ -60,25 +59,20 @@ public sealed class MonitoredClusterTests
             StringComparison.Ordinal)
         .Replace("nodename = n2\n", "nodename = n2\nnode_backup_groups = n1:shop\n", StringComparison.Ordinal);
 
-    private static async Task UntilScrapedAsync(HttpClient client, string line)
-    {
-        var metrics = new Uri("/metrics", UriKind.Relative);
-        while (!(await client.GetStringAsync(metrics, Ended)).Contains($"\n{line}", StringComparison.Ordinal))
-            await Task.Delay(Pace, Ended);
-    }
+    private static Task UntilScrapedAsync(HttpClient client, string line) => Wait.UntilAsync(
+        $"the metrics have {line}",
+        async limit => (await client.GetStringAsync(new Uri("/metrics", UriKind.Relative), limit)).Contains($"\n{line}", StringComparison.Ordinal), Ended);
 
-    /// <summary>Waits until the history of the node has a repair of the group, with its end.</summary>
-    private static async Task UntilRepairAsync(LoopbackCluster cluster, int node)
-    {
-        while (true)
+    private static Task UntilRepairAsync(LoopbackCluster cluster, int node) => Wait.UntilAsync(
+        "the history of the node has a repair of the group, with its end",
+        async limit =>
         {
-            var report = await cluster.RunAsync(node, ["audit", "--outages", "--json"], Ended);
+            var report = await cluster.RunAsync(node, ["audit", "--outages", "--json"], limit);
             Assert.True(report.Exit == 0, report.Errors);
             var groups = JsonNode.Parse(report.Output)!["groups"]!.AsArray();
-            if (groups.Any(o => $"{o!["cause"]}" == "repair" && (bool)o["is_exact"]! && o["until"] is not null)) return;
-            await Task.Delay(Pace, Ended);
-        }
-    }
+            return groups.Any(o => $"{o!["cause"]}" == "repair" && (bool)o["is_exact"]! && o["until"] is not null);
+        },
+        Ended);
 
     private static async Task SeePlansAsync(LoopbackCluster cluster, Uri address)
     {

@@ -41,6 +41,7 @@ public sealed class DescriptorTests : IDisposable
     [MemberData(nameof(Names))]
     public void Dispose_Twice_LeavesOthersFilesOpen(string owner) => DisposeTwice(Owners[owner](_directory));
 
+    [Calm]
     [Fact]
     public async Task Dispose_PacketSocketTwice_LeavesOthersFilesOpen()
     {

@@ -1,4 +1,5 @@
 using Drcm.Chaos.Databases;
+using Drcm.Integration.Tests.Stories.Clusters;
 
 namespace Drcm.Integration.Tests.Ocf;
 
@@ -59,6 +60,7 @@ internal static class AgentSite
     public static string Configuration => $"""
         [CM_SERVER]
         http_port = 0
+        {ClusterTiming.Calm.Lines}
         [CM_IPADDRS]
         web, 10.88.0.101, 24, eth0, ocf:heartbeat:IPaddr2
         [CM_FILESYSTEMS]

@@ -15,6 +15,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Ocf;
 
 /// <summary>How the daemon and its guard interpret the results of agents.</summary>
+[Calm]
 public sealed class OcfActionTests : IDisposable
 {
     private readonly ActionBench _bench = new();

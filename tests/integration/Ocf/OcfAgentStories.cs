@@ -7,7 +7,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Ocf;
 
 /// <summary>Agents of the package resource-agents, unchanged, under a real daemon on a host of its own.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class OcfAgentStories
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -17,7 +17,7 @@ public sealed class OcfAgentStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         Assert.SkipUnless(AgentSite.WhyUnavailable.Length == 0, AgentSite.WhyUnavailable);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, AgentSite.Configuration, _ => { }, Test, hosts: 1, site: AgentSite.Prepare);
+        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, AgentSite.Configuration, _ => { }, Test, hosts: 1, site: AgentSite.Prepare);
         var (daemon, host) = (cluster.Daemons[0], cluster.Network.Hosts[0]);
 
         await cluster.UntilAllAsync("every agent has started", s => s.Slots.Length == 13 && s.Slots.All(slot => slot.Phase == SlotPhase.Started), Test);

@@ -6,6 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Original;
 
 /// <summary>drcm under the name drcm_server, as a process.</summary>
+[Calm]
 public sealed class ServerProgramTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("drcm-test-").FullName;

@@ -6,6 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Packaging;
 
 /// <summary>The units, the AppArmor profiles and docs/confinement.md agree.</summary>
+[Calm]
 public sealed class ConfinementTests
 {
     private const string Analyze = "/usr/bin/systemd-analyze";

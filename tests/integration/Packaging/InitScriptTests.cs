@@ -8,6 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Packaging;
 
 /// <summary>The init script with a real daemon, its paths moved below a directory of the test.</summary>
+[Calm]
 public sealed class InitScriptTests : IDisposable
 {
     private readonly StartupDirectory _directory = new();

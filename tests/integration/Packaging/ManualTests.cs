@@ -57,6 +57,7 @@ public sealed partial class ManualTests
     }
 
     /// <summary>If man is installed, it reads the pages without warnings.</summary>
+    [Calm]
     [Fact]
     public async Task Pages_ReadByMan_WithoutAWarning()
     {

@@ -6,6 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Packaging;
 
 /// <summary>The machine code of the packaged programs.</summary>
+[Calm]
 public sealed class NativeCodeTests
 {
     private const byte LongJump = 0xE9, ShortJump = 0xEB, PopFramePointer = 0x5D;

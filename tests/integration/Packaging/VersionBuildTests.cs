@@ -3,6 +3,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Packaging;
 
 /// <summary>The version with git and make. Stand-ins replace the compiler and the builder of packages.</summary>
+[Calm]
 public sealed class VersionBuildTests : IDisposable
 {
     private readonly SourceTree _tree = new();

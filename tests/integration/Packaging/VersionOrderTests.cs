@@ -5,6 +5,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Packaging;
 
 /// <summary>dpkg and rpm take the package of a later commit for an upgrade. Both kinds of packages have the same version.</summary>
+[Calm]
 public sealed class VersionOrderTests : IDisposable
 {
     private readonly SourceTree _tree = new();

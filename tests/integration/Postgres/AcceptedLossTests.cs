@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class AcceptedLossTests
 {
     private const string Rows = "select string_agg(i::text, ' ' order by i) from t";

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class CopySitesTests
 {
     private static readonly NodeId Self = new("n1");

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class CopySlotsTests
 {
     private const string Copy = $"n2_0123abcd{CopyName.WithSlot}";

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class DatabaseServerTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -6,6 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Postgres;
 
 /// <summary>A database begins with the PostgreSQL that a node has, and the others copy it over the network.</summary>
+[Calm]
 public sealed class FirstCopyTests : IAsyncDisposable
 {
     private const string Rows = "select string_agg(i::text, ' ' order by i) from t";

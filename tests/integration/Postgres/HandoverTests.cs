@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class HandoverTests
 {
     private const int Rounds = 4;

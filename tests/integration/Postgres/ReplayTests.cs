@@ -4,6 +4,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Postgres;
 
 /// <summary>What a standby reports for people and for clients that read from it.</summary>
+[Calm]
 public sealed class ReplayTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class ReturnTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -5,6 +5,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Postgres;
 
 /// <summary>A copy that is rewound while the primary writes needs WAL from there before it accepts a session.</summary>
+[Calm]
 public sealed class RewoundCopyTests
 {
     private const string TakeAllSlots = """

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class SettingFaultsTests
 {
     private const string Own = "192.0.2.1";

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class StandbyPromotionTests
 {
     /// <summary>Without the end of that query, PostgreSQL would wait for max_standby_streaming_delay first.</summary>

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class StandbySilenceTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

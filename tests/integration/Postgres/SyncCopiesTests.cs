@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class SyncCopiesTests
 {
     private const string Insert = "insert into t values (1)";

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class TakeoverTests
 {
     private const int Rounds = 3;

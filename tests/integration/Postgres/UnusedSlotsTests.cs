@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
+[Calm]
 public sealed class UnusedSlotsTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

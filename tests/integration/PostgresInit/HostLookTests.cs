@@ -9,6 +9,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.PostgresInit;
 
 /// <summary>What would keep a node from copying a database is said before anything changes.</summary>
+[Calm]
 public sealed class HostLookTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

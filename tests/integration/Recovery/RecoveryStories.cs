@@ -1,24 +1,23 @@
+using Drcm.Integration.Tests.Stories;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
-using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Recovery;
 
 /// <summary>Three real daemons on three hosts. Two hosts are lost for good, the third one continues, and the two return together with their old disks and the old key.</summary>
+[Timed]
 public sealed class RecoveryStories
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Fact]
     public async Task TwoOfThreeLost_ThirdContinues_ReturnedHostsReleaseEverythingAndJoinWithEmptySpools()
     {
-        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, ClusterConfiguration.Text(ClusterTiming.Story), _ => { }, Test);
-        await cluster.BeHealthyAsync(Test);
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var (first, second, last) = (cluster.Daemons[0], cluster.Daemons[1], cluster.Daemons[2]);
         using var observer = cluster.Observe();
         var early = await last.Control.RecoveryAsync(Test);
@@ -26,7 +25,8 @@ public sealed class RecoveryStories
 
         await first.PowerOffAsync(Test);
         await second.PowerOffAsync(Test);
-        var plan = await cluster.WithinPatienceAsync("node3 has given the others up", PlanAsync, Test);
+        var plan = early;
+        await cluster.UntilAsync("node3 has given the others up", async ct => (plan = await last.Control.RecoveryAsync(ct)).WhyNot == "", Test);
         Assert.Equal(["node1", "node2"], plan.Missing.Select(m => m.Node));
         Assert.Contains("ip:front1@node1", plan.Starts);
         var recovered = await last.Control.CommandAsync(
@@ -35,11 +35,9 @@ public sealed class RecoveryStories
         await cluster.UntilAsync(last, "node3 runs everything", s => s.Cluster.HasQuorum && s.Slots.All(slot => slot.Phase == SlotPhase.Started && slot.Owner == "node3"), Test);
         Assert.Contains(await ClusterOfHosts.EventsAsync(last, Test), e => e.Event == "cluster.recovered" && e.Reason.Contains("the rack burnt", StringComparison.Ordinal));
         await last.Control.RotateKeyAsync(Test);
-        await cluster.WithinPatienceAsync("the key is rotated", async ct =>
-        {
-            while ((await last.Control.KeyProgressAsync(ct)).Step != KeyStep.Done || (await last.Control.StatusAsync(ct)).Key!.Fingerprint == Fingerprint(first)) await Task.Delay(50, ct);
-            return true;
-        }, Test);
+        await cluster.UntilAsync(
+            "the key is rotated",
+            async ct => (await last.Control.KeyProgressAsync(ct)).Step == KeyStep.Done && (await last.Control.StatusAsync(ct)).Key!.Fingerprint != Fingerprint(first), Test);
 
         foreach (var daemon in new[] { first, second })
         {
@@ -70,15 +68,6 @@ public sealed class RecoveryStories
         await cluster.UntilAsync(
             first, "node1 is back with its own resources", s => s.Nodes[0] is { Status: NodeStatus.Up, IsVoter: true } && s.Slots.Where(slot => slot.Home == "node1").All(slot => slot is { Phase: SlotPhase.Started, Owner: "node1" }), Test);
         Assert.Equal(0, observer.DoubleSamples);
-
-        async Task<RecoveryPlan> PlanAsync(CancellationToken cancellationToken)
-        {
-            while (true)
-            {
-                if (await last.Control.RecoveryAsync(cancellationToken) is { WhyNot: "" } possible) return possible;
-                await Task.Delay(50, cancellationToken);
-            }
-        }
     }
 
     private static string Fingerprint(HostDaemon daemon) =>

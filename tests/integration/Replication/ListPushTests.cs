@@ -10,6 +10,7 @@ using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.TestHosts;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -107,7 +108,7 @@ public sealed class ListPushTests : IDisposable
 
         var before = _looks;
         var jobs = _replicator.HandOverAsync(Stop(Jobs, 6), Test);
-        while (!jobs.IsCompleted && Volatile.Read(ref _looks) < before + 4) await Task.Delay(1, Test);
+        await Wait.UntilAsync(() => jobs.IsCompleted || Volatile.Read(ref _looks) >= before + 4, Test);
         Assert.False(jobs.IsCompleted || File.Exists(_directory["pushed"]), "pushed while the address was still there");
         await _replicator.HandOverAsync(Stop(Web, 7), Test);
         await jobs;

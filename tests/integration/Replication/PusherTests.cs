@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Replication;
 
+[Calm]
 public sealed class PusherTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

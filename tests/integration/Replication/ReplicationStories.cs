@@ -8,6 +8,7 @@ namespace Drcm.Integration.Tests.Replication;
 
 /// <summary>Real daemons with real rsync over real sshd. The owner pushes, its host is lost during a push, the new owner pushes back, and the resources return home. One
 /// replication is a row of cm.cfg, the other one a list of the scripts that cron runs.</summary>
+[Timed]
 public sealed class ReplicationStories
 {
     private const string Directory = "/var/sites";
@@ -45,7 +46,7 @@ public sealed class ReplicationStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Fact]
     public async Task OwnerDiesInThePush_BackupTakesOver_ItsWritesGoBackBeforeTheOwnerIsHomeAgain()
     {
         Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
@@ -121,22 +122,9 @@ public sealed class ReplicationStories
 
     private static async Task<string> ListAsync(TestHost host) => (await SyncHost.ShellAsync(host, $"ls {Directory} | xargs", Test)).TrimEnd();
 
-    private static Task UntilAsync(ClusterOfHosts cluster, TestHost host, string shell, Func<string, bool> condition) => cluster.WithinPatienceAsync(
-        $"{host.Name}: {shell}",
-        async limit =>
-        {
-            while (!condition((await host.RunAsync(["bash", "-c", shell], limit)).Output)) await Task.Delay(TimeSpan.FromMilliseconds(50), limit);
-            return true;
-        },
-        Test);
+    private static Task UntilAsync(ClusterOfHosts cluster, TestHost host, string shell, Func<string, bool> condition) =>
+        cluster.UntilAsync($"{host.Name}: {shell}", async limit => condition((await host.RunAsync(["bash", "-c", shell], limit)).Output), Test);
 
-    private static Task UntilEventAsync(ClusterOfHosts cluster, int by, string name, string said) => cluster.WithinPatienceAsync(
-        $"{name}: {said}",
-        async limit =>
-        {
-            while (!(await ClusterOfHosts.EventsAsync(cluster.Daemons[by], limit)).Any(e => e.Event == name && e.Reason.Contains(said, StringComparison.Ordinal)))
-                await Task.Delay(TimeSpan.FromMilliseconds(50), limit);
-            return true;
-        },
-        Test);
+    private static Task UntilEventAsync(ClusterOfHosts cluster, int by, string name, string said) =>
+        cluster.UntilEventAsync(cluster.Daemons[by], $"{name}: {said}", e => e.Event == name && e.Reason.Contains(said, StringComparison.Ordinal), Test);
 }

@@ -5,6 +5,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Replication;
 
 /// <summary>The scripts of <c>file_system_sync</c> with real rsync and sshd on two hosts. A stand-in for drcm gives the cluster's answers, and records its arguments.</summary>
+[Calm]
 public sealed class SyncScriptTests
 {
     private const string Conf = "/etc/drcm/my_cluster_conf";
@@ -12,7 +13,7 @@ public sealed class SyncScriptTests
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Fact]
     public async Task SyncScripts_BothDirectionsAndEverythingThatIsWrong_DocumentedMessagesAndNothingHalfDone()
     {
         Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");

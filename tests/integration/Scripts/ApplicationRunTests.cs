@@ -11,6 +11,7 @@ public sealed class ApplicationRunTests
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
+    [Calm]
     [Fact]
     public async Task RunAsync_AnotherUser_AccountGroupDirectoryAndGroupOfProcessesAreRight()
     {
@@ -32,6 +33,7 @@ public sealed class ApplicationRunTests
 
     /// <summary>A program as in the documentation, with a home directory, several commands of which one fails, and a condition. It works for each action, and its files
     /// belong to the user and the group.</summary>
+    [Calm]
     [Theory]
     [InlineData("start")]
     [InlineData("stop")]

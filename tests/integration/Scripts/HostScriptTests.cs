@@ -4,6 +4,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Scripts;
 
 /// <summary>Scripts that change a host, tested on hosts in namespaces.</summary>
+[Calm]
 public sealed class HostScriptTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

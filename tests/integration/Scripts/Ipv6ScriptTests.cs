@@ -4,6 +4,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Scripts;
 
 /// <summary><c>ipv6addr.sh</c> run as a script, between two hosts.</summary>
+[Calm]
 public sealed class Ipv6ScriptTests(ScriptHost host) : IClassFixture<ScriptHost>
 {
     private const string Script = "ipv6addr.sh";

@@ -153,6 +153,7 @@ public sealed class LockUtilityTests : IDisposable
     }
 
     /// <summary>Runs in its own pid namespace, so that other rsync processes of this machine are not killed.</summary>
+    [Calm]
     [Fact]
     public async Task CleanRsyncProcs_EndsRsyncButNoDaemonAndNobodyElse()
     {

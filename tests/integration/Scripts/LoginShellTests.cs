@@ -1,5 +1,4 @@
 using Drcm.Integration.Tests.Actions;
-using Drcm.Integration.Tests.Stories;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Reconciliation;
@@ -9,7 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Scripts;
 
 /// <summary>Applications of a user with a profile. All tests use the same home directory, so nothing else runs at the same time.</summary>
-[Collection(RealHosts.Name)]
+[Collection(Alone.Name)]
 public sealed class LoginShellTests : IDisposable
 {
     private readonly ActionBench _bench = new();

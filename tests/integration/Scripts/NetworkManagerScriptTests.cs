@@ -3,6 +3,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Scripts;
 
 /// <summary>The scripts for NetworkManager and network-scripts. Stand-ins for <c>nmcli</c> and <c>ifup</c> apply their profile to the interface.</summary>
+[Calm]
 public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<ScriptHost>
 {
     private const string Nmcli = "ipv4addr_nmcli.sh";

@@ -7,6 +7,7 @@ namespace Drcm.Integration.Tests.Scripts;
 
 /// <summary>The script in docs/routed-addresses.md, which tells a provider where an address is. Here, the provider is a
 /// stand-in on the host's loopback.</summary>
+[Calm]
 public sealed class OwnAddressScriptTests(ScriptHost host) : IClassFixture<ScriptHost>
 {
     private const string Address = "203.0.113.50";

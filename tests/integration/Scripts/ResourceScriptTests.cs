@@ -16,6 +16,7 @@ public sealed class ResourceScriptTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
+    [Calm]
     [Fact]
     public async Task Scripts_All_AreCleanForShellcheckAndExecutable()
     {

@@ -1,6 +1,7 @@
 using Drcm.Node.Native;
 using Drcm.Node.Scripts;
 using Drcm.StateMachine.Configuration;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Scripts;
@@ -196,7 +197,7 @@ public sealed class ScriptRunnerTests : IDisposable
         Assert.Contains("started", result.Output, StringComparison.Ordinal);
         Assert.False(ProcessGroups.IsEmpty(group!));
         await File.WriteAllTextAsync(mark, "", Test);
-        while (!File.Exists(mark + ".seen")) await Task.Delay(5, Test);
+        await Wait.UntilAsync(() => File.Exists(mark + ".seen"), Test);
         Assert.True(await ProcessGroups.KillAndWaitEmptyAsync(group!, TimeSpan.Zero, TimeSpan.FromSeconds(10), Test));
     }
 
@@ -215,7 +216,7 @@ public sealed class ScriptRunnerTests : IDisposable
             Assert.StartsWith("pipe:", pipe, StringComparison.Ordinal);
             Assert.DoesNotContain(Directory.EnumerateFiles("/proc/self/fd"), f => new FileInfo(f).LinkTarget == pipe);
             await File.WriteAllTextAsync(go, "", Test);
-            while (!File.Exists(done)) await Task.Delay(5, Test);
+            await Wait.UntilAsync(() => File.Exists(done), Test);
             Assert.Equal("0\n", await File.ReadAllTextAsync(done, Test));
         }
         finally

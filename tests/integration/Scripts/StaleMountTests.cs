@@ -5,6 +5,7 @@ namespace Drcm.Integration.Tests.Scripts;
 
 /// <summary>File systems whose server never answers, simulated by a FUSE file system that answers no request. A process that accesses it hangs, and
 /// no signal ends it. The kernel of the tests has no NFS and no SMB: <c>mount.nfs</c> and <c>mount.cifs</c> are stand-ins that make bind mounts.</summary>
+[Calm]
 public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
 {
     private const string Target = "/run/data";
@@ -86,11 +87,8 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
     {
         Assert.SkipUnless(File.Exists("/dev/fuse"), "needs /dev/fuse");
         var server = await host.First.StartAsync(["bash", "-c", Hang], Test);
-        while (!server.Output.Contains("ready", StringComparison.Ordinal))
-        {
-            Assert.False(server.HasExited, server.Output);
-            await Task.Delay(TimeSpan.FromMilliseconds(5), Test);
-        }
+        await Wait.UntilAsync(() => server.HasExited || server.Output.Contains("ready", StringComparison.Ordinal), Test);
+        Assert.False(server.HasExited, server.Output);
         return server;
     }
 

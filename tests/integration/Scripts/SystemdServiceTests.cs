@@ -5,6 +5,7 @@ namespace Drcm.Integration.Tests.Scripts;
 
 /// <summary><c>service.sh</c> on a host with systemd. A stand-in for <c>systemctl</c> knows the units <c>web</c>, <c>lost</c>, whose program is missing, and <c>sql</c>,
 /// which only stands for <c>sql@main</c>.</summary>
+[Calm]
 public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptHost>
 {
     internal const string Systemctl = """

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Solo;
 
+[Calm]
 public sealed class ArbitrationProbeTests
 {
     private static readonly IPAddress Gateway = IPAddress.Parse("10.88.0.1");

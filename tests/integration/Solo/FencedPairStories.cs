@@ -6,6 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Solo;
 
 /// <summary>Two nodes with <c>arbitration_ip = none</c>: each can switch the other host off, at a power switch that the test controls.</summary>
+[Timed]
 public sealed class FencedPairStories : IDisposable
 {
     /// <summary>A fence agent for the simulated power switch. It fails if the plug is not off within half a minute.</summary>
@@ -32,15 +33,13 @@ public sealed class FencedPairStories : IDisposable
 
         """;
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
-
     private readonly TemporaryDirectory _board = new();
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     public void Dispose() => _board.Dispose();
 
-    [LongStory]
+    [Fact]
     public async Task CutFromEachOther_OneSwitchesTheOtherOff_AndHasEverythingUntilThatIsBack()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
@@ -70,7 +69,7 @@ public sealed class FencedPairStories : IDisposable
     }
 
     /// <summary>If an agent only cut the other node off its storage, that node would keep its addresses. So the agent does not run, and every node reports why.</summary>
-    [LongStory]
+    [Fact]
     public async Task CutFromEachOther_AgentThatLeavesTheHostRunning_NobodyGoesOnAlone()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
@@ -91,24 +90,15 @@ public sealed class FencedPairStories : IDisposable
     }
 
     /// <summary>Simulates the power switch: the first host that is to be switched off loses its power.</summary>
-    private async Task<HostDaemon> SwitchOffAsync(ClusterOfHosts cluster) => await cluster.WithinPatienceAsync(
-        "one is switched off",
-        async limit =>
-        {
-            while (true)
-            {
-                foreach (var daemon in cluster.Daemons)
-                {
-                    var wanted = Path.Combine(_board.Root, $"{daemon.Name}.wanted");
-                    if (!File.Exists(wanted)) continue;
-                    await daemon.PowerOffAsync(limit);
-                    File.Move(wanted, Path.Combine(_board.Root, $"{daemon.Name}.off"));
-                    return daemon;
-                }
-                await Task.Delay(LookInterval, limit);
-            }
-        },
-        Test);
+    private async Task<HostDaemon> SwitchOffAsync(ClusterOfHosts cluster)
+    {
+        string Wanted(HostDaemon daemon) => Path.Combine(_board.Root, $"{daemon.Name}.wanted");
+        await cluster.UntilAsync("one is to be switched off", () => cluster.Daemons.Any(d => File.Exists(Wanted(d))), Test);
+        var off = cluster.Daemons.First(d => File.Exists(Wanted(d)));
+        await off.PowerOffAsync(Test);
+        File.Move(Wanted(off), Path.Combine(_board.Root, $"{off.Name}.off"));
+        return off;
+    }
 
     private static void Prepare(TestHost host, string text) => ProgramFile.Write(Path.Combine(host.ConfigurationDirectory, "fence_plug"), text);
 

@@ -3,21 +3,23 @@ using Drcm.Node.AuditTool;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Solo;
 
 /// <summary>Two daemons on two hosts are the only voters. A third host can join them as a witness or as a worker.</summary>
-public sealed class PairStories(PairFixture pair) : IClassFixture<PairFixture>
+[Timed]
+public sealed class PairStories
 {
     private static readonly IPAddress Front1 = PairConfiguration.AddressOf(1);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Fact]
     public async Task HostGone_AndBack_TheOtherGoesOnAloneThenBothHoldOneHistory()
     {
-        var cluster = await pair.HealthyAsync();
+        await using var cluster = await StartAsync();
         var (gone, survivor) = (cluster.Daemons[0], cluster.Daemons[1]);
         var before = (await cluster.StatusAsync(survivor, Test)).Cluster.Pair!.Generation;
         using var observer = cluster.Observe();
@@ -27,7 +29,7 @@ public sealed class PairStories(PairFixture pair) : IClassFixture<PairFixture>
         Record("host gone to its address on the other one", taken.At - lost);
         await cluster.UntilAsync(survivor, "node2 has everything", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
 
-        await pair.HealthyAsync();
+        await RepairAsync(cluster);
         Assert.Equal(before + 1, (await cluster.StatusAsync(gone, Test)).Cluster.Pair!.Generation);
         var (events1, events2) = (await ClusterOfHosts.EventsAsync(gone, Test), await ClusterOfHosts.EventsAsync(survivor, Test));
         Assert.Contains(events2, e => e.Event == "quorum.solo_entered");
@@ -38,30 +40,26 @@ public sealed class PairStories(PairFixture pair) : IClassFixture<PairFixture>
         Assert.Contains(Directory.GetDirectories(gone.Host.SpoolDirectory), d => Path.GetFileName(d).StartsWith($"raft-{before + 1}-node2-", StringComparison.Ordinal));
     }
 
-    [LongStory]
+    [Fact]
     public async Task NodeStoppedInOrder_TheOtherTakesOverAndKeepsWhatItHas()
     {
-        var cluster = await pair.HealthyAsync();
+        await using var cluster = await StartAsync();
         var stopped = cluster.Daemons[0];
         using var observer = cluster.Observe();
         Assert.Equal(0, await stopped.TerminateAsync(Test));
         var taken = await cluster.WithinPatienceAsync("node2 has node1's address", ct => observer.WaitForAsync(Front1, ct, "node2"), Test);
-        await cluster.WithinPatienceAsync("node2 has seen no sign of the other daemon for two D", async ct =>
-        {
-            while (cluster.Network.Now - taken.At < cluster.Timing.DeadAfter * 2) await Task.Delay(50, ct);
-            return true;
-        }, Test);
+        await cluster.UntilAsync("node2 has seen no sign of the other daemon for two D", () => cluster.Network.Now - taken.At > cluster.Timing.DeadAfter * 2, Test);
         Assert.Equal(["node2"], observer.Changes.Last(c => c.Address.Equals(Front1)).Holders);
         // The guard of the stopped daemon has reported that nothing is left on its host, although that host still answers.
         await cluster.UntilAsync(cluster.Daemons[1], "node2 goes on alone", s => s.Cluster is { HasQuorum: true, Pair.IsAlone: true }, Test);
-        await pair.HealthyAsync();
+        await RepairAsync(cluster);
         Assert.Equal(0, observer.DoubleSamples);
     }
 
-    [LongStory]
+    [Fact]
     public async Task WitnessThenWorkerAddedAndRemovedWhileRunning_NothingIsRestarted()
     {
-        var cluster = await pair.HealthyAsync();
+        await using var cluster = await StartAsync();
         var (first, second) = (cluster.Daemons[0], cluster.Daemons[1]);
         var before = await cluster.StatusAsync(first, Test);
         foreach (var third in new[] { ThirdNode.Witness, ThirdNode.Worker })
@@ -79,10 +77,10 @@ public sealed class PairStories(PairFixture pair) : IClassFixture<PairFixture>
     }
 
     /// <summary>The router first reaches one node, then only the other. So both continue alone, one after the other, and then meet.</summary>
-    [LongStory]
+    [Fact]
     public async Task BothAloneInTurn_Meeting_OneHistoryCountsAndTheOtherIsKeptBesideIt()
     {
-        var cluster = await pair.HealthyAsync();
+        await using var cluster = await StartAsync();
         var (first, second) = (cluster.Daemons[0], cluster.Daemons[1]);
         var number = (await cluster.StatusAsync(first, Test)).Cluster.Pair!.Generation + 1;
         using var observer = cluster.Observe();
@@ -93,7 +91,7 @@ public sealed class PairStories(PairFixture pair) : IClassFixture<PairFixture>
         await cluster.Network.IsolateAsync(second.Host, Test);
         await cluster.UntilAsync(first, "node1 has everything", s => ClusterOfHosts.IsWithout(s, "node2"), Test);
 
-        await pair.HealthyAsync();
+        await RepairAsync(cluster);
         foreach (var daemon in new[] { first, second })
         {
             var status = (await cluster.StatusAsync(daemon, Test)).Cluster.Pair!;
@@ -108,10 +106,10 @@ public sealed class PairStories(PairFixture pair) : IClassFixture<PairFixture>
     }
 
     /// <summary>Both hosts were off. The last survivor continues by itself. The other node waits for it, or for an operator's confirmation that it is off.</summary>
-    [LongStory]
+    [Fact]
     public async Task BothOff_LastOneAliveGoesOnByItself_TheOtherOneByAnOperatorsWord()
     {
-        var cluster = await pair.HealthyAsync();
+        await using var cluster = await StartAsync();
         var (other, last) = (cluster.Daemons[0], cluster.Daemons[1]);
         using var observer = cluster.Observe();
         await other.PowerOffAsync(Test);
@@ -128,8 +126,43 @@ public sealed class PairStories(PairFixture pair) : IClassFixture<PairFixture>
         await cluster.UntilAsync(other, "node1 has everything", s => ClusterOfHosts.IsWithout(s, "node2"), Test);
         Assert.Contains(await ClusterOfHosts.EventsAsync(other, Test), e => e.Event == "quorum.solo_entered" && e.Reason.Contains("its plug is in my hand", StringComparison.Ordinal));
 
-        await pair.HealthyAsync();
+        await RepairAsync(cluster);
         Assert.Equal(0, observer.DoubleSamples);
+    }
+
+    /// <summary>A new pair with everything at home, in which either node may continue alone.</summary>
+    private static async Task<ClusterOfHosts> StartAsync()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        var cluster = await ClusterOfHosts.StartAsync(
+            ClusterTiming.Story, "",
+            h => File.WriteAllText(Path.Combine(h.ConfigurationDirectory, "cm.cfg"), PairConfiguration.Text(ClusterTiming.Story, h.Number == 3 ? ThirdNode.Witness : ThirdNode.None)),
+            Test);
+        return await cluster.ReadyAsync(async () =>
+        {
+            await UntilWellAsync(cluster);
+            // Silence counts only after the other node has answered on the way to the arbitrator (T1). A new daemon asks once in each D.
+            var well = cluster.Network.Now;
+            await cluster.UntilAsync("both have asked", () => cluster.Network.Now - well > cluster.Timing.DeadAfter * 2, Test);
+        });
+    }
+
+    /// <summary>Undoes the faults of the story.</summary>
+    private static async Task RepairAsync(ClusterOfHosts cluster)
+    {
+        await cluster.UndoFaultsAsync(Test);
+        await UntilWellAsync(cluster);
+    }
+
+    private static async Task UntilWellAsync(ClusterOfHosts cluster)
+    {
+        foreach (var daemon in cluster.Daemons[..2])
+        {
+            await cluster.UntilAsync(
+                daemon, "everything runs at home, and either may go on alone",
+                s => s.Cluster is { HasQuorum: true, Pair: { MayGoAlone: true, IsAlone: false } }
+                    && s.Slots.Length == 5 && s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner == l.Home), Test);
+        }
     }
 
     private static bool HasThird(ClusterStatus status, ThirdNode third) =>

@@ -7,18 +7,19 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Integration.Tests.Startup;
 
-/// <summary>A real drcmd with directories of its own, to test its output and its end.</summary>
+/// <summary>A real drcmd with directories of its own, to test its output and its end. If it ends although the test neither causes nor awaits that, the test fails.</summary>
 internal sealed class DaemonRun : IDisposable
 {
-    /// <summary>Only a failure waits this long.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly Process _process;
     private readonly StringBuilder _text = new();
     private readonly Lock _lock = new();
-    private bool _isEndExpected;
+    private readonly DaemonLife _life;
 
-    private DaemonRun(Process process) => _process = process;
+    private DaemonRun(Process process, string name)
+    {
+        _process = process;
+        _life = new DaemonLife(name, () => process.HasExited ? process.ExitCode : null, () => Text, TestRecord.Current);
+    }
 
     public string Text
     {
@@ -28,9 +29,6 @@ internal sealed class DaemonRun : IDisposable
         }
     }
 
-    /// <summary>The daemon has failed unexpectedly, so a test need not wait for it any longer.</summary>
-    public bool HasFailed => _process.HasExited && !_isEndExpected && _process.ExitCode != 0;
-
     /// <param name="directory">Has cm.cfg and .auth. The run, log and spool directories are created in it.</param>
     public static DaemonRun Start(TemporaryDirectory directory, params string[] more) => StartProgram(TestPrograms.Daemon, directory, more);
 
@@ -38,11 +36,9 @@ internal sealed class DaemonRun : IDisposable
     public static DaemonRun StartProgram(string program, TemporaryDirectory directory, params string[] more)
     {
         string[] configuration = more is ["--config", ..] ? more : ["--config", directory["cm.cfg"], .. more];
-        RefuseToReset(configuration[1]);
-        // A daemon that stands still for longer than its lease is killed, and nothing here starts it again. The higher priority prevents that while a build runs
-        // beside the tests. It needs root. Under nohup, the daemon would inherit that SIGHUP is ignored.
-        string[] priority = Environment.IsPrivilegedProcess ? ["nice", "-n", "-10"] : [];
-        string[] words = ["env", "--default-signal=HUP", .. priority, program];
+        Examine(configuration[1]);
+        // Under nohup, the daemon would inherit that SIGHUP is ignored.
+        string[] words = ["env", "--default-signal=HUP", .. TestPrograms.Priority, program];
         var start = new ProcessStartInfo(words[0], words[1..])
         {
             UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true,
@@ -56,7 +52,7 @@ internal sealed class DaemonRun : IDisposable
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         // Applications run in a login shell. The profile of the account that runs the tests must not affect them.
         start.Environment["DRCM_HOME"] = directory.Root;
-        var run = new DaemonRun(Process.Start(start)!);
+        var run = new DaemonRun(Process.Start(start)!, more is [.., "--node", var node] ? node : "the test");
         run._process.OutputDataReceived += (_, line) => run.Keep(line.Data);
         run._process.ErrorDataReceived += (_, line) => run.Keep(line.Data);
         run._process.BeginOutputReadLine();
@@ -67,36 +63,34 @@ internal sealed class DaemonRun : IDisposable
     /// <summary>Waits for the end of the daemon and until <see cref="Text"/> has all of its output, and returns the exit status.</summary>
     public async Task<int> ExitAsync(CancellationToken cancellationToken)
     {
-        _isEndExpected = true;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
-        try
-        {
-            await _process.WaitForExitAsync(limit.Token);
-            return _process.ExitCode;
-        }
-        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new TimeoutException($"drcmd has not ended; it said:\n{Text}", e);
-        }
+        _life.ClaimEnd();
+        return await Wait.ForAsync(
+            "drcmd ends",
+            async limit =>
+            {
+                await _process.WaitForExitAsync(limit);
+                return _process.ExitCode;
+            },
+            cancellationToken, TellAsync);
     }
 
-    public async Task UntilSaidAsync(string words, CancellationToken cancellationToken)
-    {
-        var started = Stopwatch.GetTimestamp();
-        while (!Text.Contains(words, StringComparison.Ordinal))
+    public Task UntilSaidAsync(string words, CancellationToken cancellationToken) => Wait.UntilAsync(
+        $"drcmd says '{words}'",
+        async limit =>
         {
-            var isOver = _process.HasExited;
-            if (isOver) _ = await ExitAsync(cancellationToken);
-            if ((isOver && !Text.Contains(words, StringComparison.Ordinal)) || Stopwatch.GetElapsedTime(started) > Patience)
-                throw new TimeoutException($"drcmd never said '{words}'; it said:\n{Text}");
-            await Task.Delay(5, cancellationToken);
-        }
-    }
+            // Its last words may still be in the pipe.
+            if (_process.HasExited) await _process.WaitForExitAsync(limit);
+            return Text.Contains(words, StringComparison.Ordinal);
+        },
+        cancellationToken, TellAsync);
+
+    /// <summary>The story is about to do something, other than by the methods here, that ends the daemon.</summary>
+    public void ExpectEnd() => _life.ExpectEnd();
 
     /// <summary>Sends SIGTERM for a planned shutdown, and returns the exit status.</summary>
     public async Task<int> TerminateAsync(CancellationToken cancellationToken)
     {
+        ExpectEnd();
         await SignalAsync("TERM", cancellationToken);
         return await ExitAsync(cancellationToken);
     }
@@ -110,22 +104,27 @@ internal sealed class DaemonRun : IDisposable
 
     public void Dispose()
     {
+        _life.Close();
         if (!_process.HasExited) _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
     }
 
+    /// <summary>Tells the record of the test which lease the daemon has.</summary>
     /// <exception cref="InvalidOperationException">The daemon's guard could reset this machine.</exception>
-    private static void RefuseToReset(string configuration)
+    private static void Examine(string configuration)
     {
         // The runtime refuses to open a file that a test has locked.
         using var file = Posix.Open(configuration, Posix.CloseOnExec, 0);
         if (file.IsInvalid) return;
         using var handle = new SafeFileHandle(file.DangerousGetHandle(), ownsHandle: false);
         using var reader = new StreamReader(new FileStream(handle, FileAccess.Read));
-        if (CmConfigReader.Read(reader.ReadToEnd()).Definition is { SelfFence: not SelfFence.Off })
-            throw new InvalidOperationException($"{configuration} has self_fence: use a {nameof(TestHost)}");
+        if (CmConfigReader.Read(reader.ReadToEnd()).Definition is not { } definition) return;
+        if (definition.SelfFence != SelfFence.Off) throw new InvalidOperationException($"{configuration} has self_fence: use a {nameof(TestHost)}");
+        TestRecord.Current?.RunsAgainst(definition.Timing.Lease);
     }
+
+    private Task<string> TellAsync() => Task.FromResult($"it said:\n{Text}");
 
     private void Keep(string? line)
     {

@@ -10,6 +10,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Startup;
 
 /// <summary>A daemon whose cluster has enabled features that its release does not know (O23).</summary>
+[Calm]
 public sealed class LaterReleaseTests : IDisposable
 {
     private const int Later = FeatureLevel.Newest + 1;

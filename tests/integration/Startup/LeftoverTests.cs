@@ -4,6 +4,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Startup;
 
 /// <summary>Resources that an earlier daemon left running, found by a daemon that cannot start, or that starts after a reboot.</summary>
+[Calm]
 public sealed class LeftoverTests : IDisposable
 {
     private readonly StartupDirectory _directory = new();

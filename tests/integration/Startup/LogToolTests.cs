@@ -6,6 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Startup;
 
 /// <summary><c>drcm log</c> on the spool of a real daemon, through both programs.</summary>
+[Calm]
 public sealed class LogToolTests : IDisposable
 {
     private const string Runs = "drcmd runs as node node-a";

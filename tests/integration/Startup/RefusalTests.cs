@@ -4,6 +4,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Startup;
 
 /// <summary>A daemon that cannot start prints what is wrong and what to do, in one line or a few, and exits with 1.</summary>
+[Calm]
 public sealed class RefusalTests : IDisposable
 {
     private readonly StartupDirectory _directory = new();

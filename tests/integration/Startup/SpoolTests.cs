@@ -3,6 +3,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Startup;
 
 /// <summary>A daemon that has run before: what it finds in its spool and run directory.</summary>
+[Calm]
 public sealed class SpoolTests : IDisposable
 {
     private const string Runs = "drcmd runs as node node-a";

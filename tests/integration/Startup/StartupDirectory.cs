@@ -28,13 +28,13 @@ internal sealed class StartupDirectory : IDisposable
 
     public string this[string name] => _files[name];
 
-    /// <summary>Writes another cm.cfg, from its text without [CM_SERVER]. Leases are long, because a daemon that starts slowly would be killed by its own deadline.</summary>
+    /// <summary>Writes another cm.cfg, from its text without [CM_SERVER]. A single voter leads without waiting for an election.</summary>
     public void Write(string nodes) => _files.Write("cm.cfg", $"""
         [CM_SERVER]
         udpport = {Port}
         tcpport = {Port}
         http_port = 0
-        dead_node_count = 300
+        dead_node_count = 6000
         election_timeout_ms = 750
 
         {nodes}

@@ -10,6 +10,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stored;
 
 /// <summary>A day of work of each earlier release, with a snapshot at 10,000 entries. It lies outside of the repository, in <c>../shared/releases</c>.</summary>
+[Calm]
 public sealed class ReleaseFixtureTests : IDisposable
 {
     private static readonly string Releases = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "../../../../shared/releases"));

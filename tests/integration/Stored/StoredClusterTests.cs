@@ -10,6 +10,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stored;
 
 /// <summary>Today's daemon on the files of a daemon of an earlier release that was killed.</summary>
+[Calm]
 public sealed class StoredClusterTests : IDisposable
 {
     /// <summary>Only a failure waits this long.</summary>

@@ -24,6 +24,7 @@ public sealed class StoredDataTests : IDisposable
 
     public void Dispose() => _files.Dispose();
 
+    [Calm]
     [Theory]
     [MemberData(nameof(Samples))]
     public async Task LogAndHistory_OfEachNode_SayWhatTheReleasePrinted(string name)

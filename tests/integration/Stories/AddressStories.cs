@@ -1,49 +1,41 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.Node.Netlink;
 using Drcm.StateMachine.Events;
-using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Floating addresses on real kernels: their owner is frozen, another program removes them, or another host has them.</summary>
-[Collection(RealHosts.Name)]
-public sealed class AddressStories(HostsFixture hosts)
+[Calm]
+public sealed class AddressStories
 {
     private static readonly IPAddress Front1 = ClusterConfiguration.AddressOf(1);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     /// <summary>Daemon and guard are frozen, and the address is still on its interface. Only the gate blocks it.</summary>
+    [Timed]
     [Fact]
     public async Task FrozenOwner_KernelGoesOn_AnswersNobodyBeforeAnotherTakesOver()
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var frozen = cluster.Daemons[0];
         using var asker = cluster.Network.Client.Ask(Front1);
         await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
         var frozenAt = cluster.Network.Now;
         await FreezeAsync(frozen);
-        try
-        {
-            var first = await cluster.WithinPatienceAsync("another answers", ct => asker.FirstAsync(h => h != "node1", frozenAt, ct), Test);
-            Assert.Contains(Front1, frozen.Host.Within(NetlinkAddresses.List).Select(a => a.Address));
-            Assert.DoesNotContain(asker.Answers, a => a.Host == "node1" && a.ReceivedAt >= first.SentAt);
-        }
-        finally
-        {
-            await ThawAsync(frozen);
-        }
+        var first = await cluster.WithinPatienceAsync("another answers", ct => asker.FirstAsync(h => h != "node1", frozenAt, ct), Test);
+        Assert.Contains(Front1, frozen.Host.Within(NetlinkAddresses.List).Select(a => a.Address));
+        Assert.DoesNotContain(asker.Answers, a => a.Host == "node1" && a.ReceivedAt >= first.SentAt);
     }
 
     /// <summary>Without the gate, the kernel of the frozen host continues to answer, and the story above would fail. The next owner notices
     /// this and does not take the address.</summary>
-    [LongStory]
+    [Timed]
+    [Fact]
     public async Task FrozenOwner_WithoutTheGate_StillAnswersAndNobodyTakesTheAddress()
     {
-        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, ClusterConfiguration.Text(ClusterTiming.Story), _ => { }, Test);
-        await cluster.BeHealthyAsync(Test);
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var (frozen, survivor) = (cluster.Daemons[0], cluster.Daemons[1]);
         using var asker = cluster.Network.Client.Ask(Front1);
         await FreezeAsync(frozen);
@@ -54,75 +46,56 @@ public sealed class AddressStories(HostsFixture hosts)
         var now = cluster.Network.Now;
         await cluster.WithinPatienceAsync("node1 still answers", ct => asker.FirstAsync(h => h == "node1", now, ct), Test);
         Assert.DoesNotContain(asker.Answers, a => a.Host != "node1");
-        await ThawAsync(frozen);
     }
 
     [Fact]
     public async Task AddressDeletedBySomebody_PutBackAtOnceAndNamedInAnEvent()
     {
-        var cluster = await hosts.HealthyAsync();
-        // Another story may have caused worse trouble with one of the addresses. For a minute, that is the only trouble reported for it.
-        var disturbed = (await cluster.StatusAsync(cluster.Daemons[0], Test)).Disturbances.Select(d => d.Slot).ToHashSet(StringComparer.Ordinal);
-        var number = Enumerable.Range(1, cluster.Daemons.Length).First(i => !disturbed.Contains($"ip:front{i}@node{i}"));
-        var (owner, address, node) = (cluster.Daemons[number - 1], ClusterConfiguration.AddressOf(number), $"node{number}");
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Calm, Test);
+        var owner = cluster.Daemons[0];
         using var observer = cluster.Observe();
-        await cluster.WithinPatienceAsync("its home node has it", ct => observer.WaitForAsync(address, ct, node), Test);
-        Assert.Equal(0, (await owner.Host.RunAsync(["ip", "addr", "del", $"{address}/24", "dev", "eth0"], Test)).ExitCode);
-        await cluster.WithinPatienceAsync(
-            "an event names it", async ct =>
-            {
-                while (!(await ClusterOfHosts.EventsAsync(owner, ct)).Any(IsAboutIt)) await Task.Delay(20, ct);
-                return true;
-            }, Test);
-        await cluster.WithinPatienceAsync("it is back", ct => observer.WaitForAsync(address, ct, node), Test);
+        await cluster.WithinPatienceAsync("its home node has it", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
+        Assert.Equal(0, (await owner.Host.RunAsync(["ip", "addr", "del", $"{Front1}/24", "dev", "eth0"], Test)).ExitCode);
+        await cluster.UntilEventAsync(
+            owner, "an event names it",
+            e => e.Event == "address.disturbed" && e.Detail?.Contains($"{Front1} was removed from eth0, not by drcm", StringComparison.Ordinal) == true, Test);
+        await cluster.WithinPatienceAsync("it is back", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
         // On a busy machine, the observer may miss the moment in which the address is gone.
-        var changes = observer.Changes.Where(c => c.Address.Equals(address)).ToArray();
+        var changes = observer.Changes.Where(c => c.Address.Equals(Front1)).ToArray();
         if (changes is [_, var away, var back]) TestContext.Current.TestOutputHelper?.WriteLine($"put back after {(back.At - away.At).TotalMilliseconds:0} ms");
-        Assert.DoesNotContain(changes, c => c.Holders.Any(h => h != node));
-        Assert.Equal(node, (await cluster.StatusAsync(owner, Test)).Slots.First(s => s.Slot == $"ip:front{number}@{node}").Owner);
-
-        bool IsAboutIt(StateMachine.Control.EventLine e) =>
-            e.Event == "address.disturbed" && e.Detail?.Contains($"{address} was removed from eth0, not by drcm", StringComparison.Ordinal) == true;
+        Assert.DoesNotContain(changes, c => c.Holders.Any(h => h != "node1"));
+        Assert.Equal("node1", (await cluster.StatusAsync(owner, Test)).Slots.First(s => s.Slot == "ip:front1@node1").Owner);
     }
 
     /// <summary>Another program or a person has added the address to another interface. drcm cannot know why, and leaves it there. The floating address works all
     /// the same, whichever node owns it.</summary>
+    [Timed]
     [Fact]
     public async Task AddressOfTheHostOnAnotherInterface_StaysAndStatusNamesIt()
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var (owner, other) = (cluster.Daemons[0], cluster.Daemons[1]);
-        // For a minute, a daemon reports what earlier stories have done to the address, and nothing else about it.
-        foreach (var node in (await cluster.StatusAsync(other, Test)).Disturbances.Select(d => d.Node).Distinct(StringComparer.Ordinal))
-        {
-            await cluster.DaemonOf(node).TerminateAsync(Test);
-            await cluster.BeHealthyAsync(Test);
-        }
         foreach (var daemon in (HostDaemon[])[owner, other]) Assert.Equal(0, (await daemon.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", "lo"], Test)).ExitCode);
-        try
-        {
-            await cluster.UntilAsync(other, "status names both", s => s.Disturbances.Count(d => d.Detail.Contains($"this host has {Front1} as its own on lo", StringComparison.Ordinal)) == 2, Test);
-            using var asker = cluster.Network.Client.Ask(Front1);
-            await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
-            await owner.PowerOffAsync(Test);
-            await cluster.WithinPatienceAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
-            Assert.Contains(other.Host.Within(NetlinkAddresses.List), a => a.Interface == "lo" && a.Address.Equals(Front1));
-        }
-        finally
-        {
-            await cluster.BeHealthyAsync(Test);
-            foreach (var daemon in (HostDaemon[])[owner, other]) await daemon.Host.RunAsync(["ip", "addr", "del", $"{Front1}/32", "dev", "lo"], Test);
-        }
+        await cluster.UntilAsync(other, "status names both", s => s.Disturbances.Count(d => d.Detail.Contains($"this host has {Front1} as its own on lo", StringComparison.Ordinal)) == 2, Test);
+        using var asker = cluster.Network.Client.Ask(Front1);
+        await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await owner.PowerOffAsync(Test);
+        await cluster.WithinPatienceAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
+        Assert.Contains(other.Host.Within(NetlinkAddresses.List), a => a.Interface == "lo" && a.Address.Equals(Front1));
+        await cluster.RepairAsync(Test);
+        foreach (var daemon in (HostDaemon[])[owner, other]) await daemon.Host.RunAsync(["ip", "addr", "del", $"{Front1}/32", "dev", "lo"], Test);
         await cluster.UntilAsync(other, "nothing is left of it", s => s.Disturbances.All(d => d.Trouble != AddressTrouble.OwnOfHost), Test);
     }
 
     /// <summary>A floating address is on the interface of a node that does not own it, which must not last.</summary>
+    [Timed]
     [Theory]
-    [InlineData("eth0", false, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
+    [InlineData("eth0", false)]
     [InlineData("eth0", true)]
     public async Task AddressLeftByAnEarlierLife_SweptWhenTheDaemonStarts(string device, bool isBootedAnew)
     {
-        var cluster = await hosts.HealthyAsync();
+        // A host that has booted is admitted only after D.
+        await using var cluster = await UsualCluster.StartAsync(isBootedAnew ? ClusterTiming.Story : ClusterTiming.Calm, Test);
         var other = cluster.Daemons[1];
         await other.TerminateAsync(Test);
         if (isBootedAnew)
@@ -133,46 +106,30 @@ public sealed class AddressStories(HostsFixture hosts)
         Assert.Equal(0, (await other.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", device], Test)).ExitCode);
         await other.StartAsync(Test);
         await cluster.UntilAsync(other, "status says why", s => s.Disturbances.Any(d => d.Node == other.Name && d.Detail.StartsWith($"{Front1}/32 is on eth0, not by drcm; only the owner of ip:front1 may have it there", StringComparison.Ordinal)), Test);
-        await cluster.WithinPatienceAsync(
-            "it was taken away", async ct =>
-            {
-                while (other.Host.Within(NetlinkAddresses.List).Exists(a => a.Address.Equals(Front1))) await Task.Delay(20, ct);
-                return true;
-            }, Test);
-        await cluster.BeHealthyAsync(Test);
+        await cluster.UntilAsync("it was taken away", () => !other.Host.Within(NetlinkAddresses.List).Exists(a => a.Address.Equals(Front1)), Test);
+        await cluster.UntilAtHomeAsync(Test);
     }
 
     /// <summary>A neighbour that has missed every announcement, or knows the hardware address of another host, learns of the owner although nothing moves.</summary>
     [Fact]
     public async Task NeighbourKnowsTheWrongHost_LearnsOfTheOwnerFromThePeriodicAnnouncements()
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Calm, Test);
         var client = cluster.Network.Client;
         await client.IsAnsweredByAsync(Front1, TimeSpan.FromSeconds(2));
         await client.RunAsync(["ip", "neigh", "replace", Front1.ToString(), "lladdr", "02:00:00:88:00:0c", "nud", "reachable", "dev", "eth0"], Test);
-        await cluster.WithinPatienceAsync(
-            "the client knows node1", async ct =>
-            {
-                while (!(await client.RunAsync(["ip", "neigh", "show", "to", Front1.ToString()], ct)).Output.Contains("02:00:00:88:00:0b", StringComparison.Ordinal)) { }
-                return true;
-            }, Test);
+        await cluster.UntilAsync(
+            "the client knows node1",
+            async ct => (await client.RunAsync(["ip", "neigh", "show", "to", Front1.ToString()], ct)).Output.Contains("02:00:00:88:00:0b", StringComparison.Ordinal), Test);
     }
 
     /// <summary>Freezes all processes of drcm on the host. The address loses its lifetime, as if a custom script had added it. Otherwise the kernel would remove the address, and
     /// the test would not show what the gate does.</summary>
     private static async Task FreezeAsync(HostDaemon daemon)
     {
-        await SignalAsync(daemon, "STOP");
+        daemon.ExpectEnd();
+        await daemon.Host.RunAsync(["pkill", "-STOP", "-x", "drcmd"], Test);
         await daemon.Host.RunAsync(
             ["ip", "addr", "change", $"{Front1}/24", "dev", "eth0", "valid_lft", "forever", "preferred_lft", "forever"], Test);
     }
-
-    /// <summary>Lets the frozen processes continue, except those that the deadline timer has killed meanwhile.</summary>
-    private static async Task ThawAsync(HostDaemon daemon)
-    {
-        await SignalAsync(daemon, "CONT");
-        daemon.Thaw();
-    }
-
-    private static Task SignalAsync(HostDaemon daemon, string signal) => daemon.Host.RunAsync(["pkill", $"-{signal}", "-x", "drcmd"], Test);
 }

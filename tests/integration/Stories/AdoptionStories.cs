@@ -6,7 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>A daemon that is back before its lease ends, in a cluster whose lease is long enough for that on any machine.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class AdoptionStories
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -16,8 +16,8 @@ public sealed class AdoptionStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Patient, ClusterConfiguration.Text(ClusterTiming.Patient), _ => { }, Test);
-        await cluster.BeHealthyAsync(Test);
+            ClusterTiming.Calm, ClusterConfiguration.Text(ClusterTiming.Calm), _ => { }, Test);
+        await cluster.UntilAtHomeAsync(Test);
         var daemon = cluster.Daemons[0];
         var before = await cluster.StatusAsync(daemon, Test);
         var seenBefore = await HostView.OfAsync(daemon.Host, Test);

@@ -5,12 +5,13 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Random faults on real kernels; tests/chaos runs them for longer.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class ChaosStories
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Full]
+    [Fact]
     public async Task HalfAMinute_RandomFaults_NobodyOwnsTwiceAndNothingIsLost()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
@@ -21,7 +22,7 @@ public sealed class ChaosStories
     }
 
     /// <summary>Without one of the protections, the same faults put an address on two hosts, and the observer notices it.</summary>
-    [Theory(Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
+    [Theory]
     [InlineData("no-guard")]
     [InlineData("no-gate")]
     public async Task BrokenOnPurpose_OneFault_TheAddressIsOnTwoHosts(string name)
@@ -31,7 +32,8 @@ public sealed class ChaosStories
         Assert.Contains(report.Problems, p => p.StartsWith("address, own script on two hosts", StringComparison.Ordinal));
     }
 
-    [LongStory]
+    [Full]
+    [Fact]
     public async Task BrokenOnPurpose_WhatRunsIsForgotten_ItIsSeenWithoutItsDiskAndLeft()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);

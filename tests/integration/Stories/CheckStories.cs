@@ -9,7 +9,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>The same program runs on every host all the time, and an address is where it works.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class CheckStories
 {
     private const string Program = "frontend";
@@ -26,7 +26,7 @@ public sealed class CheckStories
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         using var directory = new TemporaryDirectory();
         File.CreateSymbolicLink(directory[Program], "/bin/sleep");
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, Configuration, _ => { }, Test, isPair: true);
+        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, Configuration, _ => { }, Test, isPair: true);
         var programs = new List<HostProcess>();
         foreach (var daemon in cluster.Daemons) programs.Add(await RunAsync(daemon));
         await cluster.UntilAllAsync("the program is good everywhere", s => s.Unfit.IsEmpty && IsOn(s, Web1, "node1") && IsOn(s, Mail1, "node2"), Test);
@@ -74,9 +74,9 @@ public sealed class CheckStories
     private static string Configuration => $"""
         [CM_SERVER]
         http_port = 0
-        keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
-        dead_node_count = {ClusterTiming.Story.DeadCount}
-        election_timeout_ms = {ClusterTiming.Story.ElectionMs}
+        keep_alive_interval_ms = {ClusterTiming.Calm.IntervalMs}
+        dead_node_count = {ClusterTiming.Calm.DeadCount}
+        election_timeout_ms = {ClusterTiming.Calm.ElectionMs}
         [CM_CHECKS]
         frontend, process {Program}, check_interval=0.2
         [CM_OPTIONS]

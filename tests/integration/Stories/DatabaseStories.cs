@@ -5,10 +5,10 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>A real database on a shared disk; tests/chaos moves it more often.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class DatabaseStories
 {
-    [LongStory]
+    [Fact]
     public async Task ThreeMoves_ClientWritesAllTheTime_EveryCommittedRowIsThere()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);

@@ -10,7 +10,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>cm.cfg is edited, copied to all nodes, and read when their daemons restart one after the other. Ports and keep-alive addresses change for all nodes at once.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class EditedAddressStories
 {
     private const int Port = 53990;
@@ -21,8 +21,8 @@ public sealed class EditedAddressStories
     public async Task KeepAliveAddressesAndPortsEdited_OldOnesServeUntilTheLastNodeHasReadTheFile()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        var text = ClusterConfiguration.Text(ClusterTiming.Patient);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Patient, text, _ => { }, Test, isPair: true);
+        var text = ClusterConfiguration.Text(ClusterTiming.Calm);
+        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, text, _ => { }, Test, isPair: true);
         await cluster.UntilAllAsync("everything runs at home", ClusterOfHosts.IsAtHome, Test);
 
         var edited = text.Replace("[CM_SERVER]", $"[CM_SERVER]\nudpport = {Port}\ntcpport = {Port}", StringComparison.Ordinal);
@@ -37,9 +37,9 @@ public sealed class EditedAddressStories
             Assert.Equal(cluster.Network.Hosts.Select(h => Old(h.Number)), between.Nodes.Select(n => n.Address));
         }
         await cluster.UntilAllAsync("the new file is in force", s => s.Cluster.ConfigMatches == true && Addresses(s).SequenceEqual(cluster.Network.Hosts.Select(h => New(h.Number))), Test);
-        var events = await cluster.WithinPatienceAsync("every daemon has started again at its new address", limit => HaveMovedAsync(cluster.Daemons[0], limit), Test);
+        await cluster.UntilAsync("every daemon has started again at its new address", limit => HaveMovedAsync(cluster.Daemons[0], limit), Test);
         var status = await cluster.UntilAllAsync("everything runs at home again", ClusterOfHosts.IsAtHome, Test);
-        var configured = events.Last(e => e.Event == "cluster.configured").Reason;
+        var configured = (await ClusterOfHosts.EventsAsync(cluster.Daemons[0], Test)).Last(e => e.Event == "cluster.configured").Reason;
         Assert.StartsWith("new configuration from the edited cm.cfg of node1, node2, node3: ", configured, StringComparison.Ordinal);
         Assert.Contains($"; ~ node node1: keep_alive_ip {Old(1)} -> {New(1)}; ", configured, StringComparison.Ordinal);
         Assert.Contains($"; ~ udpport: 53897 -> {Port}; ~ tcpport: 53897 -> {Port}", configured, StringComparison.Ordinal);
@@ -61,8 +61,8 @@ public sealed class EditedAddressStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         const string Moved = "10.88.0.42";
-        var text = ClusterConfiguration.Text(ClusterTiming.Patient);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Patient, text, _ => { }, Test);
+        var text = ClusterConfiguration.Text(ClusterTiming.Calm);
+        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, text, _ => { }, Test);
         await cluster.UntilAllAsync("everything runs at home", ClusterOfHosts.IsAtHome, Test);
 
         var edited = text.Replace($"keep_alive_ip = {Old(2)}\n", $"keep_alive_ip = {Moved}\n", StringComparison.Ordinal);
@@ -79,23 +79,17 @@ public sealed class EditedAddressStories
         await cluster.UntilAllAsync("the new file is in force", s => s.Cluster.ConfigMatches == true && Addresses(s).Contains(Moved) && ClusterOfHosts.IsAtHome(s), Test);
     }
 
-    /// <summary>Waits until each node has reported a new daemon after the newest configuration.</summary>
-    /// <returns>All events until then.</returns>
-    private static async Task<IReadOnlyList<EventLine>> HaveMovedAsync(HostDaemon daemon, CancellationToken cancellationToken)
+    /// <summary>Whether each node has reported a new daemon after the newest configuration.</summary>
+    private static async Task<bool> HaveMovedAsync(HostDaemon daemon, CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            try
-            {
-                var events = await ClusterOfHosts.EventsAsync(daemon, cancellationToken);
-                var after = events.Reverse().TakeWhile(e => e.Event != "cluster.configured");
-                if (after.Where(e => e.Event == "node.started").DistinctBy(e => e.Node).Count() == ClusterConfiguration.Nodes) return events;
-            }
-            catch (ControlException)
-            {
-                // This daemon is starting again.
-            }
-            await Task.Delay(ClusterTiming.Patient.IntervalMs, cancellationToken);
+            var after = (await ClusterOfHosts.EventsAsync(daemon, cancellationToken)).Reverse().TakeWhile(e => e.Event != "cluster.configured");
+            return after.Where(e => e.Event == "node.started").DistinctBy(e => e.Node).Count() == ClusterConfiguration.Nodes;
+        }
+        catch (ControlException)
+        {
+            return false; // This daemon is starting again.
         }
     }
 

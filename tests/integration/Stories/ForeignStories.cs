@@ -7,7 +7,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Two exclusive services that a host has started at boot, without drcm.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class ForeignStories
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -16,7 +16,7 @@ public sealed class ForeignStories
     public async Task Start_BackupHostRunsServicesSinceBoot_OneIsStoppedAndOneIsReportedUntilItEnds()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Patient, Configuration, Prepare, Test, site: $"[ $1 != 3 ] || {{ {Script("db")} start; {Script("queue")} start; }}");
+        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, Configuration, Prepare, Test, site: $"[ $1 != 3 ] || {{ {Script("db")} start; {Script("queue")} start; }}");
 
         var status = await cluster.UntilAllAsync(
             "one runs at home, and it is known who runs the other", s => s.Slots.Any(l => l is { Nickname: "queue", Phase: SlotPhase.Started, Owner: "node2" }) && s.Foreign.Length == 1, Test);
@@ -32,7 +32,7 @@ public sealed class ForeignStories
 
     private static string Script(string service) => $"/etc/drcm/resources/{service}.sh {service}";
 
-    private static string Configuration => ClusterConfiguration.Text(ClusterTiming.Patient, "db", "queue")
+    private static string Configuration => ClusterConfiguration.Text(ClusterTiming.Calm, "db", "queue")
         .Replace("service:db, ", "service:db, exclusive=yes, ", StringComparison.Ordinal)
         .Replace("service:queue, ", "service:queue, exclusive=yes, foreign=stop, ", StringComparison.Ordinal);
 

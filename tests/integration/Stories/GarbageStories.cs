@@ -6,8 +6,8 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Another host in the network sends data that is not from a node of the cluster.</summary>
-[Collection(RealHosts.Name)]
-public sealed class GarbageStories(HostsFixture hosts)
+[Calm]
+public sealed class GarbageStories
 {
     private const int Port = 53897;
     private const int Datagrams = 200;
@@ -18,7 +18,7 @@ public sealed class GarbageStories(HostsFixture hosts)
     [Fact]
     public async Task Garbage_OnBothPorts_ChangesNothingButCounters()
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Calm, Test);
         var target = cluster.Daemons[0];
         var before = await cluster.StatusAsync(target, Test);
         var random = new Random(20261122);

@@ -8,7 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>A group on real hosts: a disk, an address, a service and an application.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class GroupStories
 {
     private static readonly string[] InOrder = ["filesystem:disk1", "ip:front1", "service:web1", "application:worker1"];
@@ -20,7 +20,7 @@ public sealed class GroupStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         using var disk = LoopDisk.Make();
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Patient, Configuration(disk.Device), _ => { }, Test);
+        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, Configuration(disk.Device), _ => { }, Test);
         await cluster.UntilAllAsync("the group is at home", s => IsOn(s, "node1"), Test);
 
         var moved = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Node: "node2", Resource: "service:web1@node1"), Test);
@@ -41,7 +41,7 @@ public sealed class GroupStories
         .Select(line => line.Split(what, 2)).Where(parts => parts.Length == 2)
         .Select(parts => parts[1].Split(' ', 2)[0].TrimEnd(':')).Where(InOrder.Contains);
 
-    private static string Configuration(string device) => ClusterConfiguration.Text(ClusterTiming.Patient)
+    private static string Configuration(string device) => ClusterConfiguration.Text(ClusterTiming.Calm)
         .Replace("[CM_FILESYSTEMS]\n", $"[CM_GROUPS]\nsite, {string.Join(", ", InOrder)}\n[CM_FILESYSTEMS]\ndisk1, {device}, /var/disk1, /etc/drcm/resources/nfs.sh --type ext4\n", StringComparison.Ordinal)
         .Replace("node_floating_ip_addrs = front1", "node_groups = site", StringComparison.Ordinal)
         .Replace("node_services = web1\n", "", StringComparison.Ordinal)

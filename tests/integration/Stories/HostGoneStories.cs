@@ -1,11 +1,12 @@
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>A whole host is off or cut off.</summary>
-[Collection(RealHosts.Name)]
-public sealed class HostGoneStories(HostsFixture hosts)
+[Timed]
+public sealed class HostGoneStories
 {
     private static readonly IPAddress Front1 = ClusterConfiguration.AddressOf(1);
 
@@ -14,7 +15,7 @@ public sealed class HostGoneStories(HostsFixture hosts)
     [Fact]
     public async Task HostGone_AndBack_TakenOverWithoutOverlapThenFailedBackWithAShortSilence()
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var (gone, survivor) = (cluster.Daemons[0], cluster.Daemons[1]);
         using var observer = cluster.Observe();
         using var asker = cluster.Network.Client.Ask(Front1);
@@ -26,12 +27,12 @@ public sealed class HostGoneStories(HostsFixture hosts)
         await cluster.UntilAsync(survivor, "node1 owns nothing", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
         Assert.Equal(AllResources(), await EverythingSeenAsync(cluster));
 
-        await cluster.BeHealthyAsync(Test);
+        await cluster.RepairAsync(Test);
         var back = await cluster.WithinPatienceAsync("node1 has it again", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
         await cluster.WithinPatienceAsync("node1 answers again", ct => asker.FirstAsync(h => h == "node1", back.At, ct), Test);
         var silence = asker.LongestSilence(answer.ReceivedAt);
         Record("silence at failback", silence);
-        Assert.True(silence < cluster.Timing.DeadAfter, $"silent for {silence}");
+        TestRecord.InTime(silence < cluster.Timing.DeadAfter, $"silent for {silence}");
         Assert.Equal(0, observer.DoubleSamples);
         Assert.Equal(AllResources(), await EverythingSeenAsync(cluster));
     }
@@ -39,7 +40,7 @@ public sealed class HostGoneStories(HostsFixture hosts)
     [Fact]
     public async Task LeaderGone_OwnerOfItsOwn_AnotherLeadsAndEverythingRuns()
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var leader = await cluster.LeaderAsync(Test);
         using var observer = cluster.Observe();
         await cluster.DaemonOf(leader).PowerOffAsync(Test);
@@ -52,12 +53,12 @@ public sealed class HostGoneStories(HostsFixture hosts)
     }
 
     [Theory]
-    [InlineData(TestHosts.LinkDirection.Both)]
-    [InlineData(TestHosts.LinkDirection.FromHost, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    [InlineData(TestHosts.LinkDirection.ToHost, Skip = Longest.HowToRun, SkipType = typeof(Longest), SkipUnless = nameof(Longest.AreWanted))]
-    public async Task LinkCut_Owner_ReleasesBeforeOthersTakeOver(TestHosts.LinkDirection direction)
+    [InlineData(LinkDirection.Both)]
+    [InlineData(LinkDirection.FromHost)]
+    [InlineData(LinkDirection.ToHost)]
+    public async Task LinkCut_Owner_ReleasesBeforeOthersTakeOver(LinkDirection direction)
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var (cut, survivor) = (cluster.Daemons[0], cluster.Daemons[1]);
         using var observer = cluster.Observe();
         await cluster.WithinPatienceAsync("node1 has it", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
@@ -72,14 +73,14 @@ public sealed class HostGoneStories(HostsFixture hosts)
         Assert.DoesNotContain(
             (await HostView.OfAsync(cut.Host, Test)).Resources,
             r => r.StartsWith("ip:", StringComparison.Ordinal) || r.StartsWith("cron:", StringComparison.Ordinal));
-        await cluster.BeHealthyAsync(Test);
+        await cluster.RepairAsync(Test);
         Assert.Equal(0, observer.DoubleSamples);
     }
 
     [Fact]
     public async Task TwoOfThreeGone_TheRest_ReleasesWhatIsExclusiveAndKeepsTheOthers()
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var rest = cluster.Daemons[0];
         var before = await HostView.OfAsync(rest.Host, Test);
         using var observer = cluster.Observe();
@@ -91,7 +92,7 @@ public sealed class HostGoneStories(HostsFixture hosts)
         Assert.Equal(0, status.Cluster.LeaseRemainingMs);
         Assert.Equal(["application:worker1", "filesystem:data1", "service:web1"], view.Resources);
         Assert.Equal(before.Processes, view.Processes);
-        await cluster.BeHealthyAsync(Test);
+        await cluster.RepairAsync(Test);
         Assert.Equal(0, observer.DoubleSamples);
         Assert.Equal(before.Processes, (await HostView.OfAsync(rest.Host, Test)).Processes);
     }

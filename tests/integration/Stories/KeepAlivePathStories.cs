@@ -8,7 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Keep-alive addresses that appear after the start of the daemon, or that are configured after the creation of the cluster.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class KeepAlivePathStories
 {
     private static readonly string First = TestNetwork.KeepAliveAddress(1);
@@ -37,27 +37,23 @@ public sealed class KeepAlivePathStories
         await cluster.Network.PartitionAsync(cluster.Network.Hosts.Take(1), cluster.Network.Hosts.Skip(1), Test);
         await cluster.Network.PartitionAsync(cluster.Network.Hosts.Skip(1).Take(1), cluster.Network.Hosts.Skip(2), Test);
         await cluster.UntilAllAsync("the first network is seen to be dead", s => s.Nodes.Any(n => n.Paths.Any(p => !p.IsAlive)), Test);
-        await cluster.WithinPatienceAsync("the log has a leader again", ct => EnterMaintenanceAsync(cluster.Daemons[0], ct), Test);
-        status = await cluster.UntilAllAsync("all have read it", s => s.Cluster.InMaintenance, Test);
-        Assert.Equal(before, ClusterOfHosts.Tokens(status));
+        await cluster.UntilAsync("the log has a leader again", ct => EnterMaintenanceAsync(cluster.Daemons[0], ct), Test);
+        await cluster.UntilAllAsync("all have read it", s => s.Cluster.InMaintenance, Test);
+        await cluster.NothingHasMovedAsync(before, cluster.Daemons[0], Test);
     }
 
-    /// <summary>Repeats the command until a daemon accepts it, because there may be an election first.</summary>
+    /// <summary>Whether the daemon has accepted the command. There may be an election first.</summary>
     private static async Task<bool> EnterMaintenanceAsync(HostDaemon daemon, CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            try
-            {
-                // The leader may have the command although its answer was lost on the dead path. Then it refuses the next one.
-                var answer = await daemon.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn), cancellationToken);
-                if (answer.Outcome is CommandOutcome.Committed or CommandOutcome.Refused) return true;
-            }
-            catch (ControlException)
-            {
-                // Nobody leads yet.
-            }
-            await Task.Delay(50, cancellationToken);
+            // The leader may have the command although its answer was lost on the dead path. Then it refuses the next one.
+            var answer = await daemon.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn), cancellationToken);
+            return answer.Outcome is CommandOutcome.Committed or CommandOutcome.Refused;
+        }
+        catch (ControlException)
+        {
+            return false; // Nobody leads yet.
         }
     }
 

@@ -7,7 +7,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Hosts whose service network fails, while their keep-alives use another one.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class LinkStories
 {
     private static readonly IPAddress Web = TestNetwork.FloatingAddress(1);
@@ -19,7 +19,7 @@ public sealed class LinkStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, Configuration, _ => { }, Test, isPair: true);
-        await cluster.BeHealthyAsync(Test);
+        await cluster.UntilAtHomeAsync(Test);
         using var asker = cluster.Network.Client.Ask(Web);
         await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
 

@@ -5,7 +5,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Hundreds of floating addresses on one node.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class ManyAddressStories
 {
     private const int Count = 300;
@@ -20,15 +20,11 @@ public sealed class ManyAddressStories
         await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, ManyConfiguration.Text(ClusterTiming.Story, addresses), _ => { }, Test);
         var (owner, backup) = (cluster.Daemons[0], cluster.Daemons[1]);
         await cluster.UntilAllAsync("all addresses are at home", ClusterOfHosts.IsAtHome, Test);
-        Assert.All(cluster.Daemons, d => Assert.True(d.IsRunning, d.Name));
         var events = await ClusterOfHosts.EventsAsync(owner, Test);
-        Assert.DoesNotContain(events, e => e.Event is "node.down" or "resource.failed" or "resource.stopped");
+        var trouble = events.FirstOrDefault(e => e.Event is "node.down" or "resource.failed" or "resource.stopped");
+        TestRecord.InTime(trouble is null, $"{trouble?.Event}: {trouble?.Reason}");
 
-        await cluster.WithinPatienceAsync("none has a lifetime", async ct =>
-        {
-            while ((await owner.Host.RunAsync(["ip", "-4", "address", "show", "dynamic"], ct)).Output.Length > 0) { }
-            return true;
-        }, Test);
+        await cluster.UntilAsync("none has a lifetime", async ct => (await owner.Host.RunAsync(["ip", "-4", "address", "show", "dynamic"], ct)).Output.Length == 0, Test);
         Assert.Equal("", (await owner.Host.RunAsync(["timeout", "2", "ip", "monitor", "address"], Test)).Output);
 
         using var asker = await cluster.Network.Client.AskAllAsync(addresses, Test);

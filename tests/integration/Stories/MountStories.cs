@@ -8,7 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>A disk that several hosts can reach. Somebody has mounted it by hand on one of them.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class MountStories
 {
     private const string Elsewhere = "/var/elsewhere";
@@ -21,7 +21,7 @@ public sealed class MountStories
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         using var disk = LoopDisk.Make();
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Patient, Configuration(disk.Device), _ => { }, Test, site: $"[ $1 != 2 ] || {{ mkdir {Elsewhere}; mount {disk.Device} {Elsewhere}; }}");
+            ClusterTiming.Calm, Configuration(disk.Device), _ => { }, Test, site: $"[ $1 != 2 ] || {{ mkdir {Elsewhere}; mount {disk.Device} {Elsewhere}; }}");
         var status = await cluster.UntilAllAsync("it is known who has the disk", s => Disk(s) is { Phase: SlotPhase.Unknown, Owner: "node2" } && s.Mounts.Length == 1, Test);
         Assert.Contains($"node2 has filesystem:disk1 mounted on {Elsewhere}, not by drcm, so no other node mounts it; on node2: umount {Elsewhere}.", Health.Of(status).Sentences);
 
@@ -45,9 +45,9 @@ public sealed class MountStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Patient, ClusterConfiguration.Text(ClusterTiming.Patient),
+            ClusterTiming.Calm, ClusterConfiguration.Text(ClusterTiming.Calm),
             host => HostFiles.WriteScript(host, "systemctl", "#!/bin/sh\ncase $1 in list-unit-files) echo web1.service enabled ;; show) echo WorkingDirectory=/var/data1/web ;; esac\n"), Test);
-        await cluster.BeHealthyAsync(Test);
+        await cluster.RepairAsync(Test);
         // Because of this directory, drcm assumes that systemd runs.
         var apply = $"mkdir -p /run/systemd/system; PATH=/etc/drcm/resources:$PATH DOTNET_ROOT={HostDaemon.DotnetRoot} {TestPrograms.Cli} config apply /etc/drcm/cm.cfg";
 
@@ -60,7 +60,7 @@ public sealed class MountStories
 
     private static SlotLine? Disk(ClusterStatus status) => status.Slots.FirstOrDefault(s => s.Nickname == "disk1");
 
-    private static string Configuration(string device) => ClusterConfiguration.Text(ClusterTiming.Patient)
+    private static string Configuration(string device) => ClusterConfiguration.Text(ClusterTiming.Calm)
         .Replace("[CM_FILESYSTEMS]\n", $"[CM_FILESYSTEMS]\ndisk1, {device}, /var/disk1, /etc/drcm/resources/nfs.sh --type ext4\n", StringComparison.Ordinal)
         .Replace("node_filesystems = data1", "node_filesystems = data1, disk1", StringComparison.Ordinal)
         .Replace("node_backup_filesystems = node1:data1", "node_backup_filesystems = node1:data1, node1:disk1", StringComparison.Ordinal);

@@ -9,6 +9,7 @@ namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>The original's two-node example on hosts with the names, addresses and accounts that it names. Only its mount points are changed, because the hosts share their
 /// root directory with this machine.</summary>
+[Timed]
 public sealed class OldPairStories
 {
     /// <summary>The example has this service on both nodes, and no node backs it up.</summary>
@@ -26,7 +27,7 @@ public sealed class OldPairStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Fact]
     public async Task OldPair_FileAsItStands_FailsOverByItself()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);

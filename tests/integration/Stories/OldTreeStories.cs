@@ -9,13 +9,14 @@ namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>The original's four-node example with everything that it names, under our daemon. Names and addresses are those of the test's hosts. A site's own scripts run its
 /// services and file systems, because these hosts have no systemd and no NFS.</summary>
+[Timed]
 public sealed class OldTreeStories
 {
     private const int Nodes = 4;
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Fact]
     public async Task OldTree_FourNodes_StartsFailsOverAndIsReportedAsOfOldAlsoWhereTheDaemonIsStopped()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);

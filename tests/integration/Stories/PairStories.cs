@@ -8,7 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Two nodes with two addresses each.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class PairStories
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -32,11 +32,11 @@ public sealed class PairStories
         // The log also uses the other address.
         var answer = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn), Test);
         Assert.Equal(CommandOutcome.Committed, answer.Outcome);
-        Assert.Equal(ClusterOfHosts.Tokens(before), ClusterOfHosts.Tokens(await cluster.StatusAsync(cluster.Daemons[1], Test)));
+        await cluster.NothingHasMovedAsync(ClusterOfHosts.Tokens(before), cluster.Daemons[1], Test);
     }
 
     /// <summary>The nodes still receive each other's keep-alives through the gateway, so neither takes the other's resources.</summary>
-    [LongStory]
+    [Fact]
     public async Task CutFromEachOther_BothReachTheGateway_NobodyOwnsTwice()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);

@@ -8,7 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>A PostgreSQL with a copy on each of three hosts, without a shared disk.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed partial class PostgresStories
 {
     [Fact]

@@ -7,7 +7,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>A cluster that runs, but has faults that would show in the next failure.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class ReadinessStories
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -16,9 +16,9 @@ public sealed class ReadinessStories
     public async Task Check_FaultsBetweenTheNodes_NamesEachUntilItIsRepaired()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        var text = ClusterConfiguration.Text(ClusterTiming.Patient);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Patient, text, _ => { }, Test);
-        await cluster.BeHealthyAsync(Test);
+        var text = ClusterConfiguration.Text(ClusterTiming.Calm);
+        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, text, _ => { }, Test);
+        await cluster.UntilAtHomeAsync(Test);
         // The log does not need the way between two followers, so nothing moves.
         var leader = cluster.DaemonOf(await cluster.LeaderAsync(Test)).Host;
         var followers = cluster.Network.Hosts.Where(h => h != leader).ToArray();
@@ -52,14 +52,14 @@ public sealed class ReadinessStories
         await ShellAsync(a, "ip link set eth0 mtu 1500; chmod 600 /etc/drcm/.auth/authkey");
         HostFiles.WriteScript(a, "init.sh", HostFiles.InitScript);
         await ClientAsync(cluster, "del", leader);
-        await cluster.BeHealthyAsync(Test);
+        await cluster.RepairAsync(Test);
         Assert.DoesNotContain("was not checked", await DrcmAsync(leader, "config check --cluster"), StringComparison.Ordinal);
         await cluster.UntilAllAsync("no finding is left", s => s.Unfit.IsEmpty, Test);
 
         // Only node2 gets the script of a new service, and node3 is its backup.
         HostFiles.WriteScript(cluster.Network.Hosts[1], "shop.sh", HostFiles.InitScript);
         await File.WriteAllTextAsync(
-            Path.Combine(leader.ConfigurationDirectory, "next.cfg"), ClusterConfiguration.Text(ClusterTiming.Patient, "shop"), Test);
+            Path.Combine(leader.ConfigurationDirectory, "next.cfg"), ClusterConfiguration.Text(ClusterTiming.Calm, "shop"), Test);
         var plan = await DrcmAsync(leader, "config apply --dry-run /etc/drcm/next.cfg");
         Assert.Equal(
             "  node3 could not take over service:shop: the script /etc/drcm/resources/shop.sh of service:shop is missing or cannot be read",

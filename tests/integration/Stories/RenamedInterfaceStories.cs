@@ -6,7 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>The interface with a floating address gets another name, as by a late udev rule. The keep-alives use another network.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class RenamedInterfaceStories
 {
     private static readonly IPAddress Web = TestNetwork.FloatingAddress(1);
@@ -21,7 +21,7 @@ public sealed class RenamedInterfaceStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, Configuration, _ => { }, Test, hosts: 3, isPair: true);
-        await cluster.BeHealthyAsync(Test);
+        await cluster.UntilAtHomeAsync(Test);
         var owner = cluster.Daemons[0];
         using var asker = cluster.Network.Client.Ask(Web);
         await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
@@ -34,7 +34,7 @@ public sealed class RenamedInterfaceStories
         Assert.Equal(own, owner.Host.Within(NetlinkAddresses.List).Where(a => a.Address.Equals(Web)).Select(a => a.Interface));
 
         await RunAsync(owner, "ip link set lan0 down; ip link set lan0 name eth0; ip link set eth0 up");
-        await cluster.BeHealthyAsync(Test);
+        await cluster.RepairAsync(Test);
     }
 
     private static async Task RunAsync(HostDaemon daemon, string text) => Assert.Equal(0, (await daemon.Host.RunAsync(["bash", "-euc", text], Test)).ExitCode);

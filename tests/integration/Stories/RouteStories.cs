@@ -7,7 +7,7 @@ namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>An address that clients reach through a router: BIRD announces it while it is on <c>lo</c>. The router is
 /// the witness as well.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class RouteStories
 {
     private const string Address = "10.99.0.1";
@@ -31,6 +31,7 @@ public sealed class RouteStories
         await UntilRoutedAsync(nodes[0]);
 
         var lost = cluster.Network.Now;
+        cluster.Daemons[0].ExpectEnd();
         if (isFrozen) await nodes[0].RunAsync(["pkill", "-STOP", "-x", "drcmd"], Test);
         else await nodes[0].PowerOffAsync(Test);
         await UntilRoutedAsync(nodes[1]);
@@ -38,12 +39,8 @@ public sealed class RouteStories
         var silence = cluster.Network.Now - lost;
         TestContext.Current.TestOutputHelper?.WriteLine($"answered again after {silence.TotalMilliseconds:0} ms");
 
-        Task UntilRoutedAsync(TestHost to) => cluster.WithinPatienceAsync($"the route leads to {to.Name}", async ct =>
-        {
-            while (!(await RouteAsync(ct)).Contains($"via {to.Address} ", StringComparison.Ordinal))
-                await Task.Delay(10, ct);
-            return true;
-        }, Test);
+        Task UntilRoutedAsync(TestHost to) => cluster.UntilAsync(
+            $"the route leads to {to.Name}", async ct => (await RouteAsync(ct)).Contains($"via {to.Address} ", StringComparison.Ordinal), Test);
 
         async Task<string> RouteAsync(CancellationToken ct) =>
             (await router.RunAsync(["ip", "route", "show", Address], ct)).Output;

@@ -7,7 +7,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Three services whose scripts are broken on their home node, node2, and the effect on other resources.</summary>
-[Collection(RealHosts.Name)]
+[Timed]
 public sealed class ScriptStories
 {
     private const string Hangs = "hangs2";
@@ -21,7 +21,7 @@ public sealed class ScriptStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Fact]
     public async Task Scripts_HangFailOrAreMissingAtHome_CountedThenMovedAndNobodyElseIsDelayed()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);

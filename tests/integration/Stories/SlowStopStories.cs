@@ -9,7 +9,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>The case <c>resources/slow-stop.cfg</c>: systemd needs long to stop one of the services.</summary>
-[Collection(RealHosts.Name)]
+[Calm]
 public sealed class SlowStopStories
 {
     /// <summary>The stop of <c>slow</c> lasts until a test writes to this pipe. Meanwhile the unit is deactivating, as in systemd.</summary>
@@ -31,7 +31,7 @@ public sealed class SlowStopStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Patient, Configuration(Unrelated), host => HostFiles.WriteScript(host, "systemctl", Systemctl), Test, site: Site);
+            ClusterTiming.Calm, Configuration(Unrelated), host => HostFiles.WriteScript(host, "systemctl", Systemctl), Test, site: Site);
         await cluster.UntilAllAsync("all run at home", ClusterOfHosts.IsAtHome, Test);
 
         await CommandAsync(cluster, ControlProtocol.NodeStandby);
@@ -47,7 +47,7 @@ public sealed class SlowStopStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Patient, Configuration(), host => HostFiles.WriteScript(host, "systemctl", Systemctl), Test, site: Site);
+            ClusterTiming.Calm, Configuration(), host => HostFiles.WriteScript(host, "systemctl", Systemctl), Test, site: Site);
         await cluster.UntilAllAsync("all run at home", ClusterOfHosts.IsAtHome, Test);
 
         await CommandAsync(cluster, ControlProtocol.NodeStandby);
@@ -96,7 +96,7 @@ public sealed class SlowStopStories
                 .Replace($"192.0.2.{11 + i}", $"10.88.0.{11 + i}", StringComparison.Ordinal);
         }
         return text
-            .Replace("[CM_SERVER]\n", $"[CM_SERVER]\nkeep_alive_interval_ms = {ClusterTiming.Patient.IntervalMs}\ndead_node_count = {ClusterTiming.Patient.DeadCount}\n", StringComparison.Ordinal)
+            .Replace("[CM_SERVER]\n", $"[CM_SERVER]\n{ClusterTiming.Calm.Lines}\n", StringComparison.Ordinal)
             .Replace("[CM_OPTIONS]\n", $"[CM_OPTIONS]\n{options}", StringComparison.Ordinal);
     }
 

@@ -5,8 +5,8 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>A host that refuses its daemon the same privileges as an unprivileged container.</summary>
-[Collection(RealHosts.Name)]
-public sealed class UnprivilegedStories(HostsFixture hosts)
+[Calm]
+public sealed class UnprivilegedStories
 {
     private static readonly string[] Refused = ["CAP_IPC_LOCK", "CAP_NET_RAW", "CAP_SYS_NICE"];
 
@@ -15,26 +15,16 @@ public sealed class UnprivilegedStories(HostsFixture hosts)
     [Fact]
     public async Task Daemon_WithoutPriorityLockedMemoryAndRawSockets_OwnsAnAddressAndSaysWhatItLacks()
     {
-        var cluster = await hosts.HealthyAsync();
+        await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Calm, Test);
         var daemon = cluster.Daemons[1];
-        var environment = daemon.Environment;
         // After a planned shutdown, the guard ends with its daemon. The next daemon starts a guard with its own rights.
         await daemon.TerminateAsync(Test);
-        daemon.Environment = [.. environment, "setpriv", "--bounding-set=-sys_nice,-ipc_lock,-net_raw"];
-        try
-        {
-            await daemon.StartAsync(Test);
-            await cluster.BeHealthyAsync(Test);
-            Assert.Equal(ClusterConfiguration.AtHome(2), (await HostView.OfAsync(daemon.Host, Test)).Resources);
-            var status = await cluster.StatusAsync(daemon, Test);
-            Assert.Empty(Refused.Except(status.Without.Select(w => w.Capability)));
-            Assert.Contains(Health.Of(status).Sentences, s => s.Contains("node2 runs without real-time priority, locked memory: its guard may be late", StringComparison.Ordinal));
-        }
-        finally
-        {
-            daemon.Environment = environment;
-            if (daemon.IsRunning) await daemon.TerminateAsync(Test);
-            await cluster.BeHealthyAsync(Test);
-        }
+        daemon.Environment = ["setpriv", "--bounding-set=-sys_nice,-ipc_lock,-net_raw"];
+        await daemon.StartAsync(Test);
+        await cluster.UntilAtHomeAsync(Test);
+        Assert.Equal(ClusterConfiguration.AtHome(2), (await HostView.OfAsync(daemon.Host, Test)).Resources);
+        var status = await cluster.StatusAsync(daemon, Test);
+        Assert.Empty(Refused.Except(status.Without.Select(w => w.Capability)));
+        Assert.Contains(Health.Of(status).Sentences, s => s.Contains("node2 runs without real-time priority, locked memory: its guard may be late", StringComparison.Ordinal));
     }
 }

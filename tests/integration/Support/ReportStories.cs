@@ -13,6 +13,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Support;
 
 /// <summary><c>drcm report</c> with real daemons, and the commands that read its archive.</summary>
+[Calm]
 public sealed class ReportStories(EarlierReleases releases) : IDisposable
 {
     private const string FormerPassword = "Old-b0ard pass";
@@ -21,7 +22,7 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
     private const string Signing = "whsec_c2lnbmluZy1rZXk";
     private const string Parameter = "Db5ecret";
 
-    private readonly LoopbackCluster _cluster = new() { Times = "dead_node_count = 100" };
+    private readonly LoopbackCluster _cluster = new();
     private readonly TemporaryDirectory _files = new();
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -10,6 +10,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Upgrades;
 
 /// <summary>Every command of drcm that asks a daemon, between this release and each earlier one. During an upgrade, people use whichever drcm their host has.</summary>
+[Calm]
 public sealed class CommandStories(EarlierReleases releases) : IDisposable
 {
     /// <summary>The commands in an order in which none prevents the next one. The file is added to those that end with a blank.</summary>

@@ -1,6 +1,7 @@
 using Drcm.Integration.Tests.Cli;
 using Drcm.Integration.Tests.Membership;
 using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
@@ -9,10 +10,11 @@ using Xunit;
 namespace Drcm.Integration.Tests.Upgrades;
 
 /// <summary>Three nodes with two groups, a disk in each, and a single service are upgraded from an earlier release, one after the other.</summary>
+[Timed]
 public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
 {
     private static readonly int[] All = [1, 2, 3];
-    private readonly LoopbackCluster _cluster = new() { Times = "dead_node_count = 25" };
+    private readonly LoopbackCluster _cluster = new() { Timing = new ClusterTiming(200, 25, 2500) };
     private readonly StandIns _host = new();
     private readonly Dictionary<int, string?> _programs = [];
 
@@ -31,8 +33,7 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
                 udpport = {port}
                 tcpport = {port}
                 http_port = 0
-                keep_alive_interval_ms = 200
-                {_cluster.Times}
+                {_cluster.Timing.Lines}
                 initdead = 20
                 [CM_FILESYSTEMS]
                 d1, /dev/sdd1, /srv/d1, {_host.Script}
@@ -59,16 +60,19 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
         _host.Dispose();
     }
 
-    [LongStory]
+    [Full]
+    [Fact]
     public Task Upgrade_LeaderFirst_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Second, LeaderFirst);
 
-    [LongStory]
+    [Full]
+    [Fact]
     public Task Upgrade_LeaderLast_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Second, LeaderLast);
 
-    [LongStory]
+    [Fact]
     public Task Upgrade_FromTheThirdReleaseLeaderFirst_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Third, LeaderFirst);
 
-    [LongStory]
+    [Full]
+    [Fact]
     public Task Upgrade_FromTheThirdReleaseLeaderLast_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Third, LeaderLast);
 
     private static int LeaderFirst(int node, int leader) => node == leader ? 0 : 1;

@@ -1,4 +1,5 @@
 using Drcm.Integration.Tests.Membership;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
@@ -7,10 +8,11 @@ using Xunit;
 namespace Drcm.Integration.Tests.Upgrades;
 
 /// <summary>Two of three hosts are upgraded from the DataReel Cluster Manager; a program of the test is the third one.</summary>
+[Timed]
 public sealed class MigrationStories : IDisposable
 {
     private static readonly int[] Upgraded = [1, 2];
-    private readonly LoopbackCluster _cluster = new();
+    private readonly LoopbackCluster _cluster = new() { Timing = ClusterTiming.Loopback };
     private readonly string _text;
 
     public MigrationStories() => _text = _cluster.Text([1, 2, 3]).Replace("initdead = 20", "initdead = 2", StringComparison.Ordinal);
@@ -19,7 +21,7 @@ public sealed class MigrationStories : IDisposable
 
     public void Dispose() => _cluster.Dispose();
 
-    [LongStory]
+    [Fact]
     public async Task Upgrade_ThirdHostStillRunsTheOriginal_KeepsItsResourcesUntilSomebodyKnowsThatItWasStopped()
     {
         using (var original = new OriginalHost(_cluster.EndPoint(3)))

@@ -7,14 +7,16 @@ using Xunit;
 namespace Drcm.Integration.Tests.Upgrades;
 
 /// <summary>Two nodes without a witness, one of an earlier release and one of this.</summary>
+[Timed]
 public sealed class MixedPairStories(EarlierReleases releases)
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [LongStory]
+    [Full]
+    [Fact]
     public Task PowerOff_EachInTurn_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() => PowerOffEachAsync(EarlierReleases.First);
 
-    [LongStory]
+    [Fact]
     public Task PowerOff_EachInTurnWithTheThirdRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() => PowerOffEachAsync(EarlierReleases.Third);
 
     /// <summary>A generation begins with a snapshot, so the returning node has to read a snapshot of the other release.</summary>

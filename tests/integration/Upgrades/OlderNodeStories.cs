@@ -8,6 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Upgrades;
 
 /// <summary>What <c>drcm status</c> reports about nodes with an older release (O23).</summary>
+[Calm]
 public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
 {
     private readonly LoopbackCluster _cluster = new();
@@ -16,7 +17,7 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
 
     public void Dispose() => _cluster.Dispose();
 
-    [LongStory]
+    [Fact]
     public async Task Upgrade_HalfDone_NamesWhoIsWaitedForUntilThatNodeIsUpgraded()
     {
         var old = await releases.DaemonAsync(EarlierReleases.First);
@@ -96,7 +97,7 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
     }
 
     /// <summary>With an empty spool, the older daemon only notices the newer features when it reads the log.</summary>
-    [LongStory]
+    [Fact]
     public async Task OlderDaemon_JoinsWithAnEmptySpool_EndsAndIsNamedWithTheRemedy()
     {
         var old = await releases.DaemonAsync(EarlierReleases.First);

@@ -1,5 +1,6 @@
 using Drcm.Integration.Tests.Membership;
 using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Xunit;
@@ -8,6 +9,7 @@ namespace Drcm.Integration.Tests.Upgrades;
 
 /// <summary>Three nodes and a witness are upgraded from an earlier release one after the other while they serve. Each status is compared: nodes of both releases must have
 /// the same state at the same index.</summary>
+[Timed]
 public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
 {
     private const int Witness = 4;
@@ -17,7 +19,7 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
 
     private static readonly int[] Workers = [1, 2, 3];
     private static readonly int[] All = [.. Workers, Witness];
-    private readonly LoopbackCluster _cluster = new();
+    private readonly LoopbackCluster _cluster = new() { Timing = ClusterTiming.Loopback };
     private readonly TemporaryDirectory _files = new();
     private readonly Dictionary<int, string?> _programs = [];
     private string _text = "";
@@ -33,7 +35,8 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         _files.Dispose();
     }
 
-    [LongStory]
+    [Full]
+    [Fact]
     public async Task Upgrade_NodeByNode_EitherReleaseLeadsTheOtherUntilNewFeaturesComeAndTheOldOneIsRefused()
     {
         var old = await releases.DaemonAsync(EarlierReleases.First);
@@ -52,7 +55,7 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
     }
 
     /// <summary>Both releases have the same feature level, so a node can go back after the last upgrade.</summary>
-    [LongStory]
+    [Fact]
     public async Task Upgrade_FromTheThirdRelease_EitherReleaseLeadsTheOtherAndANodeCanGoBack()
     {
         var old = await releases.DaemonAsync(EarlierReleases.Third);

@@ -25,13 +25,20 @@ public sealed partial class RuleTableTests
         ClusterBreaks.All.Keys, Rows().SelectMany(r => r.Names).Where(n => !n.Contains('.')).Distinct().Order(StringComparer.Ordinal));
 
     [Fact]
-    public void Table_Tests_Exist()
+    public void Table_Tests_ExistAndRunBeforeAChangeLands()
     {
         var files = Directory.EnumerateFiles(Path.Combine(Root, "tests"), "*.cs", SearchOption.AllDirectories).ToLookup(Path.GetFileNameWithoutExtension);
 
-        Assert.All(Rows().SelectMany(r => r.Names).Where(n => n.Contains('.')), name =>
-            Assert.Contains(files[name.Split('.')[0]], file => File.ReadAllText(file).Contains($" {name.Split('.')[1]}(", StringComparison.Ordinal)));
+        Assert.All(Rows().SelectMany(r => r.Names).Where(n => n.Contains('.')).Select(n => n.Split('.')), name =>
+        {
+            var text = Assert.Single(files[name[0]].Select(file => File.ReadAllText(file)), text => text.Contains($" {name[1]}(", StringComparison.Ordinal));
+            Assert.DoesNotMatch(@"\bFull\b|\bExplicit\b|\bSkip =", AttributesOf(text, $" class {name[0]}") + AttributesOf(text, $" {name[1]}("));
+        });
     }
+
+    /// <summary>The lines of attributes above the first line that has these words.</summary>
+    private static string AttributesOf(string text, string words) => string.Concat(
+        text.Split('\n').TakeWhile(l => !l.Contains(words, StringComparison.Ordinal)).Reverse().TakeWhile(l => l.TrimStart().StartsWith('[')));
 
     private static List<(string Rule, List<string> Names)> Rows() =>
     [

@@ -1,8 +1,5 @@
-using System.Diagnostics;
-using Drcm.Cli.Connection;
-using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
-using Drcm.StateMachine.Events;
+using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
 
@@ -10,11 +7,6 @@ namespace Drcm.Integration.Tests.Stories.Clusters;
 internal sealed partial class ClusterOfHosts
 {
     private const int LinesShown = 30;
-
-    /// <summary>Only a failure waits this long. On a busy machine, everything takes a few seconds.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Waits until the status of this daemon fulfils the condition.</summary>
     public Task<ClusterStatus> UntilAsync(
@@ -25,80 +17,53 @@ internal sealed partial class ClusterOfHosts
     public Task<ClusterStatus> UntilAllAsync(string what, Func<ClusterStatus, bool> condition, CancellationToken cancellationToken) =>
         WaitAsync([.. Daemons.Where(d => d.IsRunning)], what, condition, cancellationToken);
 
-    /// <summary>Waits for the result of an observer, but no longer than the time limit.</summary>
-    public async Task<T> WithinPatienceAsync<T>(string what, Func<CancellationToken, Task<T>> wait, CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
-        try
-        {
-            return await wait(limit.Token);
-        }
-        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new TimeoutException(await ReportAsync(what, cancellationToken), e);
-        }
-    }
+    /// <summary>Waits until everything runs at home, by the word of every daemon.</summary>
+    public Task<ClusterStatus> UntilAtHomeAsync(CancellationToken cancellationToken) =>
+        WaitAsync([.. Daemons], "everything runs at home", IsAtHome, cancellationToken);
+
+    /// <summary>Waits for the result of an observer.</summary>
+    public Task<T> WithinPatienceAsync<T>(string what, Func<CancellationToken, Task<T>> wait, CancellationToken cancellationToken) =>
+        Wait.ForAsync(what, wait, cancellationToken, () => TellAsync("", cancellationToken));
+
+    /// <summary>Waits for something that the story looks at by itself.</summary>
+    public Task UntilAsync(string what, Func<CancellationToken, Task<bool>> holds, CancellationToken cancellationToken) =>
+        Wait.UntilAsync(what, holds, cancellationToken, () => TellAsync("", cancellationToken));
+
+    /// <inheritdoc cref="UntilAsync(string, Func{CancellationToken, Task{bool}}, CancellationToken)"/>
+    public Task UntilAsync(string what, Func<bool> holds, CancellationToken cancellationToken) =>
+        UntilAsync(what, _ => Task.FromResult(holds()), cancellationToken);
 
     /// <summary>Waits until the resources on a host fulfil the condition. It looks at the host itself, and does not ask the daemon.</summary>
     public async Task<HostView> UntilSeenAsync(
         HostDaemon on, string what, Func<HostView, bool> condition, CancellationToken cancellationToken)
     {
-        return await WithinPatienceAsync(
-            what,
-            async limit =>
-            {
-                while (true)
-                {
-                    var view = await HostView.OfAsync(on.Host, limit);
-                    if (condition(view)) return view;
-                    await Task.Delay(LookInterval, limit);
-                }
-            },
-            cancellationToken);
+        HostView? view = null;
+        await UntilAsync(what, async limit => condition(view = await HostView.OfAsync(on.Host, limit)), cancellationToken);
+        return view!;
     }
 
-    /// <summary>Asks for the status, and ends each wait for failback in it as an operator would: hosts of tests die
-    /// much more often than three times an hour.</summary>
-    /// <returns>Null: the daemon does not answer.</returns>
-    public static async Task<ClusterStatus?> AttendAsync(HostDaemon daemon, CancellationToken cancellationToken)
-    {
-        var status = await TryStatusAsync(daemon, cancellationToken);
-        var waiting = status?.Nodes.FirstOrDefault(
-            n => n is { DelaysFailback: true, Status: NodeStatus.Up, Standby: StandbyKind.None });
-        if (waiting is null || !status!.Cluster.HasQuorum) return status;
-        try
-        {
-            var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.NodeActivate, Node: waiting.Name);
-            _ = await daemon.Control.CommandAsync(request, cancellationToken);
-        }
-        catch (ControlException)
-        {
-            // The next look repeats it.
-        }
-        return status;
-    }
+    /// <summary>Waits until a daemon has applied such an event.</summary>
+    public Task UntilEventAsync(HostDaemon of, string what, Func<EventLine, bool> isIt, CancellationToken cancellationToken) =>
+        UntilAsync(what, async limit => (await EventsAsync(of, limit)).Any(isIt), cancellationToken);
 
     private async Task<ClusterStatus> WaitAsync(
         HostDaemon[] daemons, string what, Func<ClusterStatus, bool> condition, CancellationToken cancellationToken)
     {
-        var started = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            ClusterStatus? good = null;
-            foreach (var daemon in daemons)
+        ClusterStatus? status = null;
+        await UntilAsync(
+            what,
+            async limit =>
             {
-                good = await AttendAsync(daemon, cancellationToken) is { } status && condition(status) ? status : null;
-                if (good is null) break;
-            }
-            if (good is not null) return good;
-            if (Stopwatch.GetElapsedTime(started) > Patience) throw new TimeoutException(await ReportAsync(what, cancellationToken));
-            await Task.Delay(LookInterval, cancellationToken);
-        }
+                foreach (var daemon in daemons)
+                {
+                    status = await TryStatusAsync(daemon, limit);
+                    if (status is null || !condition(status)) return false;
+                }
+                return status is not null;
+            },
+            cancellationToken);
+        return status!;
     }
-
-    private Task<string> ReportAsync(string what, CancellationToken cancellationToken) =>
-        TellAsync($"not within {Patience.TotalSeconds} s: {what}", cancellationToken);
 
     /// <summary>Text for the message of a failure: what runs on each host, the status that each daemon reports, and the last lines of its log.</summary>
     public async Task<string> TellAsync(string headline, CancellationToken cancellationToken)

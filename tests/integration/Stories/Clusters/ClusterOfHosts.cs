@@ -33,15 +33,17 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
     /// <param name="site">Shell text that a host runs before its daemon starts; $1 is its number.</param>
     /// <param name="environment">Further environment variables of every daemon, as <c>NAME=value</c>.</param>
     /// <param name="program">The drcmd of a host by its number; null: this release's everywhere.</param>
+    /// <param name="mayEnd">See <see cref="HostDaemon.MayEnd"/>.</param>
     public static async Task<ClusterOfHosts> StartAsync(
         ClusterTiming timing, string configuration, Action<TestHost> prepare, CancellationToken cancellationToken,
         int hosts = ClusterConfiguration.Nodes, int spoolMiB = 0, IReadOnlyList<string>? environment = null, bool isPair = false, string site = "",
-        Func<int, string>? program = null)
+        Func<int, string>? program = null, bool mayEnd = false)
     {
         var cluster = await CreateAsync(timing, configuration, hosts, cancellationToken, spoolMiB, isPair);
         foreach (var daemon in cluster.Daemons)
         {
             daemon.Environment = environment ?? [];
+            daemon.MayEnd = mayEnd;
             if (program is not null) daemon.Program = program(daemon.Host.Number);
             prepare(daemon.Host);
         }
@@ -64,12 +66,27 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
         return new ClusterOfHosts(network, timing);
     }
 
+    /// <summary>Returns this cluster when it is ready for a story. If that fails, the cluster is removed and its logs are kept.</summary>
+    public async Task<ClusterOfHosts> ReadyAsync(Func<Task> untilReady)
+    {
+        try
+        {
+            await untilReady();
+            return this;
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
+        }
+    }
+
     public HostDaemon DaemonOf(string name) => Daemons.First(d => d.Name == name);
 
     public AddressObserver Observe() => new(Network, Addresses);
 
-    /// <summary>Repairs whatever an earlier story left, and waits until everything is on, connected and at home.</summary>
-    public async Task BeHealthyAsync(CancellationToken cancellationToken)
+    /// <summary>Connects and switches on all hosts, and starts the daemons that the story has ended.</summary>
+    public async Task UndoFaultsAsync(CancellationToken cancellationToken)
     {
         await Network.HealAsync(cancellationToken);
         foreach (var daemon in Daemons)
@@ -77,11 +94,27 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
             if (!daemon.Host.IsOn) await daemon.Host.PowerOnAsync(cancellationToken);
             if (!daemon.IsRunning) await daemon.StartAsync(cancellationToken);
         }
-        await UntilAllAsync("everything runs at home on every daemon's word", IsAtHome, cancellationToken);
+    }
+
+    /// <summary>Undoes the faults of the story, and waits until everything is at home.</summary>
+    public async Task RepairAsync(CancellationToken cancellationToken)
+    {
+        await UndoFaultsAsync(cancellationToken);
+        await UntilAtHomeAsync(cancellationToken);
     }
 
     /// <summary>Processes that outlive their daemon or host are not ended here. They end with the network.</summary>
-    public ValueTask DisposeAsync() => Network.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        if (TestRecord.Current is { } record)
+        {
+            foreach (var host in Network.Hosts)
+            {
+                foreach (var log in Directory.GetFiles(host.LogDirectory, "*.log")) record.Keep($"{host.Name}-{Path.GetFileName(log)}", await File.ReadAllTextAsync(log));
+            }
+        }
+        await Network.DisposeAsync();
+    }
 
     public static bool IsAtHome(ClusterStatus status) =>
         status.Cluster.HasQuorum
@@ -96,6 +129,13 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
     /// <summary>Token of every slot: unchanged means that nothing has moved.</summary>
     public static string Tokens(ClusterStatus status) =>
         string.Join(' ', status.Slots.Select(s => $"{s.Slot}={s.Token}").Order(StringComparer.Ordinal));
+
+    /// <summary>Checks that the <see cref="Tokens"/> are still these. A pause of the machine would excuse a move.</summary>
+    public async Task NothingHasMovedAsync(string tokens, HostDaemon by, CancellationToken cancellationToken)
+    {
+        var now = Tokens(await StatusAsync(by, cancellationToken));
+        TestRecord.InTime(now == tokens, $"something has moved: {tokens}, and now {now}");
+    }
 
     public Task<ClusterStatus> StatusAsync(HostDaemon of, CancellationToken cancellationToken) => of.Control.StatusAsync(cancellationToken);
 

@@ -12,12 +12,18 @@ internal sealed record ClusterTiming(int IntervalMs, int DeadCount, int Election
     /// <summary>D = 200 ms: for machines that have nothing else to do.</summary>
     public static ClusterTiming Fast { get; } = new(20, 10, 100);
 
-    /// <summary>D = 3 s: long enough that slow nodes on a busy machine do not count as dead.</summary>
+    /// <summary>D = 3 s: for stories about time.</summary>
     public static ClusterTiming Story { get; } = new(100, 30, 1500);
 
-    /// <summary>D = 30 s: a daemon can restart within its lease (two thirds of D) even on a busy machine.</summary>
-    public static ClusterTiming Patient { get; } = new(100, 300, 1500);
+    /// <summary>D = 4 s with half as many keep-alives: for stories about time whose daemons run on loopback, some of them with many nodes or commands.</summary>
+    public static ClusterTiming Loopback { get; } = new(200, 20, 2000);
+
+    /// <summary>D = 10 minutes: no lease ends and no node counts as dead while a story runs, however busy the machine is.</summary>
+    public static ClusterTiming Calm { get; } = new(200, 3000, 4000);
 
     /// <summary>D: silence after which a node is declared dead.</summary>
     public TimeSpan DeadAfter => TimeSpan.FromMilliseconds(IntervalMs * DeadCount);
+
+    /// <summary>The lines of [CM_SERVER].</summary>
+    public string Lines => $"keep_alive_interval_ms = {IntervalMs}\ndead_node_count = {DeadCount}\nelection_timeout_ms = {ElectionMs}";
 }

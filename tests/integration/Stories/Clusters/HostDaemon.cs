@@ -1,11 +1,13 @@
 using System.Runtime.InteropServices;
 using Drcm.Cli.Connection;
+using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
 using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
 
-internal sealed class HostDaemon(TestHost host)
+/// <summary>The daemon of a host. If it ends although the story has not caused that, the test fails.</summary>
+internal sealed class HostDaemon
 {
     public const int SigKill = 9;
     private const int SigTerm = 15;
@@ -13,10 +15,18 @@ internal sealed class HostDaemon(TestHost host)
     private const int SigStop = 19;
 
     private HostProcess? _process;
+    private DaemonLife? _life;
 
-    public TestHost Host => host;
+    public HostDaemon(TestHost host)
+    {
+        Host = host;
+        Control = new ControlClient(Path.Combine(host.RunDirectory, ControlProtocol.SocketName));
+        host.Dying += (_, _) => _life?.Close();
+    }
 
-    public string Name => host.Name;
+    public TestHost Host { get; }
+
+    public string Name => Host.Name;
 
     public bool IsRunning => _process is { IsAlive: true };
 
@@ -29,7 +39,10 @@ internal sealed class HostDaemon(TestHost host)
     /// <summary>As for nice(1), from the next start on.</summary>
     public int Niceness { get; set; } = -10;
 
-    public ControlClient Control { get; } = new(Path.Combine(host.RunDirectory, ControlProtocol.SocketName));
+    public ControlClient Control { get; }
+
+    /// <summary>Under random faults, any end of the daemon except a crash may be their result. Applies from the next start on.</summary>
+    public bool MayEnd { get; set; }
 
     /// <summary>Path of the drcmd to start, which may be of another release. A change applies from the next start on.</summary>
     public string Program { get; set; } = TestPrograms.Daemon;
@@ -40,16 +53,31 @@ internal sealed class HostDaemon(TestHost host)
     /// <summary>Starts the daemon with a higher priority, so that its node does not look dead while a build runs beside the tests.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        _process = await host.StartAsync(
+        // A new start must not hide why the one before has ended.
+        if (_life?.UncausedEnd is not null) TestRecord.Current?.Judge();
+        if (_life is { HasCrashed: true }) throw new InvalidOperationException(_life.Ending);
+        if (TestRecord.Current is { } record
+            && CmConfigReader.Read(await File.ReadAllTextAsync(Path.Combine(Host.ConfigurationDirectory, "cm.cfg"), cancellationToken)).Definition is { } definition)
+            record.RunsAgainst(definition.Timing.Lease);
+        var process = _process = await Host.StartAsync(
             ["env", "DOTNET_EnableDiagnostics=0", $"DOTNET_ROOT={DotnetRoot}", .. Environment, "nice", "-n", $"{Niceness}", Program, "--config", "/etc/drcm/cm.cfg"],
             cancellationToken);
+        _life = new DaemonLife(Name, () => process.HasExited ? process.ExitCode : null, () => process.Output, TestRecord.Current);
+        if (MayEnd) _life.ClaimEnd();
     }
+
+    /// <summary>The story is about to do something, other than by the methods here, that ends the daemon.</summary>
+    public void ExpectEnd() => _life!.ExpectEnd();
 
     /// <summary>Sends SIGKILL, and waits for the end of the process.</summary>
     public Task KillAsync(CancellationToken cancellationToken) => EndAsync(SigKill, cancellationToken);
 
     /// <summary>Sends SIGSTOP, and waits until something else has ended the process.</summary>
-    public Task FreezeUntilDeadAsync(CancellationToken cancellationToken) => _process!.FreezeUntilDeadAsync(cancellationToken);
+    public Task FreezeUntilDeadAsync(CancellationToken cancellationToken)
+    {
+        ExpectEnd();
+        return _process!.FreezeUntilDeadAsync(cancellationToken);
+    }
 
     /// <summary>Sends SIGTERM for a planned shutdown, and waits for the end of the process.</summary>
     /// <returns>The exit status of the daemon.</returns>
@@ -73,14 +101,14 @@ internal sealed class HostDaemon(TestHost host)
 
     public async Task PowerOffAsync(CancellationToken cancellationToken)
     {
-        await host.PowerOffAsync(cancellationToken);
+        await Host.PowerOffAsync(cancellationToken);
         if (_process is not null) await _process.WaitForExitAsync(cancellationToken);
     }
 
     /// <summary>The last lines of the daemon's log, for the message of a failure.</summary>
     public IEnumerable<string> LastLines(int count)
     {
-        var log = Path.Combine(host.LogDirectory, "drcm.log");
+        var log = Path.Combine(Host.LogDirectory, "drcm.log");
         return File.Exists(log) ? File.ReadLines(log).TakeLast(count) : LastPrinted(count);
     }
 
@@ -93,6 +121,7 @@ internal sealed class HostDaemon(TestHost host)
     private async Task<int> EndAsync(int signal, CancellationToken cancellationToken)
     {
         if (_process is null) throw new InvalidOperationException($"the daemon of {Name} was never started");
+        ExpectEnd();
         _process.Kill(signal);
         await _process.WaitForExitAsync(cancellationToken);
         return _process.ExitCode;

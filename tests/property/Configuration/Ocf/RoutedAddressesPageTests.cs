@@ -20,6 +20,7 @@ public sealed partial class RoutedAddressesPageTests
     public void Rows_OfThePage_AreReadWithoutFindings(string example) =>
         Assert.Equal([], Read(example).Diagnostics.Select(d => d.Render("cm.cfg")));
 
+    [Calm]
     [Theory]
     [MemberData(nameof(Examples))]
     public void Parameters_OfThePage_AreInTheMetadataOfTheirAgent(string example)

@@ -1,0 +1,1 @@
+return await TestProgram.RunAsync(args, Drcm.Property.Tests.SelfRegisteredExtensions.AddSelfRegisteredExtensions);
