@@ -64,7 +64,8 @@ public sealed partial class ClusterLog
         var begun = others.Where(o => answers.TryGetValue(o, out var a) && a is { State: HelloState.Cluster, HasMet: false, ListIndex: 0 } && a.Digest == BeginningDigest).ToList();
         if (begun.Count + empty.Count == others.Count && others.Count > 0 && begun.Count > 0 && begun.All(b => IsOfBeginning(answers[b])))
         {
-            await BeginAsync(_stop.Token);
+            // The present time would be a later term, and depose the leader that the others have elected meanwhile.
+            await BeginAsync(_stop.Token, learner.Leadership is { Leader: { } leader } led && begun.Contains(leader) ? led.Term : null);
         }
         else if (answers.Values.Any(a => a.State == HelloState.Cluster))
         {
@@ -105,8 +106,8 @@ public sealed partial class ClusterLog
 
     private bool HasMajority(int count) => count > _options.Members.Count / 2;
 
-    private Task BeginAsync(CancellationToken cancellationToken) =>
-        _options.Members.ContainsKey(_options.Self) ? SwitchFromAsync<FollowedLog>(() => NewVoter(_options.Members, null), cancellationToken) : Task.CompletedTask;
+    private Task BeginAsync(CancellationToken cancellationToken, long? firstTerm = null) =>
+        _options.Members.ContainsKey(_options.Self) ? SwitchFromAsync<FollowedLog>(() => NewVoter(_options.Members, null, firstTerm), cancellationToken) : Task.CompletedTask;
 
     /// <summary>A removed member receives no more entries, not even the one that removes it. So a member without a leader asks the others whether it was
     /// removed.</summary>

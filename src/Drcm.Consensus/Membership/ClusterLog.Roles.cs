@@ -18,13 +18,14 @@ public sealed partial class ClusterLog
 
     private FollowedLog NewLearner() => new(_options.Self, _requests, () => [.. _options.Members.Keys]);
 
-    private DotNextLog NewVoter(IReadOnlyDictionary<string, IPEndPoint> members, long? joinFloor)
+    /// <param name="firstTerm">Of a log that does not exist yet; null: the time.</param>
+    private DotNextLog NewVoter(IReadOnlyDictionary<string, IPEndPoint> members, long? joinFloor, long? firstTerm = null)
     {
         LogDirectory.Prepare(_options.Directory, Generation.Directory);
         _met = new(_options.Files, RaftDirectory);
         var options = _options.OfVoter(members, joinFloor) with
         {
-            FirstTerm = _options.Clock.GetUtcNow().ToUnixTimeSeconds(),
+            FirstTerm = firstTerm ?? _options.Clock.GetUtcNow().ToUnixTimeSeconds(),
             Generation = Generation,
             PlaceOf = _options.KnowsPlaces ? name => Volatile.Read(ref _nodes).GetValueOrDefault(name) : null,
             Transport = _ => new BorrowedTransport(_transport, m =>

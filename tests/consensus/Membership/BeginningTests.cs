@@ -2,6 +2,7 @@ using Drcm.Consensus.Membership;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Tests.Support;
 using Drcm.Consensus.Transport;
+using Drcm.TestHosts;
 
 namespace Drcm.Consensus.Tests.Membership;
 
@@ -25,6 +26,23 @@ public sealed class BeginningTests
 
         await cluster.AllHaveAsync(await cluster.AppendAsync("of two", limit.Token), limit.Token);
         Assert.Equal((LogRole.Voter, LogRole.Voter), (cluster["a"].Role, cluster["b"].Role));
+    }
+
+    [Fact]
+    public async Task Start_ThirdVoterComesAfterTheElection_TheLeaderStays()
+    {
+        using var limit = new Limit();
+        await using var cluster = new NodeCluster(["a", "b", "c"]);
+        await cluster.StartAsync(limit.Token, "a", "b");
+        await cluster.AllHaveAsync(await cluster.AppendAsync("of two", limit.Token), limit.Token);
+        var before = cluster["a"].Leadership;
+        cluster.Clock.Advance(TimeSpan.FromMinutes(1));
+
+        await cluster.StartAsync(limit.Token, "c");
+        await Wait.UntilAsync(() => cluster["c"] is { Role: LogRole.Voter, Leadership.Leader: not null }, limit.Token);
+
+        await cluster.AllHaveAsync(await cluster.AppendAsync("of three", limit.Token), limit.Token);
+        Assert.Equal(before, cluster["a"].Leadership);
     }
 
     /// <summary>If the node reported an empty spool, another node that has lost its spool would start a new cluster with it, without the entries that both had
