@@ -1,0 +1,138 @@
+# shellcheck shell=bash disable=SC2034
+# What .ci/run, .ci/full and .ci/stress share. Results go to $results, a folder for each step (tests/TestResults.cs).
+
+cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+results=$PWD/artifacts/$(basename "$0")
+packaged=$PWD/artifacts/package/bin
+busy=()
+
+# What tests would skip without.
+tools=(iproute2 nftables util-linux procps iputils-ping kmod e2fsprogs tzdata curl make man-db shellcheck
+    gcc libc6-dev dpkg-dev rpm prometheus chromium rsync openssh-server opensmtpd postgresql resource-agents
+    nginx mariadb-server redis-server bird2 apparmor systemd)
+
+say() { printf '[%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
+
+begin() {
+    rm -rf "$results"
+    mkdir -p "$results"
+    trap end_jobs EXIT
+}
+
+# Each job is a process group, so that its children end with it.
+in_background() {
+    set -m
+    "$@" </dev/null &
+    set +m
+}
+
+end_jobs() {
+    local job
+    for job in $(jobs -p); do kill -- "-$job" 2>/dev/null || :; done
+}
+
+needs_root() {
+    [ "$(id -u)" = 0 ] && return
+    echo "$0 needs root: it installs packages, and its stories make hosts. Without root, use: dotnet test" >&2
+    exit 2
+}
+
+# install PACKAGE...: from Debian, those that are missing.
+install() {
+    local missing=() package
+    for package; do
+        dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'install ok installed' || missing+=("$package")
+    done
+    [ "${#missing[@]}" -gt 0 ] || return 0
+    apt-get update -qq &&
+        DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+}
+
+# One compiler process for all projects, which ends before anything is tested.
+build() {
+    UseSharedCompilation=true dotnet build Drcm.sln -v quiet &&
+        dotnet build-server shutdown --vbcscompiler >/dev/null
+}
+
+# step NAME COMMAND...: keeps its output and its result, and returns its exit code.
+step() {
+    local name=$1 began=$SECONDS code=0
+    shift
+    mkdir -p "$results/$name"
+    DRCM_RESULTS=$results/$name "$@" >"$results/$name/output" 2>&1 || code=$?
+    echo "$code" >"$results/$name/exit"
+    say "$name: $([ "$code" = 0 ] && echo ok || echo "FAILED with $code") after $((SECONDS - began)) s"
+    return "$code"
+}
+
+# must NAME COMMAND...: a step without which the following ones mean nothing.
+must() { step "$@" || finish; }
+
+# try NAME COMMAND...: a step whose failure fails the run at its end.
+try() { step "$@" || :; }
+
+# program PROJECT ARGUMENT...: runs tests/PROJECT.
+program() { dotnet run --no-build --project "tests/$1" -- "${@:2}"; }
+
+# tests PROJECT OPTION...: the options are xunit's. It is a failure if they choose no test.
+tests() { program "$@" -noColor -noLogo && grep -q '' "$DRCM_RESULTS"/*.tsv; }
+
+# timed_stories NAME OPTION...: three stories at a time, and beside them the log's elections. They all mostly wait.
+timed_stories() {
+    in_background try "$1-log" tests consensus -trait tier=timed "${@:2}"
+    local log=$!
+    try "$1" tests integration -trait tier=timed -maxThreads 3 "${@:2}"
+    wait "$log"
+}
+
+start_busy_loops() {
+    for _ in 1 2 3 4; do
+        in_background sh -c 'while :; do :; done'
+        busy+=("$!")
+    done
+}
+
+end_busy_loops() {
+    kill "${busy[@]}"
+    wait "${busy[@]}" 2>/dev/null || :
+    busy=()
+}
+
+# may_be_left_out STEP RESULT TEST REASON: whether a test that was skipped or not judged leaves the run green.
+may_be_left_out() { return 1; }
+
+# Says what took longest and what went wrong, closes with the sum of all steps, and exits.
+finish() {
+    local passed=0 failed=0 skipped=0 folder table result test reason before
+    shopt -s nullglob
+    local tables=("$results"/*/*.tsv)
+    if [ "${#tables[@]}" -gt 0 ]; then
+        echo "The slowest tests (all are in ${results#"$PWD"/}/*/*.tsv):"
+        sort -t $'\t' -k 2,2gr "${tables[@]}" | awk -F '\t' 'NR <= 20 { printf "%7.1f s  %.150s\n", $2, $4 }'
+    fi
+    for folder in "$results"/*; do
+        before=$failed
+        for table in "$folder"/*.tsv; do
+            passed=$((passed + $(grep -c $'^passed\t' "$table" || :)))
+            while IFS=$'\t' read -r result _ _ test reason; do
+                if [ "$result" != failed ] && may_be_left_out "${folder##*/}" "$result" "$test" "$reason"; then
+                    skipped=$((skipped + 1))
+                    echo "$result: $test: $reason"
+                else
+                    failed=$((failed + 1))
+                    echo "FAILED ($result): $test: $reason"
+                fi
+            done < <(grep -av $'^passed\t' "$table" || :)
+        done
+        # A step without an exit code was ended because another one had failed.
+        [ -e "$folder/exit" ] || continue
+        [ "$(cat "$folder/exit")" != 0 ] || continue
+        [ "$failed" != "$before" ] || failed=$((failed + 1))
+        echo "FAILED: ${folder#"$PWD"/}/output ends with"
+        tail -n 60 "$folder/output" | cut -c 1-250
+    done
+    say "finished"
+    echo "$passed passed, $failed failed, $skipped skipped"
+    exit $((failed > 0))
+}
