@@ -18,6 +18,10 @@ public static class Wait
     public static Task UntilAsync(Func<bool> holds, CancellationToken cancellationToken, [CallerArgumentExpression(nameof(holds))] string what = "") =>
         UntilAsync(what, holds, cancellationToken);
 
+    /// <inheritdoc cref="UntilAsync(Func{bool}, CancellationToken, string)"/>
+    public static Task UntilAsync(Func<Task<bool>> holds, CancellationToken cancellationToken, [CallerArgumentExpression(nameof(holds))] string what = "") =>
+        UntilAsync(what, _ => holds(), cancellationToken);
+
     /// <inheritdoc cref="UntilAsync(string, Func{CancellationToken, Task{bool}}, CancellationToken, Func{Task{string}}?)"/>
     public static Task UntilAsync(string what, Func<bool> holds, CancellationToken cancellationToken, Func<Task<string>>? tell = null) =>
         UntilAsync(what, _ => Task.FromResult(holds()), cancellationToken, tell);

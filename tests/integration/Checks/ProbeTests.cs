@@ -122,7 +122,7 @@ public sealed class ProbeTests : IDisposable
         try
         {
             // The kernel gives a process its new name a moment after the start has succeeded.
-            while (await probe.LookAsync(Test) != Look.Good) await Task.Yield();
+            await Wait.UntilAsync(async () => await probe.LookAsync(Test) == Look.Good, Test);
             Assert.True(probe.TellsChanges);
         }
         finally

@@ -4,6 +4,7 @@ using Drcm.Cli.Connection;
 using Drcm.Node;
 using Drcm.Node.Control;
 using Drcm.StateMachine.Control;
+using Drcm.TestHosts;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -112,7 +113,7 @@ public sealed class ControlServerTests
         ControlSocket.Open(path, group: null).SafeHandle.Dispose();
         Assert.True(File.Exists(path));
         // A program that another test starts holds a copy of the socket until it runs, as if the daemon still lived.
-        while (IsListening(path)) await Task.Yield();
+        await Wait.UntilAsync(() => !IsListening(path), TestContext.Current.CancellationToken);
 
         using (var fresh = ControlSocket.Open(path, group: null)) Assert.True(fresh.IsBound);
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Drcm.Integration.Tests.Scripts;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
@@ -96,17 +97,23 @@ public sealed partial class DemoTests : IDisposable
     private static async Task<string> PageAsync(Uri address)
     {
         using var client = new HttpClient();
-        while (true)
-        {
-            try
+        var page = "";
+        await Wait.UntilAsync(
+            "the page is served",
+            async limit =>
             {
-                return await client.GetStringAsync(address, Token);
-            }
-            catch (HttpRequestException)
-            {
-                await Task.Delay(50, Token);
-            }
-        }
+                try
+                {
+                    page = await client.GetStringAsync(address, limit);
+                    return true;
+                }
+                catch (HttpRequestException)
+                {
+                    return false;
+                }
+            },
+            Token);
+        return page;
     }
 
     /// <summary>Background jobs of a shell inherit an ignored SIGINT. This restores the default.</summary>

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using Drcm.Node.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Databases;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
@@ -12,8 +12,6 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     public static readonly NodeId[] Names = [new("a"), new("b"), new("c")];
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(2);
-
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<NodeId, TestNode> _nodes = [];
     private readonly CancellationTokenSource _end = new();
@@ -55,14 +53,11 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     /// <summary>Waits until the node reports this.</summary>
     public async Task<CopyReport> UntilAsync(NodeId node, Func<CopyReport, bool> isReached)
     {
-        var since = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            if (Stopwatch.GetElapsedTime(since) > Patience || TestContext.Current.CancellationToken.IsCancellationRequested)
-                throw new TimeoutException($"{node}: {string.Join('\n', _nodes.Values.Select(n => $"{n.Problem} {n.Report}"))} {State}");
-            if (_nodes[node].Report is { } report && isReached(report)) return report;
-            await Task.Delay(ReportInterval);
-        }
+        CopyReport? report = null;
+        await Wait.UntilAsync(
+            $"{node} reports what is expected", () => (report = _nodes[node].Report) is not null && isReached(report), TestContext.Current.CancellationToken,
+            () => Task.FromResult($"{string.Join('\n', _nodes.Values.Select(n => $"{n.Problem} {n.Report}"))} {State}"));
+        return report!;
     }
 
     /// <summary>The primary is to hand over to the node.</summary>

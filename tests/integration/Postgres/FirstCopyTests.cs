@@ -1,6 +1,7 @@
 using Drcm.Node.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Databases;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
@@ -47,7 +48,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
         await FollowAsync();
 
         await second.UntilAsync(Rows, "1");
-        while (Directory.Exists(SiblingFolders.Of(second.Files, "old"))) await Task.Yield();
+        await Wait.UntilAsync(() => !Directory.Exists(SiblingFolders.Of(second.Files, "old")), Test);
         Assert.Equal([second.Files.Data], Directory.GetDirectories(Path.GetDirectoryName(second.Files.Data)!));
     }
 
@@ -110,7 +111,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
         await MakeAsync(Second);
         var driver = NewDriver(Second);
         driver.Take(FirstNode());
-        var name = (await UntilAsync(driver, r => r.Receipt == WalReceipt.Streaming)).Copy;
+        var name = (await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming)).Copy;
         _drivers.Remove(driver);
         await driver.DisposeAsync();
         _databases[Second].Kill();
@@ -143,17 +144,6 @@ public sealed class FirstCopyTests : IAsyncDisposable
 
     private static Follow FirstNode() => new(Begin, First, [new Promotion(Begin, First, "first", new WalEnd(1, long.MaxValue))]);
 
-    private static async Task<CopyReport> UntilAsync(CopyDriver driver, Func<CopyReport, bool> isReached)
-    {
-        while (true)
-        {
-            var report = await driver.ReportAsync(Test);
-            if (isReached(report)) return report;
-            await Task.Delay(5, CancellationToken.None);
-            if (Test.IsCancellationRequested) Assert.Fail($"{driver.Problem} {report}");
-        }
-    }
-
     /// <summary>The first node has one row, and its server runs as the distribution has started it.</summary>
     private async Task<TestDatabase> BeginAsync()
     {
@@ -178,7 +168,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
     {
         var driver = NewDriver(First);
         driver.Take(new Promote(Begin, SyncList.Nobody));
-        await UntilAsync(driver, r => r is { Role: CopyRole.Primary, Used: var used } && used == Begin);
+        await driver.UntilAsync(r => r is { Role: CopyRole.Primary, Used: var used } && used == Begin);
         driver.Take(new Serve(Begin, SyncList.Nobody));
     }
 
@@ -186,7 +176,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
     {
         var driver = NewDriver(Second);
         driver.Take(FirstNode());
-        return await UntilAsync(driver, r => r.Receipt == WalReceipt.Streaming);
+        return await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
     }
 
     private CopyDriver NewDriver(NodeId node)

@@ -1,6 +1,7 @@
 using Drcm.Node.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Databases;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
@@ -62,7 +63,7 @@ public sealed class ReturnTests
 
         driver.Take(new FallSilent(Second));
 
-        Assert.NotEqual(name, (await UntilAsync(driver, r => r.IsSilent)).Copy);
+        Assert.NotEqual(name, (await driver.UntilAsync(r => r.IsSilent)).Copy);
     }
 
     /// <summary>Row 1 is on both, row 2 only on the old primary, row 3 only on the new one.</summary>
@@ -87,20 +88,9 @@ public sealed class ReturnTests
     {
         await using var driver = new CopyDriver(SiteOf(old, next, memory));
         driver.Take(new Follow(Second, new NodeId("next"), [new Promotion(Second, new NodeId("next"), "copy", fork)]));
-        await UntilAsync(driver, r => r.Receipt == WalReceipt.Streaming);
-        while (Directory.Exists(SiblingFolders.Of(old.Files, "old"))) await Task.Yield();
+        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        await Wait.UntilAsync(() => !Directory.Exists(SiblingFolders.Of(old.Files, "old")), TestContext.Current.CancellationToken);
         return driver.Copied;
-    }
-
-    private static async Task<CopyReport> UntilAsync(CopyDriver driver, Func<CopyReport, bool> isReached)
-    {
-        while (true)
-        {
-            var report = await driver.ReportAsync(TestContext.Current.CancellationToken);
-            if (isReached(report)) return report;
-            if (TestContext.Current.CancellationToken.IsCancellationRequested) Assert.Fail($"{driver.Problem} {report}");
-            await Task.Delay(5, None);
-        }
     }
 
     private static CopyFile MemoryOf(TestDatabase database) => new(database.Beside("copy"), new NodeId("old"));

@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Drcm.Node.Postgres;
+using Drcm.TestHosts;
+using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
 
 /// <summary>Writes numbered rows to the present primary, and remembers those that were acknowledged.</summary>
 internal sealed class RowClient : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
     private string _problem = "";
     private readonly CancellationTokenSource _end = new();
     private readonly Task _loop;
@@ -29,12 +29,9 @@ internal sealed class RowClient : IAsyncDisposable
     /// <summary>Time of the first acknowledgement after this moment.</summary>
     public async Task<long> NextAsync(long moment)
     {
-        while (true)
-        {
-            if (Stopwatch.GetElapsedTime(moment) > Patience) throw new TimeoutException($"no row is acknowledged: {_problem}");
-            if (Acknowledged.Values.Where(t => t > moment).Order().Cast<long?>().FirstOrDefault() is { } first) return first;
-            await Task.Delay(1);
-        }
+        await Wait.UntilAsync(
+            "a row is acknowledged", () => Acknowledged.Values.Any(t => t > moment), TestContext.Current.CancellationToken, () => Task.FromResult($"{_problem}"));
+        return Acknowledged.Values.Where(t => t > moment).Min();
     }
 
     /// <summary>Writes no more rows.</summary>

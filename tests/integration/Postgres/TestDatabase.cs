@@ -4,6 +4,7 @@ using Drcm.Node.Native;
 using Drcm.Node.Postgres;
 using Drcm.Node.Scripts.Native;
 using Drcm.StateMachine.Databases;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
@@ -118,7 +119,7 @@ internal sealed class TestDatabase : IAsyncDisposable
     public async Task UntilAsync(string statement, string expected)
     {
         await using var session = await OpenAsync();
-        while (await session.OneAsync(statement, TestContext.Current.CancellationToken) != expected) await Task.Yield();
+        await Wait.UntilAsync($"{statement} gives {expected}", async limit => await session.OneAsync(statement, limit) == expected, TestContext.Current.CancellationToken);
     }
 
     public async Task PromoteAsync(SyncList? list = null)

@@ -81,7 +81,7 @@ public sealed class HostScriptTests
         Assert.Equal(0, (await Run("watch")).ExitCode);
         Assert.Equal(0, (await Run("status")).ExitCode);
         await using var user = await host.StartAsync(["bash", "-c", $"cd '{target}' && exec sleep infinity"], Test);
-        while ((await ShellAsync(host, $"readlink /proc/{user.InnerId}/cwd")).Output.TrimEnd() != target) { }
+        await Wait.UntilAsync(async () => (await ShellAsync(host, $"readlink /proc/{user.InnerId}/cwd")).Output.TrimEnd() == target, Test);
         var busy = await Run("unmount");
         Assert.Equal(0, busy.ExitCode);
         Assert.Contains("detaching", busy.Output, StringComparison.Ordinal);

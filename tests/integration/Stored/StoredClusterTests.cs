@@ -13,9 +13,6 @@ namespace Drcm.Integration.Tests.Stored;
 [Calm]
 public sealed class StoredClusterTests : IDisposable
 {
-    /// <summary>Only a failure waits this long.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly TemporaryDirectory _files = new();
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -54,20 +51,21 @@ public sealed class StoredClusterTests : IDisposable
     /// <summary>Waits until the daemon has applied this entry, and returns its status.</summary>
     private static async Task<JsonElement> StatusAsync(ControlClient control, long applied)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Test);
-        limit.CancelAfter(Patience);
-        while (true)
-        {
-            try
+        ClusterStatus? status = null;
+        await Wait.UntilAsync(
+            $"the daemon has applied {applied}",
+            async limit =>
             {
-                var status = await control.StatusAsync(limit.Token);
-                if (status.Cluster.Applied >= applied) return JsonSerializer.SerializeToElement(status, ControlJson.Default.ClusterStatus);
-            }
-            catch (ControlException)
-            {
-                // The daemon does not listen yet.
-            }
-            await Task.Delay(TimeSpan.FromMilliseconds(50), limit.Token);
-        }
+                try
+                {
+                    return (status = await control.StatusAsync(limit)).Cluster.Applied >= applied;
+                }
+                catch (ControlException)
+                {
+                    return false; // The daemon does not listen yet.
+                }
+            },
+            Test);
+        return JsonSerializer.SerializeToElement(status!, ControlJson.Default.ClusterStatus);
     }
 }
