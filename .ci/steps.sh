@@ -3,6 +3,8 @@
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# The compilers do not run long enough to gain from a profile.
+export DOTNET_TieredPGO=0
 results=$PWD/artifacts/$(basename "$0")
 packaged=$PWD/artifacts/package/bin
 busy=()

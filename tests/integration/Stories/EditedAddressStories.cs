@@ -56,13 +56,16 @@ public sealed class EditedAddressStories
     }
 
     /// <summary>The host got another address while its daemon was stopped, so the old one cannot serve any longer.</summary>
+    [Timed]
     [Fact]
     public async Task HostHasAnotherAddress_IsReachedThereWhenAllNodesHaveReadTheFile()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         const string Moved = "10.88.0.42";
-        var text = ClusterConfiguration.Text(ClusterTiming.Calm);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, text, _ => { }, Test);
+        // A daemon without a majority tries to hand over for a time that follows from D.
+        var timing = ClusterTiming.Calm with { DeadCount = 50 };
+        var text = ClusterConfiguration.Text(timing);
+        await using var cluster = await ClusterOfHosts.StartAsync(timing, text, _ => { }, Test);
         await cluster.UntilAllAsync("everything runs at home", ClusterOfHosts.IsAtHome, Test);
 
         var edited = text.Replace($"keep_alive_ip = {Old(2)}\n", $"keep_alive_ip = {Moved}\n", StringComparison.Ordinal);
