@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Drcm.Node.Actions;
+using Drcm.Node.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Reconciliation;
@@ -48,6 +49,7 @@ public sealed class ApplicationEndTests : IDisposable
     }
 
     /// <summary>The next daemon did not start the program. It adopts it.</summary>
+    [Calm]
     [Fact]
     public async Task ProgramEndsAfterARestartOfTheDaemon_IsToldAsWell()
     {
@@ -81,6 +83,7 @@ public sealed class ApplicationEndTests : IDisposable
 
     private async Task<ApplicationDefinition> StartAsync(string end)
     {
+        Assert.SkipUnless(ControlGroups.AreThere, "needs root and cgroup v2: the program leaves its process group");
         var (file, there) = (_bench.Directory["end"], _bench.Directory["there"]);
         var program = _bench.Directory.Write("shop", $"#!/bin/sh\ntouch {there}\nwhile [ ! -e {file} ]; do sleep 0.02; done\n{end}\n", isProgram: true);
         var shop = ActionBench.Application($"setsid {program} >/dev/null 2>&1 & while [ ! -e {there} ]; do sleep 0.01; done", "true");

@@ -10,6 +10,7 @@ namespace Drcm.Integration.Tests.Drbd;
 /// <summary><c>drcm drbd init</c> overwrites only disks with nothing on them.</summary>
 public sealed class EmptyDiskTests
 {
+    [Calm]
     [Fact]
     public async Task WhyNot_DiskWithAFileSystem_NamesItAndHowToGiveItUp()
     {
@@ -21,6 +22,7 @@ public sealed class EmptyDiskTests
         Assert.True(EmptyDisk.SizeOf(disk.Device) > 0);
     }
 
+    [Calm]
     [Fact]
     public async Task WhyNot_DiskThatIsMounted_NamesThePlace()
     {

@@ -6,6 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Membership;
 
 /// <summary><c>--wait</c>: when the command returns, what it says is true.</summary>
+[Calm]
 public sealed class WaitStories : IDisposable
 {
     private readonly LoopbackCluster _cluster = new();

@@ -19,6 +19,7 @@ public sealed class SeenMountsTests : IDisposable
         _directory.Dispose();
     }
 
+    [Calm]
     [Fact]
     public void Of_DiskMountedElsewhere_IsFoundByDeviceLinkAndBindMount()
     {
