@@ -23,14 +23,15 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         Assert.Equal("Primary", _drbd["node1/role"]);
         Assert.Equal("/dev/drbd0", (await scripts.ShellAsync($"findmnt -no SOURCE {Target}")).TrimEnd());
 
-        var second = RunAsync(scripts.Second, "mount");
+        await using var second = await scripts.Second.StartAsync(Words("mount"), Test);
+        await Wait.UntilAsync(() => second.Output.Length > 0, Test);
         await MustAsync(scripts.First, "watch");
-        Assert.False(second.IsCompleted);
+        Assert.False(second.HasExited);
         await MustAsync(scripts.First, "unmount");
 
-        var mounted = await second;
-        Assert.Equal((0, "Secondary", "Primary"), (mounted.ExitCode, _drbd["node1/role"], _drbd["node2/role"]));
-        Assert.StartsWith("nfs.sh: waiting until r0 can become primary here: 0: State change failed: (-1) Multiple primaries", mounted.Output, StringComparison.Ordinal);
+        await second.WaitForExitAsync(Test);
+        Assert.Equal((0, "Secondary", "Primary"), (second.ExitCode, _drbd["node1/role"], _drbd["node2/role"]));
+        Assert.StartsWith("nfs.sh: waiting until r0 can become primary here: 0: State change failed: (-1) Multiple primaries", second.Output, StringComparison.Ordinal);
         await MustAsync(scripts.Second, "unmount");
         Assert.Equal("Secondary", _drbd["node2/role"]);
     }
@@ -66,6 +67,8 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
 
     private async Task MustAsync(TestHost host, string action) => Assert.Equal(new ToolResult(0, ""), await RunAsync(host, action));
 
-    private Task<ToolResult> RunAsync(TestHost host, string action, string type = "tmpfs") => host.RunAsync(
-        ["env", $"PATH={_drbd.Programs}:/usr/sbin:/usr/bin:/sbin:/bin", ResourceScripts.PathOf("nfs.sh"), "--type", type, "drbd:r0", Target, action], Test);
+    private Task<ToolResult> RunAsync(TestHost host, string action, string type = "tmpfs") => host.RunAsync(Words(action, type), Test);
+
+    private string[] Words(string action, string type = "tmpfs") =>
+        ["env", $"PATH={_drbd.Programs}:/usr/sbin:/usr/bin:/sbin:/bin", ResourceScripts.PathOf("nfs.sh"), "--type", type, "drbd:r0", Target, action];
 }
