@@ -17,7 +17,7 @@ internal sealed partial class ClusterOfHosts
     public Task<ClusterStatus> UntilAllAsync(string what, Func<ClusterStatus, bool> condition, CancellationToken cancellationToken) =>
         WaitAsync([.. Daemons.Where(d => d.IsRunning)], what, condition, cancellationToken);
 
-    /// <summary>Waits until everything runs at home, by the word of every daemon.</summary>
+    /// <summary>Waits until every daemon reports that everything runs at home.</summary>
     public Task<ClusterStatus> UntilAtHomeAsync(CancellationToken cancellationToken) =>
         WaitAsync([.. Daemons], "everything runs at home", IsAtHome, cancellationToken);
 
