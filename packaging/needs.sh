@@ -21,7 +21,10 @@ has() { command -v "$1" >/dev/null; }
 needs() { has "$1" || lacks "$@"; }
 
 # links OPTION...: the compiler can make a program.
-links() { echo 'int main(void) { return 0; }' | "$compiler" -x c - -o "$scratch/program" "$@" 2>/dev/null; }
+links() {
+    echo 'int main(void) { return 0; }' >"$scratch/program.c"
+    "$compiler" "$scratch/program.c" -o "$scratch/program" "$@" 2>/dev/null
+}
 
 # The compiler from NuGet brings its own zlib. One that a distribution has put into the SDK uses that of the host.
 uses_zlib_of_host() {
