@@ -45,12 +45,23 @@ internal static class ConfigureCommand
         var isMoving = !editedOn.IsDefaultOrEmpty && !NodePlaces.AreSame(current, definition);
         return (isMoving ? WhyNotMove(current, definition, editedOn) : DefinitionChanges.WhyNotWhileRunning(current, definition, state.Level))
             ?? MaintenanceCommands.WhyNotUnlisted(state, Topology.Of(definition))
+            ?? WhyNotEndDatabase(state, current, definition)
             ?? WhyNotUnmount(state, Topology.Of(current), Topology.Of(definition))
             ?? Originals.WhyNotUnlisted(state, definition);
     }
 
     private static bool IsInForce(ClusterState state, Configure command) => state.Definition is not null
         && state.DefinitionText == command.Definition && state.ConfigurationFile == command.File;
+
+    /// <summary>A database ends when its row gets another cluster or another nickname, and no rollback brings it back. That is mostly a typing
+    /// error.</summary>
+    private static string? WhyNotEndDatabase(ClusterState state, ClusterDefinition current, ClusterDefinition to) =>
+        (from row in current.Resources.OfType<PostgresDefinition>()
+         where state.Databases.ContainsKey(row.Id.Nickname) && !to.Resources.Any(r => r.Id == row.Id && r.Identity == row.Identity)
+         from next in to.Resources.OfType<PostgresDefinition>()
+         where next.Id == row.Id || next.Identity == row.Identity
+         select $"the row '{next.Id.Nickname}, {next.Cluster}' would stop {row.Id}, which runs as '{row.Id.Nickname}, {row.Cluster}' on {state.Databases[row.Id.Nickname].Last.Node}; "
+             + "correct it, or first apply a file without that row, then add the new one and run drcm postgres init").FirstOrDefault();
 
     /// <summary>A file system is not unmounted below a resource that stays, unless the file says that this resource does without it.</summary>
     private static string? WhyNotUnmount(ClusterState state, Topology from, Topology to)

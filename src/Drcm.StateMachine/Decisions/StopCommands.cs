@@ -16,6 +16,11 @@ internal static class StopCommands
         else if (slots.Where(s => Maintenance.Covers(plan.State, s)).ToArray() is [var maintained, ..])
             plan.Refuse(RefusalCode.Maintenance, MaintenanceCommands.WhyRefused(plan.State, maintained));
         else if (command.Kind == SwitchKind.Start) Start(plan, slots, name);
+        else if (command.Kind == SwitchKind.Restart && slots.Where(s => s.Resource.Kind == ResourceKind.Postgres).ToArray() is [var database, ..])
+        {
+            plan.Refuse(RefusalCode.Invalid, $"this would not restart PostgreSQL: run drcm postgres restart {ShellWords.Quoted(database.Resource.Nickname)} "
+                + $"on each standby, then drcm resource move {ShellWords.Quoted(name)} NODE");
+        }
         else if (command.Resource is { } resource && Running(plan.State, slots).DistinctBy(s => s.Owner).Skip(1).Any())
             RestartInTurn.Begin(plan, resource, Running(plan.State, slots));
         else Stop(plan, slots, name, command.Kind == SwitchKind.Restart, command.End?.Until);
@@ -70,6 +75,8 @@ internal static class StopCommands
             else plan.Emit(new StopRequested(slot.Id) { Until = until }, $"an operator wants {slot.Id} stopped, on every node, {end}");
         }
         plan.Note(isRestart ? $"{name} is stopped, then started where it runs" : $"{name} is stopped and stays so on every node, {end}");
+        foreach (var database in plan.State.Slots.Keys.Where(s => s.Resource.Kind == ResourceKind.Postgres && Stops.By(plan.State, s) is not null && Stops.By(before, s) is null))
+            plan.Note($"the servers of {database.Resource} keep running, and accept writes at the address of their node; to stop them: drcm maintenance on, then pg_ctl stop");
         var others = plan.State.Slots.Values.Where(s => s.Phase is SlotPhase.Assigned or SlotPhase.Started && !slots.Contains(s.Id) && Stops.By(plan.State, s.Id) is not null && Stops.By(before, s.Id) is null);
         if (others.Select(s => s.Id.ToString()).ToArray() is { Length: > 0 } also) plan.Note($"{Words.List<string>([.. also])} {(also.Length == 1 ? "starts" : "start")} after it, and {(also.Length == 1 ? "stops" : "stop")} first");
     }
