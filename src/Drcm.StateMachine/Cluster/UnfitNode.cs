@@ -41,6 +41,12 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
                 ]));
             }
         }
+        found.RemoveAll(u => u.Served.IsEmpty && IsOfPrimary(state, u));
         return found.DrainToImmutable();
     }
+
+    /// <summary>A primary is never a standby. There, such a check only keeps an address away.</summary>
+    private static bool IsOfPrimary(ClusterState state, UnfitNode unfit) => state.Definition!.Checks.Any(c => c.Name == unfit.What
+        && CheckTarget.Parse(c.Target) is { Kind: CheckKind.Standby } target && CheckTarget.Standby(target.Of) is var (database, _)
+        && state.Databases.GetValueOrDefault(database)?.Last.Node == unfit.Node);
 }
