@@ -86,6 +86,19 @@ internal static class DatabaseRecords
             : Put(state, database with { Successors = database.List, Failed = database.Failed.Remove(database.Last.Node) });
     }
 
+    /// <summary>Rule 8, when a node of a pair begins to continue alone. If the other node can have a primary meanwhile, nobody is promoted before both have
+    /// answered, because either history may count when they meet again.</summary>
+    /// <param name="first">Index of the first state of the generation.</param>
+    public static ImmutableSortedDictionary<string, DatabaseState> Alone(ClusterState state, NodeId node, bool hasWatched, LogIndex first) =>
+        state.Databases.SetItems(state.Databases.Values
+            .Where(d => !d.IsLossAccepted && (d.Successors.IsNobody ? d.Last.Node != node : !hasWatched))
+            .Select(d => KeyValuePair.Create(d.Name, d with { TakeoverAt = first, Move = null, Successors = SyncList.Of(d.Successors.Copies.Add(DatabaseState.Doubt), 1) })));
+
+    /// <summary>After a recovery, the log may be older than the lists that were in force, so S says nothing.</summary>
+    public static ImmutableSortedDictionary<string, DatabaseState> Recovered(ClusterState state) =>
+        state.Databases.SetItems(state.Databases.Values.Where(d => !d.IsLossAccepted)
+            .Select(d => KeyValuePair.Create(d.Name, d with { Successors = SyncList.Nobody, Move = null })));
+
     /// <summary>Planned moves may go to the node again.</summary>
     public static ClusterState Forgive(ClusterState state, ResourceId resource, NodeId node) =>
         resource.Kind == ResourceKind.Postgres && Of(state, resource.Nickname) is { } database && database.Failed.ContainsKey(node)

@@ -18,7 +18,8 @@ internal static class Pairs
 
     /// <summary>The first state of a generation: everything in its owner's log, with the owner as the only voter. The version rises by one, so that no
     /// log index of the owner has two meanings.</summary>
-    public static ClusterState Begin(ClusterState state, Generation generation)
+    /// <param name="hasWatched">The other node cannot have continued alone before.</param>
+    public static ClusterState Begin(ClusterState state, Generation generation, bool hasWatched = true)
     {
         var first = new LogIndex(state.Version.Value + 1);
         return state with
@@ -26,6 +27,7 @@ internal static class Pairs
             Version = first,
             Voters = [generation.Owner],
             VotersAt = first,
+            Databases = DatabaseRecords.Alone(state, generation.Owner, hasWatched, first),
             Pair = new PairState(generation, IsSolo: true, IsTold: false, LogIndex.None),
         };
     }

@@ -20,6 +20,7 @@ internal static class Recovering
             Voters = [generation.Owner],
             VotersAt = first,
             Pair = null,
+            Databases = DatabaseRecords.Recovered(state),
             Nodes = state.Nodes
                 .SetItems(order.Lost.Where(state.Nodes.ContainsKey).Select(id => KeyValuePair.Create(id, Down(state.Nodes[id], context))))
                 .SetItem(generation.Owner, state.Nodes[generation.Owner] with { IsReplaced = false }),

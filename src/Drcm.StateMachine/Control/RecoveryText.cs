@@ -14,6 +14,8 @@ public static class RecoveryText
         yield return string.Create(
             CultureInfo.InvariantCulture, $"The log of {plan.Node} ends at index {plan.Applied}{(plan.NewestAt is { } at ? $", written at {TimeText.Short(at, now)}" : "")}.");
         yield return $"Lost: everything that the cluster decided after that without {string.Join(" and ", plan.Remaining)}, and files that only the missing hosts have.";
+        foreach (var database in plan.Starts.Where(s => s.StartsWith("postgres:", StringComparison.Ordinal)).Select(s => s.Split('@')[0]))
+            yield return $"Lost: rows of {database} that only the missing hosts have, also acknowledged ones. The newest remaining copy continues.";
     }
 
     /// <summary>What to do with the missing hosts.</summary>

@@ -27,6 +27,12 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>The copy cannot become or stay primary at present, for example because its disk is full.</summary>
     public bool IsUnable { get; init; }
 
+    /// <summary>The server runs, but does not answer. It <see cref="IsUnable"/>, too.</summary>
+    public bool IsHung { get; init; }
+
+    /// <summary>The copy has a history of its own. It answers in no takeover, unless an operator chooses it (rule 9).</summary>
+    public bool IsStray { get; init; }
+
     /// <summary>A standby: whether it receives WAL from the node that <see cref="Follow"/> names.</summary>
     public WalReceipt Receipt { get; init; }
 
@@ -60,7 +66,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
         && (Database, Copy, Role, End, Entry, Used) == (other.Database, other.Copy, other.Role, other.End, other.Entry, other.Used)
         && (IsSilent, IsUnable, Receipt, IsInForce, InForceSince)
             == (other.IsSilent, other.IsUnable, other.Receipt, other.IsInForce, other.InForceSince)
-        && (Replayed, DelayMs, Copied) == (other.Replayed, other.DelayMs, other.Copied)
+        && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan());
 
     public override int GetHashCode() => End.GetHashCode();

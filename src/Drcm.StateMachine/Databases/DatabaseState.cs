@@ -37,6 +37,13 @@ public sealed record DatabaseState(string Name)
     /// cleared.</summary>
     public ImmutableSortedDictionary<NodeId, LogIndex> Failed { get; init; } = ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
 
+    /// <summary>A member of S that does not exist: see <see cref="IsInDoubt"/>. An earlier release then counts only the last primary.</summary>
+    public const string Doubt = "drcm_doubt";
+
+    /// <summary>Rule 8: the other node of a pair may have acknowledged rows in a history that this log lacks. The takeover needs the answers of the
+    /// last primary and of all of S.</summary>
+    public bool IsInDoubt => Successors.Copies.Contains(Doubt);
+
     /// <summary>The last primary.</summary>
     public Promotion Last => Promotions[^1];
 

@@ -74,11 +74,14 @@ internal static class ReplicatedDatabases
         NodeId[] all = state.Databases.TryGetValue(postgres.Id.Nickname, out var database) ? [.. listed.Union([database.Last.Node])] : listed;
         NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>()
             .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))];
+        NodeId[] lost = [.. RecoveryState.StillLost(state)];
         return new DatabaseView
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, postgres.Id.Nickname)).OfType<HeardCopy>()],
             Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id)],
             Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
+            Lost = [.. lost.Intersect(all)],
+            IsRestUp = nodes.All(n => n.Status == NodeStatus.Up || lost.Contains(n.Id)),
             Needed = postgres.SyncCopies,
             IsAlways = postgres.Sync == SyncMode.Always,
             IsMaintained = Maintenance.Covers(state, slot.Id),

@@ -45,6 +45,8 @@ internal static class DatabaseFields
         Replayed = f.Long(r?.Replayed),
         DelayMs = Known(f.Long(r?.DelayMs ?? None)),
         Copied = (int?)Known(f.Long(r?.Copied ?? None)),
+        IsHung = f.HasMore(r?.IsHung == true) && f.Flag(r?.IsHung),
+        IsStray = f.HasMore(r?.IsStray == true) && f.Flag(r?.IsStray),
     };
 
     private static long? Known(long value) => value == None ? null : value;

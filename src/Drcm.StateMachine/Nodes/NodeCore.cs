@@ -129,8 +129,10 @@ public partial class NodeCore
         if (Peer is not { } peer) return;
         if (_pair.BeginSample(now) is { } sample) _effects.Sample(sample);
         _fencing.FencePeer(now, State, peer, isStaying: !_leaving.HasBegun && _trouble.What.Length == 0 && !_generations.IsBeginning);
-        if (_pair.Source == LeaseSource.Pair && ObstacleAt(now) == SoloObstacle.None) _generations.Begin(_pair.GoAlone(), Pairs.Begin);
+        if (_pair.Source == LeaseSource.Pair && ObstacleAt(now) == SoloObstacle.None) GoAlone(_pair.HasWatched);
     }
+
+    private void GoAlone(bool hasWatched) => _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
 
     /// <summary>T5: the other node has the newer history. Exclusive resources are released first.</summary>
     private void GiveWay()

@@ -14,11 +14,22 @@ internal static class AcceptedLoss
     {
         if (WhyNeedless(database, view, heardBy) is { } needless) return (null, needless);
         if (WhyUnfit(view, node) is { } unfit) return (null, $"{node} cannot continue {database.FullName}: it {unfit}");
-        if (Best(view) is { } best && best.Report.End > view.Of(node)!.End)
+        if (Best(view) is { } best && !view.Of(node)!.IsStray && best.Report.End > view.Of(node)!.End)
             return (null, $"{best.Node} has newer rows of {database.FullName} than {node}; name {best.Node}");
         return (new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, database.Last.At, node, view.Of(node)!.Copy),
             $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: {node} continues with its copy, which {Lacks(database, view, node)}"), "");
+    }
+
+    /// <summary>An operator who recovers the cluster without the last primary has given up its rows. The newest of the other copies continues.</summary>
+    /// <returns>Null: that is not the case, or a node has not shown yet how much it has.</returns>
+    public static ReasonedEvent? AfterRecovery(DatabaseState database, DatabaseView view)
+    {
+        if (database.IsLossAccepted || view.IsMaintained || !view.Lost.Contains(database.Last.Node) || !view.IsRestUp) return null;
+        if (!view.Up.All(n => view.Of(n) is { Role: CopyRole.Standby }) || Best(view) is not { Report.IsStray: false } best) return null;
+        return new ReasonedEvent(
+            new DatabaseLossAccepted(database.Name, database.Last.At, best.Node, best.Report.Copy),
+            $"an operator recovered the cluster without {database.Last.Node}, which gives up the rows of {database.FullName} that only {database.Last.Node} has: {best.Node} continues with its copy");
     }
 
     private static string Lacks(DatabaseState database, DatabaseView view, NodeId node)
@@ -33,21 +44,22 @@ internal static class AcceptedLoss
     }
 
     /// <summary>A clause that names the command; empty: it would be refused.</summary>
-    public static string Remedy(DatabaseState database, DatabaseView view) =>
+    public static string Remedy(DatabaseState database, DatabaseView view, string? lost = null) =>
         Best(view) is { } best && WhyNeedless(database, view, []) is null
-            ? $"; if {database.Last.Node} is lost for good, {best.Node} can continue without them: drcm postgres accept-loss {ShellWords.Quoted(database.Name)} {best.Node}"
+            ? $"; if {lost ?? (view.Up.Contains(database.Last.Node) ? "that copy" : database.Last.Node.Value)} is lost for good, {best.Node} can continue without them: drcm postgres accept-loss {ShellWords.Quoted(database.Name)} {best.Node}"
             : "";
 
     /// <summary>The copy that loses the fewest rows; null: none can continue.</summary>
-    private static HeardCopy? Best(DatabaseView view) => view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => c.Report.End);
+    private static HeardCopy? Best(DatabaseView view) => view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));
 
     /// <summary>A sentence; null: only with a loss can a node continue.</summary>
     private static string? WhyNeedless(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> heardBy)
     {
         var (name, last) = (database.FullName, database.Last);
-        if (view.Up.Contains(last.Node) && (view.Of(last.Node) is not { } report || report.Copy == last.Copy))
+        if (!database.IsInDoubt && view.Up.Contains(last.Node) && (view.Of(last.Node) is not { } report || report.Copy == last.Copy))
             return $"{last.Node} is up, and has every acknowledged row of {name}: nothing has to be lost";
-        if (!heardBy.IsEmpty)
+        // A node that is up with other data acknowledges nothing.
+        if (!heardBy.IsEmpty && !view.Up.Contains(last.Node))
             return $"{last.Node} is reachable from {Words.List(heardBy)}, and may still acknowledge rows of {name}: switch it off first";
         return !DatabaseDecider.MayOtherContinue(database, view) && Succession.IsEnough(database, view.Copies.Where(view.IsUp))
             ? $"the nodes that are up have every acknowledged row of {name}: nothing has to be lost"
@@ -60,6 +72,7 @@ internal static class AcceptedLoss
         (false, _) => "is not up, or is not listed for it",
         (_, null) => "has not reported its copy yet",
         (_, { Copied: not null } or { End.Timeline: 0 }) => "has no complete copy",
+        (_, { IsHung: true }) => "does not answer",
         (_, { IsUnable: true }) => "has no room on its disk",
         _ => null,
     };

@@ -22,7 +22,7 @@ internal static class BeginTakeover
         if (!view.Up.Contains(last.Node)) return $"{last.Node}, the primary of {database.FullName}, is down";
         if (view.Of(last.Node) is not { } report || report.Entry < last.At) return null;
         if (report.IsUnable && view.Copies.Any(c => view.IsAble(c) && Succession.MayFollow(database, view.Copies, c)))
-            return $"{last.Node} cannot be the primary of {database.FullName} at present";
+            return report.IsHung ? $"PostgreSQL on {last.Node}, the primary of {database.FullName}, hangs" : $"{last.Node} cannot be the primary of {database.FullName} at present";
         if (report.Copy != last.Copy) return $"{last.Node} has other data of {database.FullName} than when it was promoted";
         if (report.Used != last.At || report.Role is not (CopyRole.Down or CopyRole.Standby)) return null;
         return database.Move is { } move

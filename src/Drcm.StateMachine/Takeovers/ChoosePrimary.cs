@@ -12,7 +12,7 @@ internal static class ChoosePrimary
         if (Best(database, view, answers) is not { } chosen || Awaited(database, view, answers, chosen).Length > 0) return null;
         var (node, report) = chosen;
         var list = ListOf(database, view, answers, chosen);
-        var rows = database.IsLossAccepted && report.Copy != database.Last.Copy ? "the newest rows that are left" : "every acknowledged row";
+        var rows = (database.IsLossAccepted && report.Copy != database.Last.Copy) || (!view.Lost.IsEmpty && database.Successors.IsNobody) ? "the newest rows that are left" : "every acknowledged row";
         return new ReasonedEvent(
             new DatabasePromoted(database.Name, database.TakeoverAt, node, report.Copy, report.End, list),
             (database.Move is { } vain && vain.Node != node ? $"{vain.Node} did not take over, because {PlannedTarget.WhyPassedOver(database, view, answers, vain)}: " : "")

@@ -44,6 +44,8 @@ public sealed record DatabaseOutlook(
         if (View.Of(node) is not { } report) return "has not reported its copy yet";
         if (report.Copied is { } part) return $"still copies the data ({part} %)";
         if (report.Role == CopyRole.Down) return "does not run PostgreSQL";
+        if (report.IsStray) return "has left the history of the database, and is replaced";
+        if (report.IsHung) return "does not answer";
         if (report.IsUnable) return "cannot be the primary at present";
         if (!IsDecidable) return "has no majority of the voters then";
         if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, Others.Where(View.IsUp))) return null;

@@ -32,6 +32,12 @@ public sealed record DatabaseView
     /// of D without an answer from the arbitrator are gaps.</summary>
     public bool HasWatched { get; init; }
 
+    /// <summary>Nodes of the database without which an operator has recovered the cluster, and that have not returned.</summary>
+    public ImmutableSortedSet<NodeId> Lost { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
+    /// <summary>The nodes that the recovery has kept are up again.</summary>
+    public bool IsRestUp { get; init; }
+
     /// <summary>How long the takeover has lasted, as far as this leader has seen.</summary>
     public TimeSpan TakeoverFor { get; init; }
 

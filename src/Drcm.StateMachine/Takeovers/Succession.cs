@@ -9,6 +9,8 @@ internal static class Succession
     /// of them has confirmed each row.</summary>
     public static bool IsEnough(DatabaseState database, IEnumerable<HeardCopy> copies)
     {
+        if (database.IsInDoubt)
+            return database.Successors.Copies.Remove(DatabaseState.Doubt).Add(database.Last.Copy).IsSubsetOf(copies.Select(c => c.Report.Copy));
         var (members, needed) = (0, database.Successors.Copies.Count - database.Successors.Needed + 1);
         foreach (var (node, report) in copies)
         {

@@ -9,10 +9,12 @@ internal static class WhyNoPrimary
     public static string? Of(DatabaseState database, DatabaseView view)
     {
         var why = database.IsTakenOver ? "its former primary has stopped" : BeginTakeover.WhyReplaced(database, view);
-        if (why is null) return null;
         var (name, last) = (database.FullName, database.Last.Node);
+        if (why is null) return view.Serving(database) is { IsHung: true } ? $"PostgreSQL on {last}, the primary of {name}, hangs, and no standby can take over" : null;
         if (view.IsMaintained && !database.IsTakenOver) return $"{name} has no primary and is in maintenance: {why}";
         var remedy = AcceptedLoss.Remedy(database, view);
+        if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+            return $"{name} waits for the other node, which may have continued alone with newer rows{AcceptedLoss.Remedy(database, view, "that node")}";
         if (DatabaseDecider.MayOtherContinue(database, view))
             return $"{name} waits for {last}, which may have continued alone with newer rows: {why}{remedy}";
         if (Succession.IsEnough(database, view.Copies.Where(view.IsUp)))

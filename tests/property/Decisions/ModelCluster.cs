@@ -111,7 +111,7 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     /// <summary>The node begins a generation (T5): a new log that has this node as its only member and begins with the present state.</summary>
     public void GoAlone(NodeId node)
     {
-        State = Pairs.Begin(State, new Generation((State.Pair ?? PairState.None).Generation.Number + 1, node, new Incarnation(Host(node).Incarnation)));
+        State = Pairs.Begin(State, new Generation((State.Pair ?? PairState.None).Generation.Number + 1, node, new Incarnation(Host(node).Incarnation)), Pair is not { HasWatched: false });
         (Leader, LogMembers) = (node, [node]);
     }
 

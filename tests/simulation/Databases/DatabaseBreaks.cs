@@ -28,6 +28,7 @@ internal static class DatabaseBreaks
         ["slots"] = new(DatabaseRules.All with { Slots = false }, 138),
         ["newer"] = new(DatabaseRules.All with { Newer = false }, 1090),
         ["watch"] = new(DatabaseRules.All with { Watch = false }),
+        ["doubt"] = new(DatabaseRules.All with { Doubt = false }),
         ["lineage"] = new(DatabaseRules.All with { Lineage = false }, 190),
     };
 

@@ -25,8 +25,13 @@ internal sealed class DatabaseLog
 
     public DatabaseState? At(int index) => _states[index].Databases.GetValueOrDefault(Name);
 
-    /// <summary>A log of its own that begins with the same entries.</summary>
-    public DatabaseLog Fork() => new(_rules, [.. _states]);
+    /// <summary>A log of its own that begins with the same entries, for a node that continues alone.</summary>
+    public DatabaseLog Fork(NodeId node, bool hasWatched)
+    {
+        var (last, first) = (_states[^1], new LogIndex(_states.Count));
+        var databases = _rules.Doubt ? DatabaseRecords.Alone(last, node, hasWatched || !_rules.Watch, first) : last.Databases;
+        return new DatabaseLog(_rules, [.. _states, last with { Version = first, Databases = databases }]);
+    }
 
     /// <returns>False: the event had no effect.</returns>
     public bool Append(ReasonedEvent decided)

@@ -69,6 +69,9 @@ internal sealed record DatabaseRules
     /// before.</summary>
     public bool Watch { get; init; } = true;
 
+    /// <summary>Rule 8: … and otherwise, nobody is promoted before both have answered, whichever history counts when they meet.</summary>
+    public bool Doubt { get; init; } = true;
+
     /// <summary>A standby whose WAL has left the history does not connect under its name, and no promotion names it.</summary>
     public bool Lineage { get; init; } = true;
 }

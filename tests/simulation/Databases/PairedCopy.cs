@@ -42,18 +42,19 @@ internal sealed class PairedCopy(int number, DatabaseRules rules)
     public void GoAlone()
     {
         if (IsAlone) return;
-        (IsAlone, Log) = (true, Log.Fork());
+        (IsAlone, Log) = (true, Log.Fork(Node, HasWatched));
         Generation++;
     }
 
-    /// <summary>Both nodes vote again, in the newest generation. The other data is rewound.</summary>
+    /// <summary>Both nodes vote again, in the newest generation.</summary>
     public void Join(PairedCopy newest)
     {
         (IsAlone, HasWatched) = (false, true);
-        if (newest == this) return;
-        if (newest.Generation != Generation) _role = CopyRole.Standby;
-        (Log, Generation, Wal, _timeline) = (newest.Log, newest.Generation, newest.Wal, newest._timeline);
+        (Log, Generation) = (newest.Log, newest.Generation);
     }
+
+    /// <summary>Its data become those of the primary, whatever it had.</summary>
+    public void Receive(PairedCopy primary) => (Wal, _timeline) = (primary.Wal, primary._timeline);
 
     /// <summary>Does what the log demands, and reports it.</summary>
     public CopyReport Report(bool isTogether)

@@ -40,8 +40,8 @@ internal sealed class PairedRun
         for (var i = 0; i < Steps; i++)
         {
             Fail();
-            if (IsTogether) Meet();
-            else if (_nodes[_random.Below(2)] is { IsUp: true } alone && Continue(alone, _nodes.First(n => n != alone)) is { } lost) return lost;
+            if (IsTogether && Meet() is { } rewound) return rewound;
+            if (!IsTogether && _nodes[_random.Below(2)] is { IsUp: true } alone && Continue(alone, _nodes.First(n => n != alone)) is { } lost) return lost;
         }
         return "";
     }
@@ -54,14 +54,22 @@ internal sealed class PairedRun
         else if (node.IsUp && _random.Chance(0.05)) Act(node, "crashes", node.Crash);
     }
 
-    private void Meet()
+    /// <summary>If both were alone, the name decides which history counts (T5).</summary>
+    private string? Meet()
     {
-        var newest = _nodes.MaxBy(n => n.Generation)!;
+        var newest = _nodes.MaxBy(n => (n.Generation, n.Node))!;
         foreach (var node in _nodes) node.Join(newest);
         while (Decide(newest, _nodes))
         {
         }
-        if (!newest.Log.Database.Successors.IsNobody) Acknowledge(_nodes.First(n => n.IsPrimary), _nodes);
+        if (_nodes.FirstOrDefault(n => n.IsPrimary) is not { } primary) return "both nodes are up, and none is the primary";
+        if (!primary.Wal.StartsWith(_acknowledged, StringComparison.Ordinal)) return $"{primary.Node} serves {primary.Wal}, but {_acknowledged} was acknowledged";
+        foreach (var node in _nodes) node.Receive(primary);
+        while (Decide(newest, _nodes))
+        {
+        }
+        if (!newest.Log.Database.Successors.IsNobody) Acknowledge(primary, _nodes);
+        return null;
     }
 
     /// <summary>The router answers this node, and its peer does not.</summary>
