@@ -97,9 +97,10 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// <summary>Hands over the resources, then the leadership. Then ends the loop, and closes sockets and files.</summary>
     private async Task EndPartsAsync(CancellationToken cancellationToken)
     {
+        var isOfHost = ExitCode == 0 && await Actions.HostShutdown.Of(parts.Identity.Id).HasBegunAsync();
         if (ExitCode == 0)
         {
-            parts.Loop.Shutdown(await Actions.HostShutdown.Of(parts.Identity.Id).HasBegunAsync());
+            parts.Loop.Shutdown(isOfHost);
             await Task.WhenAny(parts.Loop.Left, parts.Loop.Ended, Task.Delay(HandoverMax, cancellationToken));
             if (!parts.Loop.Left.IsCompleted) LogHandoverCut(HandoverMax.TotalSeconds);
             parts.FloatingAddresses.RemoveGate();
@@ -116,6 +117,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         parts.Mounts.Dispose();
         parts.Links.Dispose();
         parts.Checks.Dispose();
+        if (isOfHost) await parts.Databases.ShutDownAsync();
         await parts.Databases.DisposeAsync();
         parts.Exits.Dispose();
         parts.Audit.Dispose();

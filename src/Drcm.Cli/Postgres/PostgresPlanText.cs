@@ -11,6 +11,7 @@ internal static class PostgresPlanText
         if (plan.Unit.Length > 0)
             yield return $"From then on, only drcm starts PostgreSQL: {plan.Unit} is masked (to undo that: systemctl unmask {plan.Unit}).";
         foreach (var other in plan.Others) yield return Of(other);
+        foreach (var warning in plan.Warnings) yield return $"{warning}.";
     }
 
     private static string Of(PostgresHost host) => host switch

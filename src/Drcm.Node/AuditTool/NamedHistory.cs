@@ -44,7 +44,9 @@ internal static class NamedHistory
         }
         finally
         {
+#pragma warning disable RS0030 // A temporary folder of this process.
             directory.Delete(recursive: true);
+#pragma warning restore RS0030
         }
     }
 

@@ -14,6 +14,8 @@ internal static unsafe partial class RawPosix
     private const int GetDirectoryEntriesNumberArm64 = 61;
     private const int SetUserNumber = 117;
     private const int SetUserNumberArm64 = 147;
+    private const int SetGroupsNumber = 116;
+    private const int SetGroupsNumberArm64 = 159;
     private const nint Unchanged = -1;
 
     /// <summary>More than any libc needs for one of the opaque structures of posix_spawn (glibc: 336, 80 and 128 bytes).</summary>
@@ -47,6 +49,10 @@ internal static unsafe partial class RawPosix
     internal static int SetThreadUser(uint user) => (int)SystemCall(
         RuntimeInformation.ProcessArchitecture == Architecture.X64 ? SetUserNumber : SetUserNumberArm64,
         Unchanged, (nint)user, Unchanged, 0);
+
+    /// <summary>The same for its supplementary groups.</summary>
+    internal static int SetThreadGroups(int count, uint* groups) => (int)SystemCall(
+        RuntimeInformation.ProcessArchitecture == Architecture.X64 ? SetGroupsNumber : SetGroupsNumberArm64, count, (nint)groups, 0, 0);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true)]
     internal static partial int Open(byte* path, int flags, uint mode);

@@ -5,14 +5,15 @@ namespace Drcm.Node.Postgres;
 
 /// <summary>Copies all data from the primary into a new directory, then puts it in the place of the old one. The old
 /// data stays until <see cref="RemoveOld"/>.</summary>
-internal sealed partial class BaseBackup(DatabaseFiles files)
+internal sealed partial class BaseBackup(CopySite site)
 {
-    private const string New = "new";
-    private const string Old = "old";
+    /// <summary>Begins the ending of a folder that receives data.</summary>
+    public const string New = "copy-";
 
     private static readonly TimeSpan Patience = TimeSpan.FromDays(7);
 
-    private readonly LocalSettings _settings = new(files);
+    private readonly DatabaseFiles _files = site.Files;
+    private readonly LocalSettings _settings = new(site.Files, site.Folders);
 
     /// <summary>Bytes of all databases, the directories of tablespaces, and whether the server is no primary yet.</summary>
     private const string Question = """
@@ -25,54 +26,49 @@ internal sealed partial class BaseBackup(DatabaseFiles files)
 
     /// <summary>Copies the data. The server may run meanwhile.</summary>
     /// <param name="progress">Receives the copied part: 0 to 1.</param>
+    /// <returns>The folders with the new data, and with its WAL if that has a disk of its own.</returns>
     /// <exception cref="DatabaseException">It failed; the old data is unchanged.</exception>
-    public async Task CopyAsync(PrimaryAddress primary, Action<double> progress, CancellationToken cancellationToken)
+    public async Task<(string Data, string? Wal)> CopyAsync(PrimaryAddress primary, Action<double> progress, CancellationToken cancellationToken)
     {
-        var directory = SiblingFolders.Make(files, New);
-        await CheckAsync(primary, cancellationToken);
-        string[] words =
-            ["-D", directory, "-d", primary.PublicInfo("drcm_copy"), "-c", "fast", "-X", "stream", "--progress"];
-        await new DatabasePrograms(files).RunAsync(
-            "pg_basebackup", words, Patience, cancellationToken, text => Hear(text, progress), primary.Environment);
-    }
-
-    /// <summary>Puts the new data in place. The server must be stopped.</summary>
-    /// <param name="isKept">The former data stays for some days. Data that is not from drcm always does.</param>
-    /// <returns>Where former data stays that no other node has; null: there was none.</returns>
-    /// <exception cref="IOException">Not done; the old data is still in place.</exception>
-    public async Task<string?> UseAsync(bool isKept)
-    {
-        isKept = (isKept || !File.Exists(files.OwnSettings)) && KeptData.HasUserData(files);
-        var other = isKept ? KeptData.NewFolder() : New;
-        if (isKept) Directory.Move(SiblingFolders.Of(files, New), SiblingFolders.Of(files, other));
-        _settings.Save();
-        try
-        {
-            await SiblingFolders.SwapAsync(files, other);
-        }
-        catch (Exception e) when (isKept && e is (IOException or DatabaseException))
-        {
-            // What was copied must not count as former data.
-            Directory.Move(SiblingFolders.Of(files, other), SiblingFolders.Of(files, New));
-            throw;
-        }
-        _settings.Restore();
-        if (isKept) return SiblingFolders.Of(files, other);
         RemoveOld();
-        Directory.Move(SiblingFolders.Of(files, New), SiblingFolders.Of(files, Old));
-        return null;
+        await CheckAsync(primary, cancellationToken);
+        var ending = New + SiblingFolders.Now;
+        var wal = WalDisk.Of(_files) is { } disk ? site.Folders.Make(disk.Beside(ending)) : null;
+        var data = site.Folders.Make(SiblingFolders.Of(_files, ending));
+        string[] words =
+        [
+            "-D", data, "-d", primary.PublicInfo("drcm_copy"), "-c", "fast", "-X", "stream", "--progress", .. wal is null ? (string[])[] : ["--waldir", wal],
+        ];
+        _ = await new DatabasePrograms(_files).RunAsync(
+            "pg_basebackup", words, Patience, cancellationToken, text => Hear(text, progress), primary.Environment);
+        return (data, wal);
     }
 
-    /// <summary>Removes the old data, because the new copy streams.</summary>
-    public void RemoveOld() => BestEffort.Do(() =>
+    /// <summary>Puts the new data in place. The server must be stopped. Until the former data are recorded at the end, nothing deletes
+    /// them.</summary>
+    /// <param name="until">How long the former data stay; null: until <see cref="RemoveOld"/>.</param>
+    /// <returns>Where the former data are.</returns>
+    /// <exception cref="IOException">Not all is done; the copy counts as damaged.</exception>
+    public async Task<string> UseAsync((string Data, string? Wal) copied, DateTimeOffset? until)
     {
-        var old = SiblingFolders.Of(files, Old);
-        if (Directory.Exists(old)) Directory.Delete(old, recursive: true);
-    });
+        var ending = KeptData.Replaced + SiblingFolders.Now;
+        var (disk, former) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, ending)));
+        _settings.Save();
+        if (copied.Wal is not null) site.Folders.Forget(copied.Wal);
+        await SiblingFolders.SwapAsync(_files.Data, copied.Data);
+        SiblingFolders.Move(copied.Data, former);
+        if (copied.Wal is { } wal && disk is not null && await disk.ExchangeAsync(wal, former, ending) is { } formerWal) site.Folders.Record(formerWal, until);
+        _settings.Restore();
+        site.Folders.Record(former, until);
+        return former;
+    }
+
+    /// <summary>Removes former data that are not kept, and what an interrupted copy has left.</summary>
+    public void RemoveOld() => site.Folders.Remove(f => f.Until is null && !_settings.Needs(f));
 
     private async Task CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await DatabaseSession.OpenAsync(primary, files.Owner, cancellationToken);
+        await using var session = await DatabaseSession.OpenAsync(primary, _files.Owner, cancellationToken);
         if (await session.AskAsync(Question, cancellationToken) is not [[var size, var places, var isStandby]]) return;
         if (isStandby == "t") throw new DatabaseException("the primary is not ready yet");
         if (places is not null)
@@ -80,7 +76,7 @@ internal sealed partial class BaseBackup(DatabaseFiles files)
             throw new DatabaseException(
                 $"the primary has tablespaces in {places}, which drcm does not copy; move their tables to pg_default and drop them");
         }
-        if (WhyNoRoom(files, long.Parse(size!, CultureInfo.InvariantCulture)) is { } why) throw new DatabaseException(why);
+        if (WhyNoRoom(_files, long.Parse(size!, CultureInfo.InvariantCulture)) is { } why) throw new DatabaseException(why);
     }
 
     /// <summary>Why the disk has no room for a copy of that size, besides the present data; null: it has.</summary>

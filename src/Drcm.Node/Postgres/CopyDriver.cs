@@ -19,7 +19,8 @@ internal sealed class CopyDriver : IAsyncDisposable
     private readonly CopySite _site;
     private readonly LocalSession _workSession;
     private readonly CopyWork _work;
-    private readonly LocalSession _reportSession;
+    private readonly ServerWatch _watch;
+    private readonly MaintenanceHold _hold = new();
     private readonly DatabaseServer _server;
     private CopyOrder? _order;
     private CancellationTokenSource _cancel = new();
@@ -28,19 +29,20 @@ internal sealed class CopyDriver : IAsyncDisposable
     private volatile string _failure = "";
     private volatile CopyOrder? _done;
     private long _streamedAt = Stopwatch.GetTimestamp();
-    private (CopyLook Look, Postmaster Server, long At)? _answer;
 
     public CopyDriver(CopySite site)
     {
         _site = site;
         _workSession = new LocalSession(site.Files);
-        _reportSession = new LocalSession(site.Files);
+        _watch = new ServerWatch(site);
         _server = new DatabaseServer(site.Files);
-        _work = new CopyWork(site, _workSession) { Progressed = () => Progressed?.Invoke() };
+        _work = new CopyWork(site, _workSession, _hold) { Progressed = () => Progressed?.Invoke() };
     }
 
     /// <summary>Called when the next report will tell something new.</summary>
     public Action? Progressed { get; init; }
+
+    public DatabaseFiles Files => _site.Files;
 
     /// <summary>The main process of the server; null: it does not run.</summary>
     public int? Server => _server.Running?.Id;
@@ -49,7 +51,15 @@ internal sealed class CopyDriver : IAsyncDisposable
     public bool HasStopped => _order is null || (_order is StopCopy && _running.IsCompleted);
 
     /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
-    public string Problem => WalRoom.WhyFull(_site.Files) ?? (_failure.Length > 0 ? _failure : _work.Trouble);
+    public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (monitor_timeout)"
+        : WalRoom.WhyFull(_site.Files) ?? (_failure.Length > 0 ? _failure : _work.Trouble);
+
+    /// <summary>The server and the files are left to the administrator.</summary>
+    public bool IsMaintained
+    {
+        get => _hold.IsOn;
+        set => _hold.IsOn = value;
+    }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
     public double Copied => _work.Copied;
@@ -66,7 +76,11 @@ internal sealed class CopyDriver : IAsyncDisposable
     }
 
     /// <summary>Tells the server to stop. When it has, the next <see cref="Take"/> starts it again.</summary>
-    public void EndServer() => _server.End();
+    public void EndServer()
+    {
+        _hold.MayStart = true;
+        _server.End();
+    }
 
     /// <summary>The next order is carried out even if it looks like the last one.</summary>
     public void Forget() => _order = null;
@@ -83,23 +97,26 @@ internal sealed class CopyDriver : IAsyncDisposable
         // The name comes after the progress: what is said of a former copy must not count for its successor, nor the reverse.
         var progress = _work.Progress;
         var copy = _site.Memory.Memory.Name;
-        var (look, flushed) = await LookAsync(progress, cancellationToken);
+        var answer = await _watch.LookAsync(_server.Running is { } server && server.IsOwn(_site.Files) ? server : null, progress, cancellationToken);
+        var look = answer?.Look;
         if (look is not null) _site.Memory.Know(copy, look.Known);
         var memory = _site.Memory.Memory;
         if (look is { IsStreaming: true }) _streamedAt = Stopwatch.GetTimestamp();
         var isPrimary = look is { IsPrimary: true };
         // Without a primary, a standby shows only what it has replayed.
         var end = progress.Silent ?? (look is { End.Timeline: > 0 } ? look.End : memory.Known);
-        return new CopyReport(_site.Database, memory.Name, RoleOf(progress, look), memory.Follows(progress.Loss) ? end : default)
+        return new CopyReport(_site.Database, memory.Name, RoleOf(progress, look), memory.Follows(progress.Loss) || memory.IsStray ? end : default)
         {
             Entry = progress.Entry,
             Used = memory.Name == before.Name ? before.Used : memory.Used,
             IsSilent = progress.Silent is not null && !isPrimary,
-            IsUnable = WalRoom.WhyFull(_site.Files) is not null,
+            IsUnable = _watch.IsHung || WalRoom.WhyFull(_site.Files) is not null,
+            IsHung = _watch.IsHung,
+            IsStray = memory.IsStray,
             Receipt = ReceiptOf(progress, look),
             IsInForce = isPrimary && progress.InForceSince is not null,
             InForceSince = isPrimary ? progress.InForceSince ?? 0 : 0,
-            Flushed = flushed,
+            Flushed = answer?.Flushed ?? [],
             Replayed = look?.Replayed ?? 0,
             DelayMs = look is { IsPrimary: false } ? DelayOf(look) : null,
             Copied = progress.IsReturning ? (int)(100 * _work.Copied) : null,
@@ -115,30 +132,7 @@ internal sealed class CopyDriver : IAsyncDisposable
         await _work.Removal;
         _cancel.Dispose();
         await _workSession.DisposeAsync();
-        await _reportSession.DisposeAsync();
-    }
-
-    /// <returns>A look of null: the server does not run, or does not answer.</returns>
-    private async Task<(CopyLook? Look, ImmutableArray<string> Flushed)> LookAsync(
-        CopyProgress progress, CancellationToken cancellationToken)
-    {
-        if (_server.Running is not { } server || !server.IsOwn(_site.Files)) return (null, []);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(_site.LostAfter);
-        try
-        {
-            var session = await _reportSession.GetAsync();
-            var look = await CopyLook.TakeAsync(session, progress.Followed, patience.Token);
-            _answer = (look, server, Stopwatch.GetTimestamp());
-            return (look, progress.InForceSince is { } since
-                ? await CopyLook.FlushedAsync(session, progress.List, since, patience.Token)
-                : []);
-        }
-        catch (Exception e) when (e is DatabaseException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
-        {
-            // A busy server may refuse a session for a moment, and still serves clients.
-            return (_answer is { } last && last.Server == server && Stopwatch.GetElapsedTime(last.At) < _site.LostAfter ? last.Look : null, []);
-        }
+        await _watch.DisposeAsync();
     }
 
     private long? DelayOf(CopyLook standby) =>
@@ -148,7 +142,7 @@ internal sealed class CopyDriver : IAsyncDisposable
 
     /// <summary>A standby has ended by itself, or somebody has promoted it.</summary>
     private bool IsUndone(CopyOrder order) =>
-        order is Follow or FallSilent && _server.Running is not { IsPrimary: false };
+        order is Follow or FallSilent && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_site.Files));
 
     private static CopyRole RoleOf(CopyProgress progress, CopyLook? look) => look switch
     {
@@ -180,7 +174,7 @@ internal sealed class CopyDriver : IAsyncDisposable
                 if (order is StopCopy) return;
                 await _work.LookAfterAsync(order, cancellationToken);
             }
-            catch (Exception e) when (e is DatabaseException or IOException or OperationCanceledException)
+            catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
             {
                 if (!cancellationToken.IsCancellationRequested) _failure = e.Message;
             }

@@ -11,8 +11,14 @@ namespace Drcm.Node.Postgres;
 /// <param name="Known">End of a record that it had on its disk. Without this WAL, it is another copy (rule 7).</param>
 internal sealed record CopyMemory(string Name, LogIndex Used, WalEnd Known, string Loss = "")
 {
+    /// <summary>In the place of <see cref="Loss"/>.</summary>
+    public const string Stray = "stray";
+
     /// <summary>The data belong to the history that counts since rows were given up.</summary>
-    public bool Follows(Promotion? loss) => loss is null || Name == loss.Copy || Loss == KeyOf(loss);
+    public bool Follows(Promotion? loss) => Name == loss?.Copy || (!IsStray && (loss is null || Loss == KeyOf(loss)));
+
+    /// <summary>The data have a history of their own (rule 9).</summary>
+    public bool IsStray => Loss == Stray;
 
     /// <summary>After a pair has continued apart, one log index can stand for two promotions.</summary>
     public static string KeyOf(Promotion loss) => $"{loss.At.Value}:{loss.Copy}";
@@ -25,6 +31,8 @@ internal sealed class CopyFile(string path, NodeId node)
     private readonly Lock _lock = new();
     private CopyMemory? _memory;
 
+    public string Path => path;
+
     /// <exception cref="IOException">The file cannot be read, or a new one cannot be stored.</exception>
     public CopyMemory Memory
     {
@@ -33,6 +41,13 @@ internal sealed class CopyFile(string path, NodeId node)
             lock (_lock) return _memory ??= File.Exists(path) ? Parse(File.ReadAllText(path)) : Store(NewCopy());
         }
     }
+
+    /// <summary>Why the node does not copy all data into a directory without its copy; null: it may. The disk may just not be mounted, and then a copy
+    /// would fill another one.</summary>
+    /// <param name="state">What the directory is like, as in "is empty".</param>
+    public string? WhyMissing(string data, string state) => File.Exists(path) && Memory.Known != default
+        ? $"{data} {state}, but this node had data there; mount its disk, or if the disk is new, remove {path} to copy all data again"
+        : null;
 
     /// <summary>Stores that the copy has used the promotion.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
@@ -52,13 +67,26 @@ internal sealed class CopyFile(string path, NodeId node)
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void Replace() => Change(memory => NewCopy() with { Loss = memory.Loss });
 
+    /// <summary>The data have left the history of the log.</summary>
+    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    public void MarkStray() => Change(_ => NewCopy() with { Loss = CopyMemory.Stray });
+
+    /// <summary>The database begins anew, with whatever data there are.</summary>
+    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    public void BeginAnew() => Change(memory => memory == new CopyMemory(memory.Name, LogIndex.None, default) && CopyName.IsPlain(memory.Name) ? memory : NewCopy());
+
+    /// <summary>PostgreSQL changes other characters in a name, and then commits wait for a standby that never connects.</summary>
+    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    public void TakePlainName() => Change(memory => CopyName.IsPlain(memory.Name) ? memory : memory with { Name = NewCopy().Name });
+
     /// <summary>Somebody has restored a backup, from any time.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void ReplaceRestored() => Change(_ => NewCopy());
 
     /// <summary>The data belong to the history since that loss.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void Follow(Promotion? loss) => Change(memory => loss is null ? memory : memory with { Loss = CopyMemory.KeyOf(loss) });
+    public void Follow(Promotion? loss) => Change(memory =>
+        loss is not null ? memory with { Loss = CopyMemory.KeyOf(loss) } : memory.IsStray ? memory with { Loss = "" } : memory);
 
     /// <summary>From now on, the copy receives through a slot of its own, and has another name.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>

@@ -4,15 +4,15 @@ namespace Drcm.Node.Postgres;
 
 /// <summary>Makes a copy that has WAL of its own one that can follow the primary.</summary>
 /// <param name="progress">Receives the part of a base backup that has been copied: 0 to 1.</param>
-internal sealed class CopyReturn(CopySite site, DatabaseServer server, Action<double> progress)
+internal sealed class CopyReturn(CopySite site, DatabaseServer server, MaintenanceHold hold, Action<double> progress)
 {
-    private readonly BaseBackup _backup = new(site.Files);
+    private readonly BaseBackup _backup = new(site);
 
     /// <summary>Completes when data that was replaced earlier is removed. The next base backup needs its room and its folder.</summary>
     public Task Removal { get; init; } = Task.CompletedTask;
 
     /// <summary>An interrupted pg_rewind has left data that does not start.</summary>
-    public bool IsDamaged => server.Running is null && new LocalSettings(site.Files).AreSaved;
+    public bool IsDamaged => server.Running is null && new LocalSettings(site.Files, site.Folders).AreSaved;
 
     /// <summary>The data is not from drcm: an empty cluster, another database, or a standby that somebody has set up.</summary>
     public bool IsForeign => !File.Exists(site.Files.OwnSettings);
@@ -28,7 +28,7 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Action<do
         var control = ControlFile.Of(site.Files);
         if (!control.IsStandby) return false;
         await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
-        return await session.OneAsync("select system_identifier from pg_control_system()", cancellationToken) == $"{control.System}";
+        return await session.OneAsync("select system_identifier from pg_control_system()", cancellationToken) == $"{unchecked((long)control.System)}";
     }
 
     /// <summary>Rewinds the copy, or replaces it if that is not possible. The server is stopped afterwards.</summary>
@@ -39,8 +39,10 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Action<do
     {
         if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From: var fork })
         {
-            var rewind = new CopyRewind(site.Files);
+            hold.RefuseChange();
+            var rewind = new CopyRewind(site.Files, site.Folders);
             await rewind.PrepareAsync(primary, fork, cancellationToken);
+            hold.RefuseChange();
             await server.StopAsync(cancellationToken);
             try
             {
@@ -55,22 +57,26 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Action<do
                 site.Notice($"{site.Database}: {e.Message}; copying all data from the primary instead");
             }
         }
-        await ReplaceAsync(primary, cancellationToken);
+        await ReplaceAsync(primary, isKept: true, cancellationToken);
     }
 
     /// <summary>Replaces all data by that of the primary. It is another copy then (rule 7).</summary>
-    /// <param name="isKept">The old data have acknowledged rows that no other copy has.</param>
+    /// <param name="isKept">The old data may have rows that the primary lacks.</param>
     /// <exception cref="DatabaseException">The primary does not answer; the old data is still there.</exception>
-    public async Task ReplaceAsync(PrimaryAddress primary, CancellationToken cancellationToken, bool isKept = false)
+    public async Task ReplaceAsync(PrimaryAddress primary, bool isKept, CancellationToken cancellationToken)
     {
+        hold.RefuseChange();
         await Removal.WaitAsync(cancellationToken);
-        await _backup.CopyAsync(primary, progress, cancellationToken);
+        var copied = await _backup.CopyAsync(primary, progress, cancellationToken);
+        hold.RefuseChange();
         await server.StopAtOnceAsync();
         site.Memory.Replace();
-        var kept = await _backup.UseAsync(isKept);
+        var until = isKept && (!File.Exists(site.Files.Untouched) || KeptData.HasUserData(site.Files)) ? KeptData.Until : (DateTimeOffset?)null;
+        var former = await _backup.UseAsync(copied, until);
         new RewindMark(site.Files).Remove();
-        if (kept is not null)
-            site.Notice($"{site.Database}: the former data of this node stays in {kept} for {KeptData.Age.TotalDays:0} days");
+        site.Notice(until is { } end
+            ? string.Create(CultureInfo.InvariantCulture, $"{site.Database}: the former data of this node stays in {former} for {KeptData.Age.TotalDays:0} days, until {end:yyyy-MM-dd HH:mm} UTC")
+            : $"{site.Database}: {former} has no row that the primary lacks, and is deleted when the new copy receives WAL");
     }
 
     /// <summary>The copy streams, so the data before it is not needed any more.</summary>

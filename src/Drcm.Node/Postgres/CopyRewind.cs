@@ -4,14 +4,14 @@ namespace Drcm.Node.Postgres;
 
 /// <summary>Takes back what a former primary has written alone, with <c>pg_rewind</c>. The server must be stopped, as a
 /// standby and not by a crash.</summary>
-internal sealed class CopyRewind(DatabaseFiles files)
+internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
 {
     /// <summary>Reading all changed blocks of a large database over the network.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromHours(24);
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly LocalSettings _settings = new(files);
+    private readonly LocalSettings _settings = new(files, folders);
 
     /// <summary>Waits until the primary is ready for it, and saves the WAL that will be gone.</summary>
     /// <param name="fork">Where the primary has left the history of this copy.</param>
@@ -20,7 +20,7 @@ internal sealed class CopyRewind(DatabaseFiles files)
     public async Task PrepareAsync(PrimaryAddress primary, WalEnd fork, CancellationToken cancellationToken)
     {
         await CheckpointAsync(primary, fork.Timeline, cancellationToken);
-        new DivergedWal(files).Save(fork);
+        new DivergedWal(files, folders).Save(fork);
     }
 
     /// <exception cref="DatabaseException">The data may be damaged: it needs a base backup.</exception>
@@ -28,7 +28,7 @@ internal sealed class CopyRewind(DatabaseFiles files)
     {
         _settings.Save();
         string[] words = ["-D", files.Data, "--source-server", $"{primary.PublicInfo("drcm_rewind")} dbname=postgres"];
-        await new DatabasePrograms(files).RunAsync("pg_rewind", words, Patience, cancellationToken, environment: primary.Environment);
+        _ = await new DatabasePrograms(files).RunAsync("pg_rewind", words, Patience, cancellationToken, environment: primary.Environment);
         // Two histories may have the same timeline number. Then pg_rewind succeeds, and has done nothing.
         if (!File.Exists(files.BackupLabel)) throw new DatabaseException("pg_rewind sees no difference to the primary");
         _settings.Restore();

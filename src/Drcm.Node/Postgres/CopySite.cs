@@ -14,6 +14,11 @@ internal sealed record CopySite(
 {
     public NodeId Self { get; init; }
 
+    public OwnFolders Folders { get; } = new($"{Memory.Path}@folders", Files.Owner, text => Notice($"{Database}: {text}"));
+
+    /// <summary>Time without an answer after which the server counts as hung.</summary>
+    public Func<TimeSpan> HungAfter { get; init; } = () => TimeSpan.MaxValue;
+
     /// <summary>Addresses from which nodes copy the data; empty: they use the local socket, as the superuser.</summary>
     public Func<ImmutableArray<string>> Nodes { get; init; } = () => [];
 

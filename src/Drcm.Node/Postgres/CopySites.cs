@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Drcm.Node.Keys;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
@@ -16,7 +17,10 @@ internal sealed class CopySites(
 
     private readonly DatabaseSearch _search = new();
 
-    /// <summary>Whether the database has begun on another node, so that this node needs no data of its own.</summary>
+    /// <summary>A node that has left the configuration keeps the primary until another one has it.</summary>
+    private readonly ConcurrentDictionary<NodeId, string> _addresses = [];
+
+    /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
 
     /// <summary>Finds the PostgreSQL of the row on this node. Changes nothing there, but creates one if it is missing and the first copy
@@ -29,26 +33,28 @@ internal sealed class CopySites(
         var name = row.Id.Nickname;
         if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
         {
-            if (HadData(name))
-            {
-                throw new DatabaseException(
-                    $"{missing.Data} is empty, but this node had data there; mount its disk, or if the disk is new, remove {PathOf(name)} to copy all data again");
-            }
+            if (Memory(name).WhyMissing(missing.Data, "is empty") is { } why) throw new DatabaseException(why);
             await missing.CreateAsync(cancellationToken);
         }
         var files = await _search.FindAsync(row.Cluster, cancellationToken);
         return new CopySite(
-            name, files, new CopyFile(PathOf(name), self), node => AddressOf(node, name, files.Port), configured().Timing.DeadAfter, notice)
+            name, files, Memory(name), node => AddressOf(node, name, files.Port), configured().Timing.DeadAfter, notice)
         {
             Self = self,
+            HungAfter = () => (configured().Resources.FirstOrDefault(r => r.Id == row.Id) ?? row).MonitorTimeout,
             Nodes = () => NodesOf(row.Id),
             HasSlots = () => configured().Resources.OfType<PostgresDefinition>().Any(r => r.Id == row.Id && r.SyncCopies > 1),
         };
     }
 
     /// <summary>All copies of a database have the same port, because clients reach each of them through one address.</summary>
-    private PrimaryAddress AddressOf(NodeId node, string database, int port) => new(
-        configured().Nodes.First(n => n.Id == node).KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(database));
+    private PrimaryAddress AddressOf(NodeId node, string database, int port)
+    {
+        foreach (var known in configured().Nodes) _addresses[known.Id] = known.KeepAliveAddresses[0];
+        return _addresses.TryGetValue(node, out var address)
+            ? new PrimaryAddress(address, port, PrimaryAddress.Role, keys.PasswordOf(database))
+            : throw new DatabaseException($"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary");
+    }
 
     /// <summary>All addresses of the nodes that are listed for the database, because the route decides from which one a node connects.</summary>
     private ImmutableArray<string> NodesOf(ResourceId database)
@@ -58,8 +64,7 @@ internal sealed class CopySites(
         return [.. nodes.SelectMany(n => topology.Definition.Nodes[n].KeepAliveAddresses)];
     }
 
-    /// <summary>The disk may not be mounted. Then a copy would fill another one.</summary>
-    private bool HadData(string database) => File.Exists(PathOf(database)) && new CopyFile(PathOf(database), self).Memory.Known != default;
+    private CopyFile Memory(string database) => new(PathOf(database), self);
 
     private string PathOf(string database) =>
         Path.Combine(Directory.CreateDirectory(Path.Combine(spool, DirectoryName)).FullName, Uri.EscapeDataString(database));

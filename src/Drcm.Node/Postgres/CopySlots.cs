@@ -20,9 +20,9 @@ internal sealed class CopySlots
         select pg_create_physical_replication_slot($1) where not exists (select from pg_replication_slots where slot_name = $1)
         """;
 
-    private const string Unused = $"""
+    private const string Unused = $$"""
         select slot_name from pg_replication_slots
-        where starts_with(slot_name, '{Prefix}') and not active and slot_name <> all(string_to_array($1, ','))
+        where slot_name ~ '^{{Prefix}}[0-9a-f]{8}$' and not active and slot_name <> all(string_to_array($1, ','))
         """;
 
     private const string Remove = "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and not active";
@@ -67,6 +67,13 @@ internal sealed class CopySlots
     {
         var all = new DirectoryInfo(Path.Combine(files.Data, "pg_replslot"));
         if (!all.Exists) return;
-        foreach (var slot in all.EnumerateDirectories($"{Prefix}*")) slot.Delete(recursive: true);
+        files.Owner.Do(() =>
+        {
+            foreach (var slot in all.GetDirectories($"{Prefix}*").Where(s => s.Name.Length == Prefix.Length + IdChars && s.Name[Prefix.Length..].All(char.IsAsciiHexDigit)))
+            {
+                foreach (var state in slot.GetFiles("state*")) state.Delete();
+                slot.Delete();
+            }
+        });
     }
 }

@@ -4,39 +4,20 @@ using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
 
-/// <summary>What has been reached for the newest order. Reports name it.</summary>
-internal sealed record CopyProgress(LogIndex Entry)
-{
-    /// <summary>End of the WAL since the copy receives none (rule 4); null: it may still receive some.</summary>
-    public WalEnd? Silent { get; init; }
-
-    public bool IsPromoting { get; init; }
-
-    /// <summary>A primary has handed over, and is being stopped.</summary>
-    public bool IsHandedOver { get; init; }
-
-    /// <summary>The server that a standby follows.</summary>
-    public PrimaryAddress? Followed { get; init; }
-
-    /// <summary>The copy is being rewound or replaced.</summary>
-    public bool IsReturning { get; init; }
-
-    /// <summary>As in the order.</summary>
-    public Promotion? Loss { get; init; }
-
-    public SyncList List { get; init; } = SyncList.Nobody;
-
-    /// <summary>End of the WAL since the list is in force (rule 3); null: there is no proof yet.</summary>
-    public long? InForceSince { get; init; }
-}
-
 /// <summary>Carries out one order at a time.</summary>
-internal sealed class CopyWork(CopySite site, LocalSession local)
+internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHold hold)
 {
     /// <summary>Enough for the next primary to start.</summary>
     private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(1);
 
-    private readonly DatabaseServer _server = new(site.Files);
+    /// <summary>After a promotion has failed, the other copies answer first.</summary>
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly DatabaseServer _server = new(site.Files, text => site.Notice($"{site.Database}: {text}"));
+    private readonly CopyOrigin _origin = new(site, hold);
+    private readonly ServerLimits _limits = new(site.Files);
     private readonly DatabaseSettings _settings = new(site.Files, site.Nodes);
     private readonly CopySlots _slots = new();
     private readonly RewindMark _rewound = new(site.Files);
@@ -45,8 +26,14 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     /// missing.</summary>
     private bool _mayBePrimary;
 
-    /// <summary>When the server stopped for a planned move; null: it did not, or the takeover has ended.</summary>
-    private long? _handedOverAt;
+    /// <summary>Somebody has run the data as a primary, so rows that only this copy has may have been acknowledged.</summary>
+    private bool _hasRunByHand;
+
+    /// <summary>Until when the copy lets others answer first; null: it does not, or the takeover has ended.</summary>
+    private (long Since, TimeSpan Time)? _pause;
+
+    /// <summary>Why the newest promotion has failed; empty: the copy has served or followed since.</summary>
+    private string _failedPromotion = "";
 
     /// <summary>Completes when the newest removal of replaced data has ended, also if it has failed. It may outlast its order.</summary>
     public Task Removal { get; private set; } = Task.CompletedTask;
@@ -76,12 +63,15 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     public async Task RunAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         Progress = new CopyProgress(order.Entry) { Loss = order.Loss };
-        Trouble = "";
-        if (order is not FallSilent) _handedOverAt = null;
-        // A daemon that was killed during a planned move has left the server closed.
-        if (_server.Running is { } server) DatabaseServer.LetClientsIn(server.Id);
-        await new ForeignServer(site, _server).EndAsync(cancellationToken);
-        if (order is not StopCopy) TakeOverSettings();
+        if (order is Follow) (_failedPromotion, _pause) = ("", null);
+        Trouble = _failedPromotion;
+        if (_server.Running is { } server)
+        {
+            // A daemon that was killed during a planned move has left the server closed.
+            DatabaseServer.LetClientsIn(server.Id);
+        }
+        else _origin.CompareAgain();
+        await new ForeignServer(site, _server, hold).EndAsync(cancellationToken);
         await (order switch
         {
             Follow follow => FollowAsync(follow, cancellationToken),
@@ -99,7 +89,13 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task LookAfterAsync(CopyOrder order, CancellationToken cancellationToken)
     {
-        var session = await local.GetAsync();
+        var session = await local.GetAsync(cancellationToken);
+        if (order is Follow or FallSilent && await _limits.HoldUpAsync(session, cancellationToken))
+        {
+            // The order is repeated for a server that has ended.
+            await StopAtOnceAsync();
+            return;
+        }
         if (_settings.WriteAccess()) await DatabaseSettings.ReloadAsync(session, cancellationToken);
         if (order is Follow follow) await StreamAsync(follow, cancellationToken);
         var nodes = site.Nodes();
@@ -110,8 +106,12 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
             await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
         }
         var faults = await SettingFaults.FindAsync(session, own?.Host, nodes.Length, cancellationToken);
-        Trouble = string.Join("; ", [.. faults, .. await UnusedSlots.FindAsync(session, cancellationToken)]);
-        if (Removal.IsCompleted) await RemoveAsync(new KeptData(site.Files).RemoveOld, cancellationToken);
+        string[] troubles =
+        [
+            _failedPromotion, .. faults, .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken),
+        ];
+        Trouble = string.Join("; ", troubles.Where(t => t.Length > 0));
+        if (Removal.IsCompleted && !hold.IsOn) await RemoveAsync(() => site.Folders.Remove(f => f.Until < DateTimeOffset.UtcNow), cancellationToken);
     }
 
     /// <summary>Removing a data directory can take minutes. The next order does not wait for that, because it may be a takeover.</summary>
@@ -123,58 +123,87 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
         await removing.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Others have set up the data, and may have written settings that override drcm's.</summary>
-    private void TakeOverSettings()
-    {
-        if (File.Exists(site.Files.OwnSettings) || OverridingSettings.Remove(site.Files) is not { IsEmpty: false } removed) return;
-        site.Notice($"{site.Database}: removed from postgresql.auto.conf, because drcm decides it: {string.Join(", ", removed)}");
-    }
-
-    /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the database
-    /// again.</summary>
+    /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the database again.</summary>
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
+        var isPrimary = _server.Running is { IsPrimary: true };
         await _server.StopAsync(cancellationToken);
         CopySlots.RemoveAll(site.Files);
-        File.Delete(site.Files.OwnSettings);
+        site.Files.Owner.Do(() =>
+        {
+            File.Delete(site.Files.OwnSettings);
+            File.Delete(site.Files.OwnPassword);
+        });
+        site.Memory.BeginAnew();
+        if (isPrimary) site.Notice($"{site.Database}: this node had the primary; to run it without drcm, remove {site.Files.StandbySignal}, then unmask and start its unit");
     }
 
     private async Task FollowAsync(Follow order, CancellationToken cancellationToken)
     {
         var primary = site.Addresses(order.Primary);
-        var way = new CopyReturn(site, _server, part => Copied = part) { Removal = Removal };
-        if (way.IsDamaged || (way.IsNew && IsGivenUp(order)) || (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken)))
+        var way = Return();
+        if (_server.Running is null) hold.RefuseStart();
+        if (way.IsDamaged || (way.IsNew && IsGivenUp(order)))
         {
             Progress = Progress with { IsReturning = true };
-            await way.ReplaceAsync(primary, cancellationToken);
+            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+        }
+        else if (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken))
+        {
+            if (site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+            Progress = Progress with { IsReturning = true };
+            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
         }
         else if (_rewound.IsSet)
         {
             Progress = Progress with { IsReturning = true };
             // Its first start was interrupted. The WAL that it needs may be in the history of no later promotion.
-            await (_rewound.IsFor(order.Entry) ? _server.StopAtOnceAsync() : way.ReplaceAsync(primary, cancellationToken, IsGivenUp(order)));
+            await (_rewound.IsFor(order.Entry) ? StopAtOnceAsync() : way.ReplaceAsync(primary, IsGivenUp(order), cancellationToken));
         }
         else if (!way.IsNew)
         {
-            var end = await ReachSilenceAsync(cancellationToken);
+            var end = await ReachSilenceAsync(order, cancellationToken);
+            await CompareAsync(order, end, cancellationToken);
             if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
             {
                 Progress = Progress with { IsReturning = true };
-                await (IsGivenUp(order)
-                    ? way.ReplaceAsync(primary, cancellationToken, isKept: true)
+                await (IsGivenUp(order) || _hasRunByHand
+                    ? way.ReplaceAsync(primary, isKept: true, cancellationToken)
                     : way.RunAsync(primary, order.History, end, cancellationToken));
             }
         }
         site.Memory.Follow(order.Loss);
+        _hasRunByHand = false;
         if (_server.Running is null) await new StandbyStream(site, _settings).StartAsync(primary, _server, cancellationToken);
+        hold.MayStart = false;
         _rewound.Remove();
         await StreamAsync(order, cancellationToken);
         Trouble = "";
         await RemoveAsync(way.Complete, cancellationToken);
     }
 
-    /// <summary>An operator has given up rows that this copy may have. It counts for nothing, and is replaced.</summary>
-    private bool IsGivenUp(CopyOrder order) => !site.Memory.Memory.Follows(order.Loss);
+    /// <summary>The server stays silent until the primary has answered.</summary>
+    private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
+    {
+        var server = Running;
+        while (await _origin.WhyNotComparedAsync(site.Addresses(order.Primary), end, cancellationToken) is { } why)
+        {
+            Trouble = $"the primary cannot be reached: {why}";
+            await Task.Delay(CompareInterval, cancellationToken);
+            if (Running != server) throw new DatabaseException(Trouble);
+        }
+    }
+
+    private CopyReturn Return() => new(site, _server, hold, part => Copied = part) { Removal = Removal };
+
+    /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
+    private bool IsGivenUp(CopyOrder order) => site.Memory.Memory is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);
+
+    private async Task StopAtOnceAsync()
+    {
+        if (_server.Running is not null) hold.MayStart = true;
+        await _server.StopAtOnceAsync();
+    }
 
     /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have changed.</summary>
     private async Task StreamAsync(Follow order, CancellationToken cancellationToken)
@@ -192,51 +221,91 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
             if (await stream.ReachAsync(primary, local, text => Trouble = text, cancellationToken)) break;
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
             Progress = Progress with { Followed = null, IsReturning = true };
-            await new CopyReturn(site, _server, part => Copied = part) { Removal = Removal }.ReplaceAsync(primary, cancellationToken);
+            await Return().ReplaceAsync(primary, isKept: false, cancellationToken);
             await stream.StartAsync(primary, _server, cancellationToken);
         }
     }
 
     private async Task FallSilentAsync(FallSilent order, CancellationToken cancellationToken)
     {
-        if (new CopyReturn(site, _server, _ => { }) is { IsDamaged: true } or { IsNew: true } or { IsForeign: true })
+        if (_server.Running is null) hold.RefuseStart();
+        if (Return() is { IsForeign: true } && site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+        if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true })
             throw new DatabaseException("the copy is not complete yet; it needs a primary");
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
         // This copy is asked for only if that one fails.
         // The entry that begins the takeover repeats the order, and must not end the pause.
-        if (_handedOverAt is { } at && HandOverPause - Stopwatch.GetElapsedTime(at) is { Ticks: > 0 } rest) await Task.Delay(rest, cancellationToken);
-        var end = await ReachSilenceAsync(cancellationToken);
-        if (IsGivenUp(order)) throw new DatabaseException("an operator has given up the rows of this copy; it needs a primary to copy from");
+        if (_pause is { } pause && pause.Time - Stopwatch.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest) await Task.Delay(rest, cancellationToken);
+        var end = await ReachSilenceAsync(order, cancellationToken);
+        if (IsGivenUp(order))
+        {
+            throw new DatabaseException(site.Memory.Memory.IsStray
+                ? "this copy has left the history of the database; it needs a primary to copy from"
+                : "an operator has given up the rows of this copy; it needs a primary to copy from");
+        }
         Progress = Progress with { Silent = end };
     }
 
     /// <summary>A primary stops at once. Then the server runs as a standby that receives nothing, also after a
     /// restart.</summary>
-    private async Task<WalEnd> ReachSilenceAsync(CancellationToken cancellationToken)
+    private async Task<WalEnd> ReachSilenceAsync(CopyOrder order, CancellationToken cancellationToken)
     {
-        if (_mayBePrimary || _server.Running is { IsPrimary: true }) await _server.StopAtOnceAsync();
+        if (_origin.HasRunByHand && !_mayBePrimary)
+        {
+            hold.RefuseChange();
+            _hasRunByHand = true;
+        }
+        if (_mayBePrimary || _origin.HasRunByHand || _server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
         _mayBePrimary = false;
+        if (_server.Running is null)
+        {
+            hold.RefuseStart();
+            _origin.CheckStopped(order);
+        }
         _settings.Write("", SyncList.Closed);
         if (_server.Running is null) await _server.StartAsync(cancellationToken);
-        var end = await new StandbySilence(site.Files)
-            .ReachAsync(_server.Running!, await local.GetAsync(), cancellationToken);
+        hold.MayStart = false;
+        var end = await new StandbySilence(site.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
         _rewound.Remove();
+        _origin.CheckSilent(order, end);
         // Somebody has restored a backup.
-        if (end < site.Memory.Memory.Known) site.Memory.ReplaceRestored();
+        if (end < site.Memory.Memory.Known && !site.Memory.Memory.IsStray) site.Memory.ReplaceRestored();
         return end;
+    }
+
+    private Postmaster Running => _server.Running ?? throw new DatabaseException("PostgreSQL does not run");
+
+    /// <summary>A standby that would not replay all its WAL.</summary>
+    private async Task<bool> NeedsRestartAsync(CancellationToken cancellationToken)
+    {
+        if (_server.Running is null) return false;
+        var session = await local.GetAsync(cancellationToken);
+        return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null || await _limits.HoldUpAsync(session, cancellationToken);
     }
 
     /// <summary>Is not cancelled, because PostgreSQL does not stop a promotion either.</summary>
     private async Task PromoteAsync(Promote order)
     {
         if (site.Memory.Memory.Used == order.Entry) return;
-        if (_server.Running is not { IsPrimary: false }) _ = await ReachSilenceAsync(CancellationToken.None);
+        if (_server.Running is not { IsPrimary: false } || _origin.HasRunByHand) _ = await ReachSilenceAsync(order, CancellationToken.None);
+        if (order.History is [.., var own] && own.Copy != site.Memory.Memory.Name) return;
         _mayBePrimary = true;
         Progress = Progress with { IsPromoting = true };
+        var log = new ServerLog(site.Files);
         try
         {
             site.Memory.Use(order.Entry);
-            await new StandbyPromotion(_server, _settings).RunAsync(await local.GetAsync(), order.List, CancellationToken.None);
+            site.Memory.Follow(order.Loss);
+            await new StandbyPromotion(_server, _settings, _limits).RunAsync(await local.GetAsync(CancellationToken.None), order.List, CancellationToken.None);
+            if (order.History is [.., var last] && _origin.HasBegunEarly(last.From)) await StopAtOnceAsync();
+            _hasRunByHand = false;
+        }
+        catch (DatabaseException e)
+        {
+            Trouble = _failedPromotion = $"its promotion has failed: {log.Reason() ?? e.Message}";
+            site.Notice($"{site.Database}: {_failedPromotion}");
+            _pause = (Stopwatch.GetTimestamp(), FailurePause);
+            throw;
         }
         finally
         {
@@ -246,12 +315,12 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
 
     private async Task HandOverAsync(HandOver order, CancellationToken cancellationToken)
     {
-        await new PrimaryHandover(await local.GetAsync(), (_server.Running ?? throw new DatabaseException("PostgreSQL does not run")).Id, order.To).PrepareAsync(cancellationToken);
+        await new PrimaryHandover(await local.GetAsync(cancellationToken), Running.Id, order.To).PrepareAsync(cancellationToken);
         // The takeover begins meanwhile.
         Progress = Progress with { IsHandedOver = true };
-        await _server.StopAtOnceAsync();
+        await StopAtOnceAsync();
         _mayBePrimary = false;
-        _handedOverAt = Stopwatch.GetTimestamp();
+        _pause = (Stopwatch.GetTimestamp(), HandOverPause);
     }
 
     private async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
@@ -261,10 +330,14 @@ internal sealed class CopyWork(CopySite site, LocalSession local)
 
     private async Task ServeAsync(Serve order, CancellationToken cancellationToken)
     {
-        var session = await local.GetAsync();
+        if (!Running.IsPrimary) throw new DatabaseException(_failedPromotion.Length > 0 ? _failedPromotion : "PostgreSQL is no primary");
+        (_mayBePrimary, _pause, _failedPromotion, Trouble) = (false, null, "", "");
+        // A daemon that was killed during the promotion has not put the file back.
+        if (_origin.HasRunByHand) _server.StartsAsStandby();
+        var session = await local.GetAsync(cancellationToken);
         await LetNodesInAsync(session, cancellationToken);
         var since = await new ListProof(site.Files, _settings)
-            .EnforceAsync(_server.Running!, session, order.List, cancellationToken);
+            .EnforceAsync(Running, session, order.List, cancellationToken);
         Progress = Progress with { List = order.List, InForceSince = since };
         // Before the first checkpoint of a new primary, others cannot be rewound.
         var look = await CopyLook.TakeAsync(session, null, cancellationToken);

@@ -1,4 +1,11 @@
 namespace Drcm.Node.Postgres;
 
 /// <summary>PostgreSQL refused something, or does not answer. The message says what to do, if drcm knows it.</summary>
-internal sealed class DatabaseException(string message, Exception? inner = null) : Exception(message, inner);
+internal sealed class DatabaseException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    /// <summary>The server has neither answered nor refused.</summary>
+    public bool IsTimeout => InnerException is TimeoutException or { InnerException: TimeoutException };
+
+    /// <summary>The server has too many clients.</summary>
+    public bool IsFull => InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.TooManyConnections };
+}

@@ -24,6 +24,9 @@ internal sealed record DatabaseFiles(
     /// <summary>Read by PostgreSQL as its <c>hba_file</c>.</summary>
     public string OwnAccess => Path.Combine(Data, "drcm_hba.conf");
 
+    /// <summary>Has the password with which a standby logs in at the primary.</summary>
+    public string OwnPassword => Path.Combine(Data, "drcm.pass");
+
     /// <summary>With this file, PostgreSQL starts as a standby.</summary>
     public string StandbySignal => Path.Combine(Data, "standby.signal");
 

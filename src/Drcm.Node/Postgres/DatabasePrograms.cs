@@ -18,14 +18,15 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     /// <param name="environment">Secrets, because every user of the host can see the arguments.</param>
     /// <exception cref="DatabaseException">The program failed. The message has its last line.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The program has been ended.</exception>
-    public async Task RunAsync(
+    /// <returns>Its output.</returns>
+    public async Task<string> RunAsync(
         string program, string[] arguments, TimeSpan patience, CancellationToken cancellationToken, Action<string>? heard = null,
         ImmutableArray<string> environment = default)
     {
         var call = Call([.. As(files.Owner), Path.Combine(files.Programs, program), .. arguments], patience);
         var result = await Runner.RunAsync(call with { OnOutput = heard, Environment = environment.IsDefault ? [] : environment }, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        if (!result.Succeeded) throw new DatabaseException($"{program}: {result.Summary}");
+        return result.Succeeded ? result.Output : throw new DatabaseException($"{program}: {result.Summary}");
     }
 
     /// <summary>Runs a program as the account of the daemon.</summary>
@@ -38,12 +39,13 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
         return result.Succeeded ? result.Output : throw new DatabaseException($"{words[0]}: {result.Summary}");
     }
 
-    /// <summary>Reads a setting without a running server. This works as root too.</summary>
+    /// <summary>Reads a setting without a running server.</summary>
+    /// <param name="reader">The owner of the data; null: it is not known yet, so the owner of the file reads it.</param>
     public static async Task<string> ReadSettingAsync(
-        string programs, string settings, string name, CancellationToken cancellationToken)
+        string programs, string settings, string name, CancellationToken cancellationToken, Account? reader = null)
     {
         ImmutableArray<string> words =
-            [Path.Combine(programs, "postgres"), "-C", name, "-D", Path.GetDirectoryName(settings)!];
+            [.. As(reader ?? FileOwner.Of(settings)), Path.Combine(programs, "postgres"), "-C", name, "-D", Path.GetDirectoryName(settings)!];
         var result = await Runner.RunAsync(Call(words, ReadPatience), cancellationToken);
         // Warnings come first.
         if (result.Succeeded) return result.Output.TrimEnd().Split('\n')[^1];

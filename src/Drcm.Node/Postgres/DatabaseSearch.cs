@@ -20,10 +20,10 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
     public async Task<DatabaseFiles> FindAsync(string cluster, CancellationToken cancellationToken)
     {
         var files = Path.IsPathRooted(cluster)
-            ? OfDirectory(cluster.TrimEnd('/'), Path.Combine(cluster, "postgresql.conf"), $"{cluster.TrimEnd('/')}.log")
+            ? OfDirectory(cluster.TrimEnd('/'), Path.Combine(FileFacts.RealPath(cluster), "postgresql.conf"), $"{cluster.TrimEnd('/')}.log")
             : await OfDebianAsync(cluster, cancellationToken);
-        var port = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, "port", cancellationToken);
-        var access = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, "hba_file", cancellationToken);
+        var port = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, "port", cancellationToken, files.Owner);
+        var access = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, "hba_file", cancellationToken, files.Owner);
         return files with { Port = int.Parse(port, CultureInfo.InvariantCulture), Access = access };
     }
 
@@ -54,7 +54,8 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         if (!File.Exists(settings))
             throw new DatabaseException(
                 $"{settings} does not exist; on Debian, write VERSION/NAME instead of the directory");
-        return new DatabaseFiles(data, settings, ProgramsOf(major), major, FileOwner.Of(data), log);
+        // A new copy belongs on the disk behind a link.
+        return new DatabaseFiles(FileFacts.RealPath(data), settings, ProgramsOf(major), major, FileOwner.Of(data), log);
     }
 
     /// <summary>The version for a data directory that is still empty: the one in its path, as in the packages of PostgreSQL, or the one of

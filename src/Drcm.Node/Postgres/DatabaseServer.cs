@@ -1,11 +1,13 @@
 using Drcm.Node.Native;
-using Drcm.Node.Storage;
 
 namespace Drcm.Node.Postgres;
 
 /// <summary>Starts and stops the server of one cluster. It always starts as a standby (rule 1).</summary>
-internal sealed class DatabaseServer(DatabaseFiles files)
+internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice = null)
 {
+    /// <summary>Each start may find a higher limit in the WAL.</summary>
+    private const int AttemptsMax = 8;
+
     private const int Interrupt = 2;
     private const int Quit = 3;
     private const int Continue = 18;
@@ -39,28 +41,34 @@ internal sealed class DatabaseServer(DatabaseFiles files)
             CopySlots.RemoveAll(files);
         }
         StartsAsStandby();
-        var log = new ServerLog(files);
-        string[] words =
-        [
-            "start", "-D", Path.GetDirectoryName(files.Settings)!, "-l", files.Log, "-w", "-t", $"{StartPatience.TotalSeconds}",
-            "-o", $"-c config_file='{files.OwnSettings}'",
-        ];
-        try
+        if (OverridingSettings.Remove(files) is { IsEmpty: false } removed)
+            notice?.Invoke($"removed from postgresql.auto.conf, because drcm decides it: {string.Join(", ", removed)}");
+        var folders = new ServerFolders(files);
+        folders.MakeLog();
+        string[] raised = [];
+        // Finding out what a start needs takes longer than the start itself.
+        for (var attempt = 1; await WhyNotStartedAsync(raised, cancellationToken) is { } why; attempt++)
         {
-            await _programs.RunAsync("pg_ctl", words, StartPatience, cancellationToken, environment: [OutOfMemory]);
+            if (attempt == AttemptsMax) throw new DatabaseException(why);
+            var former = raised;
+            try
+            {
+                raised = [.. raised.Concat(await new ServerLimits(files).TooLowAsync(cancellationToken)).Distinct(StringComparer.Ordinal)];
+                if (await folders.MakeAsync(cancellationToken) || raised.Length > former.Length) continue;
+            }
+            catch (DatabaseException e)
+            {
+                throw new DatabaseException(why, e);
+            }
+            throw new DatabaseException(why);
         }
-        catch (DatabaseException e)
-        {
-            throw new DatabaseException(
-                log.Reason() is { } reason ? $"PostgreSQL does not start: {reason}" : e.Message, e);
-        }
+        if (raised.Length > 0) notice?.Invoke($"PostgreSQL runs with {string.Join(", ", raised)}, because a standby needs the values that its primary had");
     }
 
     /// <summary>The next start is that of a standby, whoever starts the server. PostgreSQL removes the file when it
     /// becomes a primary, and reads it only at the start.</summary>
     /// <exception cref="IOException">Not stored.</exception>
-    public void StartsAsStandby() =>
-        DurableFile.Replace(files.StandbySignal, [], path => FileOwner.Give(path, files.Owner));
+    public void StartsAsStandby() => files.Owner.Store(files.StandbySignal, "");
 
     /// <summary>Has the server end all sessions, write a checkpoint and stop. Does not wait for it.</summary>
     public void End()
@@ -101,12 +109,35 @@ internal sealed class DatabaseServer(DatabaseFiles files)
         }
     }
 
+    /// <param name="raised">Settings that override the files: <c>NAME=VALUE</c>. The last of a name counts.</param>
+    /// <returns>Null: the server accepts sessions.</returns>
+    private async Task<string?> WhyNotStartedAsync(string[] raised, CancellationToken cancellationToken)
+    {
+        var (log, directory) = (new ServerLog(files), Path.GetDirectoryName(files.Settings)!);
+        // pg_ctl hands its arguments to a shell: the options as they are, and the log between double quotes.
+        string[] options = ["-D", directory, .. raised.Prepend($"config_file={files.OwnSettings}").SelectMany(s => (string[])["-c", s])];
+        string[] words =
+        [
+            "start", "-l", string.Concat(files.Log.Select(c => c is '"' or '$' or '`' or '\\' ? $"\\{c}" : $"{c}")), "-w", "-t", $"{StartPatience.TotalSeconds}",
+            "-o", string.Join(' ', options.Select(o => $"'{o.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
+        ];
+        try
+        {
+            _ = await _programs.RunAsync("pg_ctl", words, StartPatience, cancellationToken, environment: [OutOfMemory, $"PGDATA={directory}"]);
+            return null;
+        }
+        catch (DatabaseException e)
+        {
+            return log.Reason() is { } reason ? $"PostgreSQL does not start: {reason}" : e.Message;
+        }
+    }
+
     /// <summary>After a crash, PostgreSQL does not start while a process has the number of its postmaster: another
     /// process, or the dead postmaster itself, until its parent has taken the exit code.</summary>
     private async Task ClearAsync(CancellationToken cancellationToken)
     {
         await StopAtOnceAsync();
         while (Postmaster.IsUnreaped(files)) await Task.Delay(LookInterval, cancellationToken);
-        File.Delete(Postmaster.FileOf(files));
+        files.Owner.Do(() => File.Delete(Postmaster.FileOf(files)));
     }
 }

@@ -1,4 +1,3 @@
-using Drcm.Node.Storage;
 using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
@@ -19,6 +18,14 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     /// <exception cref="IOException">Not stored; the former settings are still in place.</exception>
     public void Write(string primary, SyncList list, string slot = "") => Write(TextOf(list, NamesFor(list), primary, slot));
 
+    /// <summary>Stores the settings of a standby of that primary, and its password.</summary>
+    /// <exception cref="IOException">Not stored.</exception>
+    public void Follow(PrimaryAddress primary, string copy, string slot = "")
+    {
+        if (files.Owner.TextOf(files.OwnPassword) != primary.PasswordLine) files.Owner.Store(files.OwnPassword, primary.PasswordLine);
+        Write(primary.ConnInfo(copy, files.OwnPassword), SyncList.Closed, slot);
+    }
+
     /// <summary>Stores a list that counts like <paramref name="list"/>, but shows priorities above 1. So a change of
     /// the number alone can be seen (rule 3).</summary>
     /// <exception cref="IOException">Not stored.</exception>
@@ -37,7 +44,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     private void Write(string text)
     {
         _ = WriteAccess();
-        DurableFile.Replace(files.OwnSettings, Encoding.UTF8.GetBytes(text), path => FileOwner.Give(path, files.Owner));
+        files.Owner.Store(files.OwnSettings, text);
     }
 
     /// <summary>What comes before the administrator's file is only a default. Slots keep no more WAL than is kept without them.</summary>
@@ -52,6 +59,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
         restart_after_crash = off
         wal_retrieve_retry_interval = '100ms'
         recovery_target_timeline = 'latest'
+        {string.Join('\n', OverridingSettings.OfRestores.Select(name => $"{name} = ''"))}
         primary_conninfo = {Quote(primary)}
         primary_slot_name = {Quote(slot)}
         synchronous_standby_names = {Quote(names)}

@@ -4,7 +4,7 @@ namespace Drcm.Node.Postgres;
 
 /// <summary>WAL of a former primary that the present one lacks. Its rows were never acknowledged, but somebody may ask
 /// for them.</summary>
-internal sealed class DivergedWal(DatabaseFiles files)
+internal sealed class DivergedWal(DatabaseFiles files, OwnFolders folders)
 {
     /// <summary>1 GB with segments of the usual size. WAL that was never acknowledged is much less.</summary>
     private const int SegmentsMax = 64;
@@ -20,12 +20,18 @@ internal sealed class DivergedWal(DatabaseFiles files)
     /// <exception cref="IOException">Not stored.</exception>
     public void Save(WalEnd fork)
     {
-        var segments = new DirectoryInfo(files.Wal).GetFiles().Where(f => f.Name.Length == NameChars && IsAfter(f, fork))
+        var segments = new DirectoryInfo(files.Wal).GetFiles().Where(f => f.Name.Length == NameChars && f.Name.All(char.IsAsciiHexDigit) && IsAfter(f, fork))
             .OrderBy(f => f.Name, StringComparer.Ordinal).Take(SegmentsMax).ToArray();
         if (segments.Length == 0) return;
-        var folder = SiblingFolders.Make(files, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
-        foreach (var segment in segments) segment.CopyTo(Path.Combine(folder, segment.Name));
-        foreach (var old in new KeptData(files).Folders(KeptData.Diverged).Skip(FoldersMax)) old.Delete(recursive: true);
+        var folder = SiblingFolders.Of(files, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
+        // An earlier attempt has left its folder.
+        if (!folders.All.Any(f => f.Path == folder)) folder = folders.Make(folder, KeptData.Until);
+        files.Owner.Do(() =>
+        {
+            foreach (var segment in segments) segment.CopyTo(Path.Combine(folder, segment.Name), overwrite: true);
+        });
+        var older = folders.All.Where(f => f.Path.StartsWith(SiblingFolders.Of(files, KeptData.Diverged), StringComparison.Ordinal)).SkipLast(FoldersMax).ToArray();
+        folders.Remove(older.Contains);
     }
 
     /// <summary>The name has the timeline, the upper half of the position, and the number of the segment in the lower

@@ -41,10 +41,10 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         // Everybody may enter what is above.
         Directory.CreateDirectory(Path.GetDirectoryName(Data)!);
         Directory.CreateDirectory(Data, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        FileOwner.Give(Data, owner);
+        FileOwner.Give(FileFacts.RealPath(Data), owner);
         var files = new DatabaseFiles(Data, "", DatabaseSearch.ProgramsOf(Version), Version, owner, "");
-        await new DatabasePrograms(files).RunAsync("initdb", ["-D", Data, "-A", "peer"], Patience, cancellationToken);
-        await File.WriteAllBytesAsync(files.Untouched, [], cancellationToken);
+        _ = await new DatabasePrograms(files).RunAsync("initdb", ["-D", Data, "-A", "peer"], Patience, cancellationToken);
+        owner.Store(files.Untouched, "");
     }
 
     private static bool IsEmpty(string directory) => !Directory.Exists(directory) || !Directory.EnumerateFileSystemEntries(directory).Any();

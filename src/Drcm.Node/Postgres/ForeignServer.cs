@@ -7,7 +7,7 @@ namespace Drcm.Node.Postgres;
 
 /// <summary>A server that somebody else has started: the distribution at boot, or an administrator. It does not read drcm's settings, so
 /// drcm stops it and starts it again.</summary>
-internal sealed class ForeignServer(CopySite site, DatabaseServer server)
+internal sealed class ForeignServer(CopySite site, DatabaseServer server, MaintenanceHold hold)
 {
     private static readonly TimeSpan UnitPatience = TimeSpan.FromSeconds(20);
 
@@ -15,6 +15,7 @@ internal sealed class ForeignServer(CopySite site, DatabaseServer server)
     public async Task EndAsync(CancellationToken cancellationToken)
     {
         if (server.Running is not { } running || running.IsOwn(site.Files)) return;
+        hold.RefuseChange();
         if (running.Unit() is { } unit) await MaskAsync(unit, cancellationToken);
         await ShortenStopAsync(running, cancellationToken);
         await server.StopAsync(cancellationToken);
@@ -44,7 +45,7 @@ internal sealed class ForeignServer(CopySite site, DatabaseServer server)
         if (!running.IsPrimary) return;
         try
         {
-            await using var session = await DatabaseSession.OpenAsync(running, site.Files.Owner);
+            await using var session = await DatabaseSession.OpenAsync(running, site.Files.Owner, cancellationToken);
             _ = await session.AskAsync("checkpoint", cancellationToken);
         }
         catch (DatabaseException e)

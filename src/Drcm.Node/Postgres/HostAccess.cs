@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using Drcm.Node.Storage;
 
 namespace Drcm.Node.Postgres;
 
@@ -25,8 +24,8 @@ internal sealed partial class HostAccess(DatabaseFiles files)
             {Others()}
 
             """;
-        if (BestEffort.Read(() => File.ReadAllText(files.OwnAccess), "") == text) return false;
-        DurableFile.Replace(files.OwnAccess, Encoding.UTF8.GetBytes(text), path => FileOwner.Give(path, files.Owner));
+        if (files.Owner.TextOf(files.OwnAccess) == text) return false;
+        files.Owner.Store(files.OwnAccess, text);
         return true;
     }
 
@@ -35,7 +34,7 @@ internal sealed partial class HostAccess(DatabaseFiles files)
 
     private string Others() => files.Version >= FirstWithInclude
         ? $"include \"{files.Access}\""
-        : Reference().Replace(File.ReadAllText(files.Access), $"@{Path.GetDirectoryName(files.Access)}/");
+        : Reference().Replace(files.Owner.Read(() => File.ReadAllText(files.Access)), $"@{Path.GetDirectoryName(files.Access)}/");
 
     /// <summary><c>@FILE</c> with names. PostgreSQL looks for it beside the file that refers to it.</summary>
     [GeneratedRegex(@"(?<=[\s,])@(?=[^/\s])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]

@@ -1,4 +1,3 @@
-using Drcm.Node.Native;
 using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
@@ -57,7 +56,7 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     private async Task ProveAsync(
         Postmaster server, DatabaseSession session, bool waits, CancellationToken cancellationToken)
     {
-        await using var probe = await DatabaseSession.OpenAsync(server, files.Owner);
+        await using var probe = await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken);
         while (true)
         {
             var commit = probe.AskAsync(Commit, CancellationToken.None);
@@ -69,7 +68,6 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
             }
             finally
             {
-                // A session cannot be closed during a statement.
                 await EndAsync(probe.ProcessId, commit);
             }
         }
@@ -87,9 +85,8 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     }
 
     /// <summary>The commit has changed no data, so it does not matter whether a standby has it.</summary>
-    private static async Task EndAsync(int process, Task commit)
+    private async Task EndAsync(int process, Task commit)
     {
-        if (await Task.WhenAny(commit, Task.Delay(CommitPatience)) != commit) _ = Posix.Kill(process, Posix.SigTerm);
-        await commit.ContinueWith(_ => { }, TaskScheduler.Default);
+        if (await Task.WhenAny(commit, Task.Delay(CommitPatience)) != commit) Postmaster.EndProcess(files, process);
     }
 }

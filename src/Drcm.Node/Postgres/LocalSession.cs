@@ -3,18 +3,24 @@ namespace Drcm.Node.Postgres;
 /// <summary>Keeps a session on the local server open, because a takeover has no time for a new one.</summary>
 internal sealed class LocalSession(DatabaseFiles files) : IAsyncDisposable
 {
+    /// <summary>Older versions would refuse a login that names these.</summary>
+    private const string NoLimits = """
+        select set_config(name, '0', false) from unnest(array['idle_session_timeout', 'transaction_timeout']) name where current_setting(name, true) is not null
+        """;
+
     private DatabaseSession? _session;
     private int _server;
 
     /// <returns>An open session. If it breaks, the next call opens another one.</returns>
     /// <exception cref="DatabaseException">The server does not run, or refuses the session.</exception>
-    public async Task<DatabaseSession> GetAsync()
+    public async Task<DatabaseSession> GetAsync(CancellationToken cancellationToken)
     {
         var server = Postmaster.Of(files) ?? throw new DatabaseException("PostgreSQL does not run");
         if (_session is { IsOpen: true } open && _server == server.Id) return open;
         await DisposeAsync();
-        _session = await DatabaseSession.OpenAsync(server, files.Owner);
+        _session = await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken);
         _server = server.Id;
+        _ = await _session.AskAsync(NoLimits, cancellationToken);
         return _session;
     }
 

@@ -8,28 +8,38 @@ internal static class OverridingSettings
 {
     private const string FileName = "postgresql.auto.conf";
 
-    private static readonly ImmutableArray<string> Names =
+    /// <summary>Left by a restore, and ignored by a primary. But drcm starts each server as a standby, which would stop at the target, or take WAL
+    /// from an archive in the middle of a takeover (rule 4).</summary>
+    public static ImmutableArray<string> OfRestores { get; } =
+        ["recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid", "restore_command"];
+
+    public static ImmutableArray<string> Names { get; } =
     [
         "primary_conninfo", "primary_slot_name", "synchronous_standby_names", "restart_after_crash", "wal_log_hints", "hot_standby", "hba_file",
-        "recovery_target_timeline", "wal_retrieve_retry_interval",
+        "recovery_target_timeline", "wal_retrieve_retry_interval", .. OfRestores,
     ];
+
+    /// <summary>Whether a server runs with one of <see cref="OfRestores"/>, as a query.</summary>
+    public static string IsRestoring { get; } =
+        $"select 1 where {string.Join(" || ", OfRestores.Select(n => $"current_setting('{n}')"))} <> ''";
 
     /// <summary>A condition for the rows of <c>pg_settings</c>.</summary>
     public static string Condition { get; } =
         $"name in ({string.Join(", ", Names.Select(n => $"'{n}'"))}) and sourcefile like '%/{FileName}'";
 
-    /// <summary>Removes them, before a server that others have set up starts with drcm's settings. It must be stopped.</summary>
+    /// <summary>Turns their lines into comments, before the server starts.</summary>
     /// <returns>Their names.</returns>
     /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
-    public static ImmutableArray<string> Remove(DatabaseFiles files)
+    public static ImmutableArray<string> Remove(DatabaseFiles files) => files.Owner.Read<ImmutableArray<string>>(() =>
     {
         var path = Path.Combine(files.Data, FileName);
-        var lines = BestEffort.Read(() => File.ReadAllLines(path), []).ToLookup(line => Names.Contains(NameOf(line)));
-        if (!lines[true].Any()) return [];
-        var others = string.Concat(lines[false].Select(line => $"{line}\n"));
-        DurableFile.Replace(path, Encoding.UTF8.GetBytes(others), file => FileOwner.Give(file, files.Owner));
-        return [.. lines[true].Select(NameOf).Distinct()];
-    }
+        // Each byte stays as it is, whatever the encoding of the values.
+        var lines = BestEffort.Read(() => Encoding.Latin1.GetString(File.ReadAllBytes(path)), "").Split('\n');
+        ImmutableArray<string> found = [.. lines.Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
+        if (found.IsEmpty) return [];
+        DurableFile.Replace(path, Encoding.Latin1.GetBytes(string.Join('\n', lines.Select(l => Names.Contains(NameOf(l)) ? $"# drcm decides this: {l}" : l))));
+        return found;
+    });
 
-    private static string NameOf(string line) => line.Split('=')[0].Trim();
+    private static string NameOf(string line) => line.TrimStart().Split('=', ' ', '\t')[0].ToLowerInvariant();
 }

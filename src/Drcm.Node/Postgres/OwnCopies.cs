@@ -10,6 +10,9 @@ namespace Drcm.Node.Postgres;
 /// Thread-safe.</summary>
 internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDisposable
 {
+    /// <summary>The unit of the daemon has 100 s to stop.</summary>
+    private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(60);
+
     private readonly Lock _lock = new();
     private readonly Lock _telling = new();
     private readonly SortedDictionary<ResourceId, OwnCopy> _copies = [];
@@ -36,10 +39,11 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         {
             // Entries before the node's own introduction are history (O9): their promotions are over.
             if (state.Nodes.TryGetValue(self, out var node) ? node.Incarnation != incarnation : !_state.Nodes.ContainsKey(self)) return;
-            if (ReferenceEquals(state.Definition, _state.Definition) && ReferenceEquals(state.Databases, _state.Databases)) return;
+            if (ReferenceEquals(state.Definition, _state.Definition) && ReferenceEquals(state.Databases, _state.Databases)
+                && state.InMaintenance == _state.InMaintenance && ReferenceEquals(state.Maintained, _state.Maintained)) return;
             _state = state;
             Configure(state.Definition!);
-            foreach (var (id, copy) in _copies) copy.Follow(state.Databases.GetValueOrDefault(id.Nickname));
+            foreach (var (id, copy) in _copies) copy.Follow(state.Databases.GetValueOrDefault(id.Nickname), Maintenance.Covers(state, id, self));
         }
     }
 
@@ -61,6 +65,15 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     public OwnCopy? Of(ResourceId database)
     {
         lock (_lock) return _copies.GetValueOrDefault(database);
+    }
+
+    /// <summary>The host shuts down: stops all servers in order. One that takes too long goes on stopping by itself.</summary>
+    public async Task ShutDownAsync()
+    {
+        OwnCopy[] copies;
+        lock (_lock) copies = [.. _copies.Values];
+        using var patience = new CancellationTokenSource(ShutdownPatience);
+        await Task.WhenAll(copies.Select(c => c.ShutDownAsync(patience.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>PostgreSQL continues to run.</summary>
@@ -89,7 +102,8 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         }
         foreach (var row in rows.Values.Where(r => !_copies.ContainsKey(r.Id)))
         {
-            var copy = new OwnCopy(self, row, SiteOf, Tell, server => Running?.Invoke(row.Id, server));
+            var copy = new OwnCopy(
+                self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname), Maintenance.Covers(_state, row.Id, self), SiteOf, Tell, server => Running?.Invoke(row.Id, server));
             _copies.Add(row.Id, copy);
             _ = copy.Ended.ContinueWith(
                 e => _failed.TrySetException(e.Exception!.InnerExceptions), CancellationToken.None,

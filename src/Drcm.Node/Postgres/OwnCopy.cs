@@ -28,6 +28,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     private readonly CancellationTokenSource _end = new();
     private readonly Task _running;
     private volatile DatabaseState? _database;
+    private volatile bool _isMaintained;
     private volatile bool _isStopping;
     private volatile bool _isAnotherHistory;
     private volatile TaskCompletionSource _looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -39,10 +40,11 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <param name="tell">Called when <see cref="Report"/> or <see cref="Problem"/> has changed.</param>
     /// <param name="isRunning">Receives the main process of a server that was not there before.</param>
     public OwnCopy(
-        NodeId self, PostgresDefinition row, Func<PostgresDefinition, CancellationToken, Task<CopySite>> siteOf, Action tell,
+        NodeId self, PostgresDefinition row, DatabaseState? database, bool isMaintained, Func<PostgresDefinition, CancellationToken, Task<CopySite>> siteOf, Action tell,
         Action<int> isRunning)
     {
         (_self, Row, _siteOf, _tell, _isRunning) = (self, row, siteOf, tell, isRunning);
+        (_database, _isMaintained) = (database, isMaintained);
         _running = Task.Run(RunAsync);
     }
 
@@ -65,9 +67,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     public bool IsHandingOver => _database is { Move: not null } database && database.Last.Node == _self;
 
     /// <param name="database">Its record in the log; null: it has not begun, and its server is left as it is.</param>
-    public void Follow(DatabaseState? database)
+    public void Follow(DatabaseState? database, bool isMaintained)
     {
-        _database = database;
+        (_isMaintained, _database) = (isMaintained, database);
         LookAgain();
     }
 
@@ -124,7 +126,7 @@ internal sealed class OwnCopy : IAsyncDisposable
             var problem = "";
             try
             {
-                _driver ??= new CopyDriver(await _siteOf(Row, _end.Token)) { Progressed = LookAgain };
+                _driver = await DriverAsync();
                 // The order comes first: a takeover should not wait for an answer of PostgreSQL.
                 if (Report is { } last) Order(_driver, last);
                 var report = await _driver.ReportAsync(_end.Token);
@@ -145,6 +147,39 @@ internal sealed class OwnCopy : IAsyncDisposable
             Task news = _news.WaitAsync(Pace(), _end.Token);
             await news.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private async Task<CopyDriver> DriverAsync()
+    {
+        var isMaintained = _isMaintained;
+        if (_driver is { IsMaintained: true, Server: null } idle && !isMaintained)
+        {
+            // The administrator may have moved the data.
+            _driver = null;
+            await idle.DisposeAsync();
+        }
+        if (_driver is { } driver)
+        {
+            driver.IsMaintained = isMaintained;
+            return driver;
+        }
+        var site = await _siteOf(Row, _end.Token);
+        // What the node remembers is about a former database of that name.
+        if (_database is null) site.Memory.BeginAnew();
+        if (KeptData.Unrecorded(site) is [_, ..] folders)
+            site.Notice($"{site.Database}: drcm has no record of {string.Join(", ", folders)}, and never deletes what it has not recorded");
+        return new CopyDriver(site) { Progressed = LookAgain, IsMaintained = isMaintained };
+    }
+
+    /// <summary>The host shuts down, and would otherwise kill the server, after it has failed to unmount its disk.</summary>
+    /// <exception cref="OperationCanceledException">The server is still stopping.</exception>
+    public async Task ShutDownAsync(CancellationToken cancellationToken)
+    {
+        await _end.CancelAsync();
+        await _running;
+        var files = _driver?.Files;
+        await DisposeAsync();
+        if (files is not null && Postmaster.Of(files)?.IsOwn(files) == true) await new DatabaseServer(files).StopAsync(cancellationToken);
     }
 
     private bool HasStopped() => _isStopping && (_database is null || _driver is null or { HasStopped: true });

@@ -7,18 +7,24 @@ namespace Drcm.Node.Postgres;
 /// <param name="IsPrimary">It has ended its recovery. Read without a session, which a server that hangs does not accept.</param>
 internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimary)
 {
+    private const int StateLine = 7;
     private const int PortLine = 3;
     private const int SocketLine = 4;
 
     /// <summary>Programs that start PostgreSQL themselves.</summary>
     private static readonly string[] Managers = ["patroni", "pgautofailover", "stolon"];
 
+    /// <summary>It accepts sessions, and has not been told to stop.</summary>
+    public bool IsReady { get; init; }
+
     /// <returns>Null: no server runs on this data.</returns>
     public static Postmaster? Of(DatabaseFiles files)
     {
         var lines = BestEffort.Read(() => File.ReadAllLines(FileOf(files)), []);
         return lines.Length > SocketLine && int.TryParse(lines[0], out var id) && int.TryParse(lines[PortLine], out var port)
-            && IsAtWork(id, files) ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary) : null;
+            && IsAtWork(id, files)
+            ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary) { IsReady = lines.ElementAtOrDefault(StateLine)?.Trim() is "ready" or "standby" }
+            : null;
     }
 
     /// <summary>Whether drcm has started the server. Otherwise it does not read drcm's settings, and acknowledges commits on its
@@ -46,9 +52,15 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     public static IEnumerable<int> Processes(DatabaseFiles files) =>
         ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, files)).Select(p => p.Id);
 
+    /// <summary>Ends a process that the server has named, if it is one of the server.</summary>
+    public static void EndProcess(DatabaseFiles files, int id)
+    {
+        if (IsAtWork(id, files)) _ = Posix.Kill(id, Posix.SigTerm);
+    }
+
     /// <summary>After a crash, the file may name a process of another program. Each process of PostgreSQL works in the
-    /// data directory.</summary>
+    /// data directory, by whatever path. The name comes first, because the directory of another program may be on a server that hangs.</summary>
     private static bool IsAtWork(int id, DatabaseFiles files) =>
-        BestEffort.Read(() => new FileInfo($"/proc/{id}/cwd").LinkTarget, null) == files.Data
-        && BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "") is "postgres" or "postmaster";
+        BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "") is "postgres" or "postmaster"
+        && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(files.Data)) == true;
 }

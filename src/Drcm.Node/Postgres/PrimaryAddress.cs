@@ -16,10 +16,14 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
     /// <summary>The password for PostgreSQL's own programs.</summary>
     public ImmutableArray<string> Environment => Password.Length > 0 ? [$"PGPASSWORD={Password}"] : [];
 
-    /// <summary>For <c>primary_conninfo</c>.</summary>
+    /// <summary>The content of a <c>passfile</c>.</summary>
+    public string PasswordLine => $"*:*:*:*:{Password.Replace("\\", "\\\\", StringComparison.Ordinal).Replace(":", "\\:", StringComparison.Ordinal)}\n";
+
+    /// <summary>For <c>primary_conninfo</c>, which PostgreSQL logs, and shows to roles that monitor it.</summary>
     /// <param name="name">Shown by the primary as <c>application_name</c>.</param>
-    public string ConnInfo(string name) =>
-        Password.Length > 0 ? $"{PublicInfo(name)} password={Quote(Password)}" : PublicInfo(name);
+    /// <param name="passwords">A file with <see cref="PasswordLine"/>.</param>
+    public string ConnInfo(string name, string passwords = "") =>
+        Password.Length > 0 ? $"{PublicInfo(name)} passfile={Quote(passwords)}" : PublicInfo(name);
 
     /// <summary>For the arguments of a program, which every user of the host can see.</summary>
     public string PublicInfo(string name) =>

@@ -39,7 +39,7 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
         """;
 
     /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s later.</summary>
-    private const string Flush = "select pg_logical_emit_message(true, 'drcm', '')";
+    private const string Flush = "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
     /// <summary>Returns when the standby has all WAL, and no session of a client is left that could write more. The server lets no new client in
     /// until <see cref="DatabaseServer.LetClientsIn"/>.</summary>
@@ -48,7 +48,6 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
     {
         // The server will start as a standby soon, and then replays the WAL since its last checkpoint.
         _ = await session.AskAsync("checkpoint", cancellationToken);
-        _ = await session.AskAsync("set synchronous_commit = local", cancellationToken);
         while (true)
         {
             while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null) await Task.Delay(NearInterval, cancellationToken);

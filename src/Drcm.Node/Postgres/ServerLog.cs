@@ -26,7 +26,7 @@ internal sealed class ServerLog
     /// <summary>The file with the newest messages.</summary>
     public static string PathOf(DatabaseFiles files)
     {
-        var lines = BestEffort.Read(() => File.ReadAllLines(Path.Combine(files.Data, "current_logfiles")), []);
+        var lines = files.Owner.TextOf(Path.Combine(files.Data, "current_logfiles")).Split('\n');
         return lines.FirstOrDefault(l => l.StartsWith(Collected, StringComparison.Ordinal)) is { } line
             ? Path.Combine(files.Data, line[Collected.Length..])
             : files.Log;
@@ -40,7 +40,7 @@ internal sealed class ServerLog
     private string? ReasonIn(string path) => BestEffort.Read(
         () =>
         {
-            using var log = new StreamReader(path);
+            using var log = _files.Owner.Read(() => new StreamReader(path));
             log.BaseStream.Position = Math.Min(_ends.GetValueOrDefault(path), log.BaseStream.Length);
             var lines = log.ReadToEnd().Split('\n');
             var last = Array.FindLastIndex(

@@ -19,28 +19,38 @@ internal static class SettingFaults
     private static readonly string Unfit = $"""
         select case
           when {OverridingSettings.Condition} then 'run ALTER SYSTEM RESET ' || name || ': postgresql.auto.conf:' || sourceline || ' overrides drcm'
-          when name = 'synchronous_commit' then 'set synchronous_commit = on' || place || ', or a takeover loses rows'
           when name in ('fsync', 'full_page_writes') then 'set ' || name || ' = on' || place || ', or a power cut destroys the data'
           else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no standby connects' end
         from (select name, setting, case name when 'wal_level' then 'replica' else $1 end as needed, sourcefile, sourceline,
             coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line') as place from pg_settings) s
         where ({OverridingSettings.Condition} and current_setting('config_file') like '%/drcm.conf')
-          or (name = 'synchronous_commit' and setting in ('off', 'local', 'remote_write'))
           or (name in ('fsync', 'full_page_writes') and setting = 'off')
           or (name = 'wal_level' and setting = 'minimal') or (name in ('max_wal_senders', 'max_replication_slots') and setting::int < $1::int)
         """;
 
-    /// <summary>A standby needs at least the values of its WAL, and drcm starts each server as a standby.</summary>
-    public const string Minimums =
-        "('max_connections', 'max_worker_processes', 'max_wal_senders', 'max_prepared_transactions', 'max_locks_per_transaction')";
+    /// <summary>drcm's own sessions always wait, so the value for clients is read from the files.</summary>
+    private const string Hasty = $"""
+        select 'set synchronous_commit = on in ' || sourcefile || ':' || sourceline || ', or a takeover loses rows'
+        from (select * from pg_file_settings where lower(name) = 'synchronous_commit' order by seqno desc limit 1) f where lower(setting) in {DoesNotWait}
+        """;
 
-    private const string Lowered = $"""
+    private const string DoesNotWait = "('off', 'false', 'no', '0', 'local', 'remote_write')";
+
+    /// <summary>They are in the data, so only the primary reports them.</summary>
+    private const string HastyRoles = $"""
+        select 'a takeover loses rows of ' || concat_ws(' in ', 'role ' || quote_ident(rolname), 'database ' || quote_ident(datname), case when setrole = 0 and setdatabase = 0 then 'all roles' end)
+          || ', which has ' || s || '; RESET it'
+        from pg_db_role_setting left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase, unnest(setconfig) s
+        where starts_with(s, 'synchronous_commit=') and lower(split_part(s, '=', 2)) in {DoesNotWait} and not pg_is_in_recovery() order by 1
+        """;
+
+    /// <summary>A standby needs at least the values of its WAL, and drcm starts each server as a standby.</summary>
+    private static readonly string Lowered = $"""
         select 'set ' || f.name || ' to at least ' || s.setting || ' in ' || f.sourcefile || ':' || f.sourceline
-          || ', or PostgreSQL does not start again'
-        from (select distinct on (name) * from pg_file_settings where error is null or not applied order by name, seqno desc) f
+          || ': drcm cannot lower it'
+        from (select distinct on (name) * from pg_file_settings order by name, seqno desc) f
         join pg_settings s using (name)
-        where name in {Minimums}
-          and f.setting::int < s.setting::int
+        where name in {ServerLimits.Names} and case when f.setting ~ '^[0-9]+$' then f.setting::numeric < s.setting::int end
         """;
 
     /// <summary>Each change of them reaches the standbys, but a base backup does not.</summary>
@@ -62,6 +72,7 @@ internal static class SettingFaults
     {
         // A base backup uses two senders.
         var found = await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}");
+        found.AddRange(await session.AskAsync(Hasty, cancellationToken));
         found.AddRange(await session.AskAsync(Broken, cancellationToken));
         found.AddRange(await session.AskAsync(Lowered, cancellationToken));
         found.AddRange(await session.AskAsync(Tablespaces, cancellationToken));
@@ -71,6 +82,11 @@ internal static class SettingFaults
         }
         return [.. found.Select(row => row[0]!)];
     }
+
+    /// <summary>Roles and databases whose commits do not wait for a standby. A site may want that, so <c>init</c> does not refuse them.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<IEnumerable<string>> OfRolesAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        (await session.AskAsync(HastyRoles, cancellationToken)).Select(row => row[0]!);
 
     /// <summary>A host name may stand for any address, but not <c>localhost</c>.</summary>
     private static bool IsReached(string listened, string address) => listened.Split(',', StringSplitOptions.TrimEntries).Any(l =>

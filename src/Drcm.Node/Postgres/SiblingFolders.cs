@@ -17,39 +17,40 @@ internal static partial class SiblingFolders
 
     public static string Of(DatabaseFiles files, string ending) => $"{files.Data}.{ending}";
 
-    /// <summary>An empty folder that belongs to the owner of the data.</summary>
-    /// <exception cref="IOException">It cannot be made.</exception>
-    public static string Make(DatabaseFiles files, string ending)
+    /// <summary>For the names of new folders.</summary>
+    public static string Now => DateTime.UtcNow.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
+
+    /// <summary>The path, with a number if something has that name.</summary>
+    public static string Unused(string path) => Enumerable.Range(1, int.MaxValue).Select(n => n == 1 ? path : $"{path}-{n}")
+        .First(p => FileFacts.Of(p, followsLink: false) is null);
+
+    /// <summary>Renames a file, a link or a folder, and flushes that.</summary>
+    /// <exception cref="IOException">It has its former name.</exception>
+    public static void Move(string from, string to)
     {
-        var path = Of(files, ending);
-        if (Directory.Exists(path)) Directory.Delete(path, recursive: true);
-        Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        FileOwner.Give(path, files.Owner);
-        return path;
+        if (Rename(CurrentDirectory, from, CurrentDirectory, to, 0) != 0)
+            throw new IOException($"{from} cannot be moved to {to}: {Posix.Describe(Marshal.GetLastPInvokeError())}");
+        DurableFile.FlushDirectory(Path.GetDirectoryName(to)!);
     }
 
-    /// <summary>Exchanges the data directory and the folder. At each moment, one of them has the name of the
-    /// data.</summary>
+    /// <summary>Exchanges two folders. At each moment, one of them has the name of the first.</summary>
     /// <exception cref="IOException">Both are as before.</exception>
-    /// <exception cref="DatabaseException">The file system cannot exchange them, and the data directory could not be moved.</exception>
-    public static async Task SwapAsync(DatabaseFiles files, string ending)
+    /// <exception cref="DatabaseException">The file system cannot exchange them, and the first could not be moved.</exception>
+    public static async Task SwapAsync(string place, string other)
     {
-        var other = Of(files, ending);
-        if (Rename(CurrentDirectory, other, CurrentDirectory, files.Data, Exchange) != 0)
+        if (Rename(CurrentDirectory, other, CurrentDirectory, place, Exchange) != 0)
         {
             var error = Marshal.GetLastPInvokeError();
             if (NotExchanged.Contains(error))
             {
-                await MoveAsync(files.Data, $"{other}.away");
-                Directory.Move(other, files.Data);
+                await MoveAsync(place, $"{other}.away");
+                Directory.Move(other, place);
                 Directory.Move($"{other}.away", other);
                 return;
             }
-            var reason = Posix.Describe(error);
-            throw new IOException(
-                $"{other} cannot take the place of {files.Data}: {reason}; a mount point has to be above it");
+            throw new IOException($"{other} cannot take the place of {place}: {Posix.Describe(error)}; a mount point has to be above it");
         }
-        DurableFile.FlushDirectory(Path.GetDirectoryName(files.Data)!);
+        DurableFile.FlushDirectory(Path.GetDirectoryName(place)!);
     }
 
     /// <summary>Copies the files if they cannot be renamed.</summary>

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Databases;
 namespace Drcm.Node.Postgres;
 
 /// <summary>Makes a standby the primary.</summary>
-internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings settings)
+internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings settings, ServerLimits limits)
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
 
@@ -25,7 +25,10 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
         _ = await session.AskAsync("select pg_promote(false)", cancellationToken);
         while (await session.OneAsync(Question, cancellationToken, DatabaseSession.Name) != "f")
+        {
+            if (await limits.HoldUpAsync(session, cancellationToken)) throw new DatabaseException("its WAL needs higher limits than it has");
             await Task.Delay(LookInterval, cancellationToken);
+        }
         server.StartsAsStandby();
     }
 }

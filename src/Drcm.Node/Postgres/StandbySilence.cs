@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Drcm.Node.Native;
 using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
@@ -37,7 +36,7 @@ internal sealed class StandbySilence(DatabaseFiles files)
             if (before.Primary is not "" && Stopwatch.GetElapsedTime(reloaded) > ReloadPatience)
                 throw new DatabaseException(await WhyNotReloadedAsync(session, cancellationToken));
             // The process that replays WAL ends the receiver, but not while it waits for a query.
-            foreach (var receiver in before.Receivers) _ = Posix.Kill(receiver, Posix.SigTerm);
+            foreach (var receiver in before.Receivers) Postmaster.EndProcess(files, receiver);
             if (before.IsSilent)
             {
                 var end = await DatabaseSession.ReadWalEndAsync(server, files.Owner, cancellationToken);

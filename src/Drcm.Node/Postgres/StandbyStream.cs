@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
 
@@ -48,7 +47,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     {
         Write(primary);
         await AskForSlotAsync(primary, CopySlots.PrepareAsync, cancellationToken);
-        await DatabaseSettings.ReloadAsync(await local.GetAsync(), cancellationToken);
+        await DatabaseSettings.ReloadAsync(await local.GetAsync(cancellationToken), cancellationToken);
     }
 
     /// <summary>Waits until the standby receives WAL.</summary>
@@ -61,7 +60,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         var asked = Stopwatch.GetTimestamp();
         while (true)
         {
-            var session = await local.GetAsync();
+            var session = await local.GetAsync(cancellationToken);
             if ((await CopyLook.TakeAsync(session, primary, cancellationToken)).IsStreaming) return true;
             if (Stopwatch.GetElapsedTime(asked) >= AskInterval)
             {
@@ -75,8 +74,9 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
 
     private void Write(PrimaryAddress primary)
     {
+        site.Memory.TakePlainName();
         if (site.LacksSlot) site.Memory.TakeSlot();
-        settings.Write(primary.ConnInfo(site.Memory.Memory.Name), SyncList.Closed, Slot);
+        settings.Follow(primary, site.Memory.Memory.Name, Slot);
     }
 
     private async Task AskForSlotAsync(

@@ -60,7 +60,7 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs)
         var low = new List<string>();
         foreach (var minimum in needs.Minimums.Select(m => m.Split('=')))
         {
-            var own = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, minimum[0], cancellationToken);
+            var own = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, minimum[0], cancellationToken, files.Owner);
             if (int.Parse(own, CultureInfo.InvariantCulture) < int.Parse(minimum[1], CultureInfo.InvariantCulture)) low.Add($"{minimum[0]} = {minimum[1]}");
         }
         return low.Count == 0 ? null : $"a standby needs at least the values of {needs.Node}; set {string.Join(", ", low)} in {files.Settings}";

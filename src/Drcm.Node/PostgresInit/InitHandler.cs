@@ -74,6 +74,7 @@ internal sealed class InitHandler
                 Bytes = own.Needs.Bytes,
                 Restarts = own.Restarts,
                 Unit = own.Unit,
+                Warnings = own.Warnings,
                 Others = [.. others],
             }, own);
         }

@@ -17,8 +17,11 @@ internal sealed record OwnLook(
           (select string_agg(name, ' ' order by name) from pg_settings where name = 'hba_file'
             or (name = 'wal_log_hints' and setting = 'off') or (name = 'listen_addresses' and source = 'default')
             or ({OverridingSettings.Condition})),
-          (select string_agg(name || '=' || setting, ',' order by name) from pg_settings where name in {SettingFaults.Minimums})
+          (select string_agg(name || '=' || setting, ',' order by name) from pg_settings where name in {ServerLimits.Names})
         """;
+
+    /// <summary>What ends or is lost when the database begins.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
 
     /// <param name="address">Where the other nodes will connect.</param>
     /// <param name="nodes">How many nodes have a copy.</param>
@@ -28,12 +31,12 @@ internal sealed record OwnLook(
     {
         var files = await new DatabaseSearch().FindAsync(row.Cluster, cancellationToken);
         if (Postmaster.Of(files) is not { } server)
-            throw new DatabaseException($"PostgreSQL {row.Cluster} does not run on {self}; start it as before, then repeat the command");
-        await using var session = await DatabaseSession.OpenAsync(server, files.Owner);
+            throw new DatabaseException($"PostgreSQL {row.Cluster} does not run on {self}; start it as before (after systemctl unmask, if drcm has run it), then repeat the command");
+        await using var session = await OpenAsync(server, files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
         var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken)).ToBuilder();
         if (facts[0] == "t")
-            problems.Add($"PostgreSQL on {self} is a standby; run the command on the node of its primary");
+            problems.Add($"PostgreSQL on {self} is a standby; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it");
         if (server.Manager() is { } manager)
             problems.Add($"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, and start PostgreSQL without it");
         return new OwnLook(
@@ -43,6 +46,23 @@ internal sealed record OwnLook(
                 [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)])
             {
                 Minimums = [.. facts[6]!.Split(',')],
-            });
+            })
+        {
+            Warnings = facts[0] == "t" ? [] : await InitWarnings.FindAsync(server, files, session, cancellationToken),
+        };
+    }
+
+    private static async Task<DatabaseSession> OpenAsync(Postmaster server, DatabaseFiles files, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken);
+        }
+        catch (DatabaseException e)
+        {
+            throw new DatabaseException(
+                $"{e.Message}; drcm needs the database postgres, and a superuser {files.Owner.Name} that logs in by peer on the socket "
+                + $"(CREATE ROLE \"{files.Owner.Name}\" SUPERUSER LOGIN)", e);
+        }
     }
 }

@@ -58,7 +58,9 @@ internal sealed class PushGates(string runDir, string clusterGroup)
                 var path = Path.Combine(token, "lock");
                 // Kept open here, so that /proc shows its name until all processes have ended. Not opened as a stream of the runtime, because that would need the lock.
                 if (Posix.Open(path, Posix.CloseOnExec, 0) is { IsInvalid: false } file) closed.Add(file);
+#pragma warning disable RS0030 // Lock files in run_dir.
                 Directory.Delete(token, recursive: true);
+#pragma warning restore RS0030
             }
             var since = MonotonicClock.Now;
             for (var signal = Posix.SigTerm; EndAll(closed, signal); signal = MonotonicClock.Now - since < Grace ? 0 : Posix.SigKill)

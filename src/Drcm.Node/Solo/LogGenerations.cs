@@ -47,7 +47,9 @@ internal static class LogGenerations
     /// <exception cref="IOException">A log cannot be removed.</exception>
     public static void RemoveOldest(string spoolDir, LogGeneration present)
     {
+#pragma warning disable RS0030 // Logs of this node in its spool.
         foreach (var name in SetAside(spoolDir, present).Skip(SetAsideMax)) Directory.Delete(Path.Combine(spoolDir, name), recursive: true);
+#pragma warning restore RS0030
     }
 
     private static (long Number, long Run) AgeOf(string name)

@@ -264,7 +264,8 @@ internal static class DaemonAssembly
     private static Postgres.CopySites Sites(NodeIdentity identity, KeyRing keys, NodeLoop loop, ILogger logger) => new(
         identity.Id, identity.Local.SpoolDir, keys, () => loop.State.Definition ?? identity.Definition, text => logger.LogWarning("{Text}", text))
     {
-        IsCopied = name => loop.State.Databases.TryGetValue(name, out var database) && database.Last.Node != identity.Id,
+        IsCopied = name => loop.State.Databases.TryGetValue(name, out var database) && database.Last.Node != identity.Id
+            && !StateMachine.Cluster.Maintenance.Covers(loop.State, new StateMachine.ResourceId(StateMachine.ResourceKind.Postgres, name), identity.Id),
     };
 
     public static ActionExecutor Actions(NodeIdentity identity, StartedGroups groups, AddressHolder addresses, Func<IpAddressDefinition, string?> takeRemoval, ResourceLogs logs, ILoggerFactory loggers,

@@ -40,7 +40,9 @@ internal static class HistoryExcerpt
         }
         finally
         {
+#pragma warning disable RS0030 // A temporary folder of this process.
             directory.Delete(recursive: true);
+#pragma warning restore RS0030
         }
     }
 

@@ -10,7 +10,11 @@ namespace Drcm.StateMachine.Control;
 /// <param name="Others">The other nodes of the database.</param>
 public sealed record PostgresPlan(
     string Node, string Database, ImmutableArray<string> WhyNot, long Bytes, ImmutableArray<string> Restarts, string Unit,
-    ImmutableArray<PostgresHost> Others);
+    ImmutableArray<PostgresHost> Others)
+{
+    /// <summary>What ends or is lost when the database begins, each as a sentence.</summary>
+    public ImmutableArray<string> Warnings { get => field.IsDefault ? [] : field; init; } = [];
+}
 
 /// <summary>What another node has before it copies the data.</summary>
 /// <param name="Problem">Why it cannot copy the data, with the remedy; empty if it can.</param>

@@ -7,13 +7,21 @@ public abstract record CopyOrder(LogIndex Entry)
 {
     /// <summary>See <see cref="DatabaseState.Loss"/>.</summary>
     public Promotion? Loss { get; init; }
+
+    /// <summary>The promotions so far.</summary>
+    public ImmutableArray<Promotion> History { get; init; } = [];
+
+    /// <summary>See <see cref="DatabaseState.IsInDoubt"/>.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>The copy with which an operator lets the database continue, whatever its history is; null: there is none.</summary>
+    public string? Chosen { get; init; }
 }
 
 /// <summary>Run as a standby of a node. If the copy has WAL that the primary lacks (<see cref="Lineage"/>), it must not connect
 /// under its name, but has to be rewound or replaced first.</summary>
 /// <param name="Primary">The node to receive WAL from.</param>
-/// <param name="History">The promotions so far.</param>
-public sealed record Follow(LogIndex Entry, NodeId Primary, ImmutableArray<Promotion> History) : CopyOrder(Entry);
+public sealed record Follow(LogIndex Entry, NodeId Primary) : CopyOrder(Entry);
 
 /// <summary>A primary stops at once (<c>immediate</c>). A standby ends its WAL receiver and keeps it off, also after a restart
 /// (rule 4). Then the node reports <see cref="CopyReport.IsSilent"/> with the end of its WAL.</summary>

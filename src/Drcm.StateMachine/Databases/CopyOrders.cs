@@ -7,13 +7,19 @@ public static class CopyOrders
     /// nothing is ordered: its PostgreSQL may be in use.</param>
     /// <param name="own">The node's present report about its copy.</param>
     public static CopyOrder Of(DatabaseState? database, NodeId self, CopyReport own) =>
-        database is null ? new StopCopy(LogIndex.None) : OrderOf(database, self, own) with { Loss = database.Loss };
+        database is null ? new StopCopy(LogIndex.None) : OrderOf(database, self, own) with
+        {
+            Loss = database.Loss,
+            History = database.Promotions,
+            IsInDoubt = database.IsInDoubt,
+            Chosen = database.IsLossAccepted ? database.Successors.Copies.FirstOrDefault() : null,
+        };
 
     private static CopyOrder OrderOf(DatabaseState database, NodeId self, CopyReport own)
     {
         if (database.IsTakenOver) return new FallSilent(database.TakeoverAt);
         var last = database.Last;
-        if (last.Node != self) return new Follow(last.At, last.Node, database.Promotions);
+        if (last.Node != self) return new Follow(last.At, last.Node);
         // A restored backup has another name, and must not use the promotion of the copy that it replaces (rule 7).
         if (last.Copy != own.Copy) return new FallSilent(last.At);
         if (own.Used != last.At) return new Promote(last.At, database.List);

@@ -39,6 +39,6 @@ public sealed class AcceptedLossTests
 
         await trio[a].Database.UntilAsync(Rows, "1 3");
         await trio[c].Database.UntilAsync(Rows, "1 3");
-        Assert.Single(new KeptData(trio[a].Database.Files).Folders(KeptData.Replaced));
+        Assert.Single(trio[a].Database.Siblings(KeptData.Replaced));
     }
 }

@@ -38,6 +38,16 @@ public sealed class CopySitesTests
         Assert.Equal(name, (await FindAsync(database, directory, 1)).Memory.Memory.Name);
     }
 
+    [Fact]
+    public async Task Addresses_NodeIsNotConfigured_IsAProblemAndNoCrash()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        using var directory = new TemporaryDirectory();
+        var site = await FindAsync(database, directory, 1);
+
+        Assert.Throws<DatabaseException>(() => site.Addresses(new NodeId("removed")));
+    }
+
     /// <summary>Without its disk, the node would copy all data onto the one below.</summary>
     [Fact]
     public async Task FindAsync_DirectoryHasBecomeEmpty_AsksForTheDisk()

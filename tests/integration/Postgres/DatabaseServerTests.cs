@@ -44,15 +44,14 @@ public sealed class DatabaseServerTests
     [Theory]
     [InlineData("off")]
     [InlineData("on")]
-    public async Task StartAsync_FewerConnectionsThanInTheWal_NamesBothValues(string collector)
+    public async Task StartAsync_LibraryIsMissing_NamesIt(string collector)
     {
         await using var database = await TestDatabase.MakeAsync();
-        await File.AppendAllTextAsync(database.Files.Settings, $"max_connections = 40\nlogging_collector = {collector}\n");
+        await File.AppendAllTextAsync(database.Files.Settings, $"shared_preload_libraries = missing\nlogging_collector = {collector}\n");
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => database.StartAsync());
 
-        Assert.Contains("max_connections = 40 is a lower setting than on the primary server", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("100", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("\"missing\"", refused.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Otherwise they inherit the protection of the daemon, and the kernel ends other programs in their place.</summary>

@@ -10,10 +10,10 @@ public sealed class DatabaseSettingsTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Fact]
-    public async Task Write_PasswordWithQuotes_ReachesTheServer()
+    public async Task Write_FileWithQuotes_ReachesTheServer()
     {
         await using var database = await TestDatabase.MakePrimaryAsync();
-        var login = new PrimaryAddress("10.0.0.1", 5432, "drcm", @"it's \ a secret").ConnInfo("copy");
+        var login = new PrimaryAddress("10.0.0.1", 5432, "drcm", "secret").ConnInfo("copy", @"/it's \ a file");
         database.Settings.Write(login, SyncList.Closed);
         await using var session = await database.OpenAsync();
         await DatabaseSettings.ReloadAsync(session, None);

@@ -31,7 +31,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         try
         {
             trio.Add(Names[0], await TestDatabase.MakeAsync());
-            trio.PromoteTo(Names[0], new WalEnd(1, 0), SyncList.Nobody);
+            trio.PromoteTo(Names[0], new WalEnd(1, long.MaxValue), SyncList.Nobody);
             trio.Boot(Names[0]);
             await trio.UntilAsync(Names[0], r => r.Role == CopyRole.Primary);
             foreach (var name in Names[1..])
@@ -136,6 +136,12 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         public CopyFile Memory { get; } = new(database.Beside("copy"), name);
 
         public CopyReport? Report { get; private set; }
+
+        public bool IsMaintained
+        {
+            get => _driver!.IsMaintained;
+            set => _driver!.IsMaintained = value;
+        }
 
         public string Problem => _driver?.Problem ?? "";
 

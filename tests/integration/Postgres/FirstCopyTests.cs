@@ -48,8 +48,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
         await FollowAsync();
 
         await second.UntilAsync(Rows, "1");
-        await Wait.UntilAsync(() => !Directory.Exists(SiblingFolders.Of(second.Files, "old")), Test);
-        Assert.Equal([second.Files.Data], Directory.GetDirectories(Path.GetDirectoryName(second.Files.Data)!));
+        Assert.Single(second.Siblings(KeptData.Replaced));
     }
 
     [Fact]
@@ -133,16 +132,18 @@ public sealed class FirstCopyTests : IAsyncDisposable
         await FollowAsync();
 
         _password = "second";
-        await second.UntilAsync($"select 1 from pg_settings where name = 'primary_conninfo' and setting like '%{_password}%'", "1");
+        await Wait.UntilAsync(() => File.ReadAllText(second.Files.OwnPassword).Contains(_password, StringComparison.Ordinal), Test);
         await first.UntilAsync("select (rolpassword = $$" + NodeRole.VerifierOf(_password) + "$$)::text from pg_authid where rolname = 'drcm'", "true");
         await first.AskAsync("select pg_terminate_backend(pid) from pg_stat_replication");
 
         await first.UntilAsync("select state from pg_stat_replication", "streaming");
+        Assert.DoesNotContain("password", await second.AskAsync("show primary_conninfo"), StringComparison.Ordinal);
+        Assert.DoesNotContain("password=", await File.ReadAllTextAsync(second.Files.Log, Test), StringComparison.Ordinal);
     }
 
     private static string AutomaticSettings(TestDatabase database) => Path.Combine(database.Files.Data, "postgresql.auto.conf");
 
-    private static Follow FirstNode() => new(Begin, First, [new Promotion(Begin, First, "first", new WalEnd(1, long.MaxValue))]);
+    private static Follow FirstNode() => new(Begin, First) { History = [new Promotion(Begin, First, "first", new WalEnd(1, long.MaxValue))] };
 
     /// <summary>The first node has one row, and its server runs as the distribution has started it.</summary>
     private async Task<TestDatabase> BeginAsync()

@@ -64,6 +64,7 @@ public sealed class HandoverTests
         await end.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => preparing);
         _ = Posix.Kill(receiver, Continue);
+        Assert.Equal("on", await session.OneAsync("show synchronous_commit", CancellationToken.None));
     }
 
     private static async Task<bool> WorksAsync(DatabaseSession client, TimeSpan time)

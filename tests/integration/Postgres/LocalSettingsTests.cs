@@ -17,7 +17,7 @@ public sealed class LocalSettingsTests
         var settings = directory.Write("data/postgresql.conf", "of this node");
         var files = new DatabaseFiles(directory["data"], settings, "", 0, FileOwner.Of(directory.Root), "");
         if (isUntouched) File.WriteAllText(files.Untouched, "");
-        var local = new LocalSettings(files);
+        var local = new LocalSettings(files, new OwnFolders(directory["record"], files.Owner, _ => { }));
 
         local.Save();
         Assert.True(local.AreSaved, "an interruption now would go unnoticed");

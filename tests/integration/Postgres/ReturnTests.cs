@@ -1,7 +1,6 @@
 using Drcm.Node.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Databases;
-using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
@@ -10,6 +9,7 @@ namespace Drcm.Integration.Tests.Postgres;
 public sealed class ReturnTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
+    private static readonly LogIndex First = new(1);
     private static readonly LogIndex Second = new(2);
 
     private const string Rows = "select string_agg(i::text, ' ' order by i) from t";
@@ -49,7 +49,7 @@ public sealed class ReturnTests
         Assert.NotEqual(name, memory.Memory.Name);
         Assert.Equal("5MB", await old.AskAsync("show work_mem"));
         Assert.Equal(1, copied);
-        Assert.False(Directory.Exists(SiblingFolders.Of(old.Files, "old")));
+        Assert.Single(old.Siblings(KeptData.Replaced));
     }
 
     [Fact]
@@ -86,10 +86,13 @@ public sealed class ReturnTests
     /// <returns>Copied part of a base backup.</returns>
     private static async Task<double> FollowAsync(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
     {
+        memory.Use(First);
         await using var driver = new CopyDriver(SiteOf(old, next, memory));
-        driver.Take(new Follow(Second, new NodeId("next"), [new Promotion(Second, new NodeId("next"), "copy", fork)]));
+        driver.Take(new Follow(Second, new NodeId("next"))
+        {
+            History = [new Promotion(First, new NodeId("old"), memory.Memory.Name, new WalEnd(1, long.MaxValue)), new Promotion(Second, new NodeId("next"), "copy", fork)],
+        });
         await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
-        await Wait.UntilAsync(() => !Directory.Exists(SiblingFolders.Of(old.Files, "old")), TestContext.Current.CancellationToken);
         return driver.Copied;
     }
 

@@ -61,7 +61,7 @@ internal sealed class RowClient : IAsyncDisposable
                     Acknowledged[number] = Stopwatch.GetTimestamp();
                 }
             }
-            catch (Exception e) when (e is DatabaseException or OperationCanceledException or NullReferenceException)
+            catch (Exception e) when (e is DatabaseException or OperationCanceledException)
             {
                 _problem = e.Message;
                 await Task.Delay(1);

@@ -38,6 +38,9 @@ internal sealed class TestDatabase : IAsyncDisposable
     /// <summary>Starts the server as the distribution does, without drcm's settings.</summary>
     public Task StartPlainAsync() => RunAsync("pg_ctl", "start", "-w", "-D", Files.Data, "-l", Files.Log);
 
+    /// <summary>Folders beside the data whose names go on like this, after the dot.</summary>
+    public string[] Siblings(string ending) => Directory.GetDirectories(Path.GetDirectoryName(Files.Data)!, $"data.{ending}*");
+
     /// <summary>A file outside of the data.</summary>
     public string Beside(string name) => _directory[name];
 
@@ -106,7 +109,13 @@ internal sealed class TestDatabase : IAsyncDisposable
         await Server.StartAsync(CancellationToken.None);
     }
 
-    public Task<DatabaseSession> OpenAsync() => DatabaseSession.OpenAsync(Server.Running!, Files.Owner);
+    /// <summary>A session that finds the tables of tests.</summary>
+    public async Task<DatabaseSession> OpenAsync()
+    {
+        var session = await DatabaseSession.OpenAsync(Server.Running ?? throw new DatabaseException("PostgreSQL does not run"), Files.Owner, CancellationToken.None);
+        _ = await session.AskAsync("set search_path = public", CancellationToken.None);
+        return session;
+    }
 
     /// <summary>Runs one statement in a session of its own.</summary>
     public async Task<string?> AskAsync(string statement)
@@ -125,7 +134,7 @@ internal sealed class TestDatabase : IAsyncDisposable
     public async Task PromoteAsync(SyncList? list = null)
     {
         await using var session = await OpenAsync();
-        await new StandbyPromotion(Server, Settings).RunAsync(session, list ?? SyncList.Nobody, CancellationToken.None);
+        await new StandbyPromotion(Server, Settings, new ServerLimits(Files)).RunAsync(session, list ?? SyncList.Nobody, CancellationToken.None);
     }
 
     /// <summary>As a power cut does: no process writes a last word.</summary>
@@ -158,6 +167,6 @@ internal sealed class TestDatabase : IAsyncDisposable
     private static async Task RunAsync(string program, params string[] arguments)
     {
         var files = new DatabaseFiles("/", "", PostgresProgram.Directory!, 0, Owner, "");
-        await new DatabasePrograms(files).RunAsync(program, arguments, TimeSpan.FromMinutes(2), CancellationToken.None);
+        _ = await new DatabasePrograms(files).RunAsync(program, arguments, TimeSpan.FromMinutes(2), CancellationToken.None);
     }
 }

@@ -1,0 +1,119 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+
+namespace Drcm.Node.Postgres;
+
+/// <summary>What a server shows.</summary>
+/// <param name="Flushed">Copies of the list that have all WAL since it is in force.</param>
+internal sealed record ServerAnswer(CopyLook Look, ImmutableArray<string> Flushed);
+
+/// <summary>Looks at the running server for reports, and notices when it hangs: it answers no query, or no new session. An error is an
+/// answer.</summary>
+internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
+{
+    /// <summary>No report waits longer for the server. The question stays open.</summary>
+    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
+
+    /// <summary>Each knock is a line in the server's log with <c>log_connections</c>.</summary>
+    private static readonly TimeSpan KnockInterval = TimeSpan.FromSeconds(2);
+
+    /// <summary>The first message of a client that asks for TLS. A new process answers it, and no login follows.</summary>
+    private static readonly byte[] Knock = [0, 0, 0, 8, 4, 210, 22, 47];
+
+    private readonly LocalSession _session = new(site.Files);
+    private readonly CancellationTokenSource _end = new();
+    private Task<ServerAnswer?>? _open;
+    private Task _knock = Task.CompletedTask;
+    private (CopyLook Look, long At)? _last;
+    private Postmaster? _server;
+    private long _knockedAt;
+    private long _lookedAt;
+    private TimeSpan _silence;
+
+    public bool IsHung => _silence >= site.HungAfter();
+
+    /// <returns>Null: drcm's server does not run, or is about to start or to stop.</returns>
+    public async Task<ServerAnswer?> LookAsync(Postmaster? server, CopyProgress progress, CancellationToken cancellationToken)
+    {
+        if (server != _server) (_server, _last, _silence, _knock) = (server, null, TimeSpan.Zero, Task.CompletedTask);
+        if (server is null) return null;
+        if (_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) >= KnockInterval) (_knock, _knockedAt) = (KnockAsync(server), Stopwatch.GetTimestamp());
+        // An answer that comes late is about an earlier order.
+        var isNew = _open is null or { IsCompleted: true };
+        if (isNew) _open = AskAsync(progress);
+        await ((Task)_open!.WaitAsync(Step, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        Count(isSilent: !_open.IsCompleted || (!_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) > Step));
+        if (_open.IsCompleted && await _open is { } answer)
+        {
+            _last = (answer.Look, Stopwatch.GetTimestamp());
+            return isNew ? answer : new ServerAnswer(answer.Look with { IsStreaming = false }, []);
+        }
+        // A busy server may refuse a session, or answer late, and still serves clients.
+        if (_last is { } last && Stopwatch.GetElapsedTime(last.At) < site.LostAfter) return new ServerAnswer(last.Look, []);
+        return server.IsReady ? new ServerAnswer(new CopyLook(server.IsPrimary, _last?.Look.End ?? default, default, false, 0, null), []) : null;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        if (_open is { } open) _ = await open;
+        await _session.DisposeAsync();
+        _end.Dispose();
+    }
+
+    /// <summary>A pause of the whole host is no silence of the server.</summary>
+    private void Count(bool isSilent)
+    {
+        var passed = Stopwatch.GetElapsedTime(_lookedAt);
+        _silence = !isSilent ? TimeSpan.Zero : _silence + (passed < 2 * Step ? passed : 2 * Step);
+        _lookedAt = Stopwatch.GetTimestamp();
+    }
+
+    /// <returns>Null: the answer is an error.</returns>
+    private async Task<ServerAnswer?> AskAsync(CopyProgress progress)
+    {
+        var end = _end.Token;
+        try
+        {
+            var session = await OpenAsync(end);
+            var look = await CopyLook.TakeAsync(session, progress.Followed, end);
+            return new ServerAnswer(look, progress.InForceSince is { } since ? await CopyLook.FlushedAsync(session, progress.List, since, end) : []);
+        }
+        catch (Exception e) when (e is DatabaseException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<DatabaseSession> OpenAsync(CancellationToken end)
+    {
+        while (true)
+        {
+            try
+            {
+                return await _session.GetAsync(end);
+            }
+            catch (DatabaseException e) when (e.IsTimeout)
+            {
+                // That is no answer.
+            }
+        }
+    }
+
+    private async Task KnockAsync(Postmaster server)
+    {
+        var end = _end.Token;
+        try
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint($"{server.Socket}/.s.PGSQL.{server.Port}"), end);
+            _ = await socket.SendAsync(Knock, end);
+            _ = await socket.ReceiveAsync(new byte[1], end);
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException or OperationCanceledException)
+        {
+            // An error is an answer.
+        }
+    }
+}

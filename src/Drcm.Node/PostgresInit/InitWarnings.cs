@@ -1,0 +1,58 @@
+using Drcm.Node.Postgres;
+
+namespace Drcm.Node.PostgresInit;
+
+/// <summary>What a site loses when drcm runs its database, each as a sentence.</summary>
+internal static class InitWarnings
+{
+    /// <summary>Each needs a session.</summary>
+    private const int DatabasesMax = 1000;
+
+    private const int TablesMax = 20;
+
+    private const string Unlogged = """
+        select quote_ident(current_database()) || '.' || oid::regclass from pg_class
+        where relpersistence = 'u' and relkind = 'r' and pg_relation_size(oid) > 0 order by 1
+        """;
+
+    private const string Slots = """
+        select 'The replication slot ' || slot_name || ' stays on this node: after a move or a takeover, its consumer finds none' from pg_replication_slots
+        where not temporary order by 1
+        """;
+
+    /// <summary><c>primary_conninfo</c> may have a password, and means nothing to a primary.</summary>
+    private static readonly string Overridden = $"""
+        select name || ' = ' || quote_literal(setting) || ' in ' || sourcefile || ':' || sourceline || ' has no effect from then on, because drcm decides it'
+        from pg_settings where name in ({string.Join(", ", OverridingSettings.OfRestores.Add("synchronous_standby_names").Select(n => $"'{n}'"))})
+          and setting <> '' and sourcefile is not null order by name
+        """;
+
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<ImmutableArray<string>> FindAsync(
+        Postmaster server, DatabaseFiles files, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var found = ImmutableArray.CreateBuilder<string>();
+        var tables = new List<string>();
+        foreach (var row in await session.AskAsync($"select datname from pg_database where datallowconn order by 1 limit {DatabasesMax}", cancellationToken))
+        {
+            try
+            {
+                await using var inner = await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken, row[0]!);
+                tables.AddRange((await inner.AskAsync(Unlogged, cancellationToken)).Select(table => table[0]!));
+            }
+            catch (DatabaseException e)
+            {
+                found.Add($"Unlogged tables of {row[0]} are emptied, if it has any; drcm cannot look ({e.Message})");
+            }
+        }
+        if (tables.Count > 0)
+        {
+            found.Add(
+                $"UNLOGGED TABLES ARE EMPTIED, now and at each move or takeover: {string.Join(", ", tables.Take(TablesMax))}"
+                + $"{(tables.Count > TablesMax ? $" and {tables.Count - TablesMax} more" : "")}. To keep their rows, first run ALTER TABLE … SET LOGGED");
+        }
+        foreach (var question in (string[])[Overridden, Slots]) found.AddRange((await session.AskAsync(question, cancellationToken)).Select(row => row[0]!));
+        found.AddRange((await SettingFaults.OfRolesAsync(session, cancellationToken)).Select(clause => char.ToUpperInvariant(clause[0]) + clause[1..]));
+        return found.ToImmutable();
+    }
+}

@@ -1,0 +1,54 @@
+using Drcm.Integration.Tests.Scripts;
+using Drcm.Node.Postgres;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Postgres;
+
+public sealed class OwnFoldersTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+    private readonly List<string> _notices = [];
+
+    private OwnFolders Folders => new(_directory["record"], FileOwner.Of(_directory.Root), _notices.Add);
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public void Remove_FolderOfDrcm_IsDeletedWithoutWhatItsLinksLeadTo()
+    {
+        var site = _directory.Make("site");
+        _directory.Write("site/file", "");
+        var own = Folders.Make(_directory["main kept"], KeptData.Until);
+        Directory.CreateSymbolicLink(Path.Combine(own, "link"), site);
+        Directory.CreateDirectory(Path.Combine(own, "base/1"));
+
+        Folders.Remove(_ => true);
+
+        Assert.False(Directory.Exists(own));
+        Assert.True(File.Exists(_directory["site/file"]));
+        Assert.StartsWith($"deleted {own}", Assert.Single(_notices), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Remove_RenamedAndAnotherInItsPlace_LeavesBoth()
+    {
+        var own = Folders.Make(_directory["main.kept"]);
+        Directory.Move(own, _directory["mine"]);
+        Directory.CreateDirectory(own);
+
+        Folders.Remove(_ => true);
+
+        Assert.True(Directory.Exists(own) && Directory.Exists(_directory["mine"]));
+    }
+
+    [Fact]
+    public void Make_NameIsTaken_LeavesThatFolder()
+    {
+        var site = _directory.Make("main.kept");
+
+        Assert.NotEqual(site, Folders.Make(site));
+        Folders.Remove(_ => true);
+
+        Assert.Equal([site], Directory.GetDirectories(_directory.Root));
+    }
+}

@@ -1,0 +1,107 @@
+using Drcm.Node.Postgres;
+using Drcm.Node.PostgresInit;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Databases;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Postgres;
+
+/// <summary>Settings and paths with which a database works, and goes on working under drcm.</summary>
+[Calm]
+public sealed class SiteHabitsTests
+{
+    private static readonly LogIndex Begin = new(1);
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("postgresql.auto.conf", "recovery_target_time = '2036-01-01 12:00:00+00'\nrecovery_target_action = 'promote'")]
+    [InlineData("postgresql.conf", "recovery_target_name = 'before'\nrestore_command = 'sleep 0.3; exit 1'")]
+    [InlineData("postgresql.conf", "default_transaction_isolation = serializable\ndefault_transaction_read_only = on\nsynchronous_commit = off")]
+    public async Task Promote_LinesThatAPrimaryIgnores_ServesWithAList(string file, string lines)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await File.AppendAllTextAsync(Path.Combine(database.Files.Data, file), $"{lines}\n", Test);
+        await database.StartPlainAsync();
+
+        await ServeAsync(database.Files, database.Beside("copy"));
+    }
+
+    [Fact]
+    public async Task Promote_BehindALinkInAFolderOfRootWithQuotes_Serves()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var (real, link) = (database.Beside("""disk/bob's "$data" """.Trim()), database.Beside("disk/link's $HOME"));
+        Directory.CreateDirectory(database.Beside("disk"));
+        Directory.Move(database.Files.Data, real);
+        Directory.CreateSymbolicLink(link, real);
+        Directory.CreateSymbolicLink(database.Files.Data, real);
+        await database.StartPlainAsync();
+
+        await ServeAsync(await new DatabaseSearch().FindAsync(link, Test), database.Beside("copy"));
+
+        Assert.NotEmpty(await File.ReadAllTextAsync($"{link}.log", Test));
+    }
+
+    [Fact]
+    public async Task StartAsync_FoldersOfRunAreGone_MakesThem()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var statistics = database.Files.Version < 15 ? $"stats_temp_directory = '{database.Beside("statistics")}'\n" : "";
+        await File.AppendAllTextAsync(database.Files.Settings, $"unix_socket_directories = '{database.Beside("run")}'\n{statistics}", Test);
+
+        await database.StartAsync();
+
+        Assert.Equal("t", await database.AskAsync("select pg_is_in_recovery()"));
+    }
+
+    [Fact]
+    public async Task Follow_PrimaryHasRaisedALimit_StandbyReplaysAndTakesOver()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var (a, b) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1]);
+        await File.AppendAllTextAsync(trio[a].Database.Files.Settings, "max_connections = 120\n", Test);
+        trio.PromoteTo(a, (await trio.StopAsync(a)).End, SyncList.Nobody);
+        await trio.UntilAsync(a, r => r.IsInForce && r.Used == trio.State.Last.At);
+        await trio[a].Database.AskAsync("create table t as select 1 as i");
+        var written = WalText.Position(await trio[a].Database.AskAsync("select pg_current_wal_flush_lsn()"));
+
+        await trio.UntilAsync(b, r => r.Replayed >= written);
+
+        await trio.CutAsync(a);
+        trio.PromoteTo(b, (await trio.StopAsync(b)).End, SyncList.Nobody);
+        await trio.UntilAsync(b, r => r.IsInForce);
+        Assert.Equal("1 120", await trio[b].Database.AskAsync("select i || ' ' || current_setting('max_connections') from t"));
+    }
+
+    [Fact]
+    public async Task FindAsync_WhatInitEnds_IsNamed()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await File.AppendAllTextAsync(database.Files.Settings, "restore_command = 'false'\n", Test);
+        await database.StartPlainAsync();
+        await database.AskAsync("create unlogged table u as select 1 as i; create unlogged table empty (i int); create role app");
+        await database.AskAsync("alter role app set synchronous_commit = off");
+        await database.AskAsync("select pg_create_physical_replication_slot('barman')");
+        await using var session = await database.OpenAsync();
+
+        var warnings = await InitWarnings.FindAsync(database.Server.Running!, database.Files, session, Test);
+
+        Assert.Collection(
+            warnings,
+            w => Assert.Contains("takeover: postgres.public.u. To keep", w, StringComparison.Ordinal),
+            w => Assert.StartsWith("restore_command = 'false' in ", w, StringComparison.Ordinal),
+            w => Assert.StartsWith("The replication slot barman stays", w, StringComparison.Ordinal),
+            w => Assert.StartsWith("A takeover loses rows of role app, which has synchronous_commit=off", w, StringComparison.Ordinal));
+    }
+
+    private static async Task ServeAsync(DatabaseFiles files, string memory)
+    {
+        await using var driver = new CopyDriver(new CopySite(
+            "shop", files, new CopyFile(memory, new NodeId("n1")), _ => throw new DatabaseException("it is alone"), TimeSpan.FromSeconds(3), _ => { }));
+        driver.Take(new Promote(Begin, SyncList.Nobody));
+        await driver.UntilAsync(r => r.Role == CopyRole.Primary);
+        driver.Take(new Serve(Begin, SyncList.Closed));
+        Assert.True((await driver.UntilAsync(r => r.IsInForce)).InForceSince > 0);
+    }
+}

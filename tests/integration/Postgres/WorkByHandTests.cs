@@ -1,0 +1,99 @@
+using Drcm.Node.Native;
+using Drcm.Node.Postgres;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Databases;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Postgres;
+
+/// <summary>An administrator promotes, stops and starts servers that drcm runs.</summary>
+[Calm]
+public sealed class WorkByHandTests
+{
+    private const string Rows = "select string_agg(i::text, ' ' order by i) from t";
+
+    private static readonly NodeId A = DatabaseTrio.Names[0];
+    private static readonly NodeId B = DatabaseTrio.Names[1];
+    private static readonly NodeId C = DatabaseTrio.Names[2];
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    /// <summary>Its timeline gets the same number as that of the next primary.</summary>
+    [Fact]
+    public async Task Takeover_StandbyWasPromotedByHand_GivesNoAnswerAndIsReplaced()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio[C].StopAsync();
+        await trio[C].Database.AskAsync("select pg_promote()");
+        await trio[A].Database.AskAsync("create table t as select 1 as i");
+        await trio.CutAsync(A);
+
+        var silent = await trio.StopAsync(B);
+        trio.Boot(C);
+        var stray = await trio.UntilAsync(C, _ => trio[C].Problem.Contains("has left the history", StringComparison.Ordinal));
+
+        Assert.Equal((true, false), (stray.IsStray, stray.IsSilent));
+        trio.PromoteTo(B, silent.End, SyncList.Nobody);
+        await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, IsStray: false });
+        await trio[C].Database.UntilAsync(Rows, "1");
+        Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
+    }
+
+    /// <summary>Such a server stays on the timeline of the primary.</summary>
+    [Fact]
+    public async Task Follow_StandbyWasStartedAsAPrimary_IsReplacedAndKept()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio[C].StopAsync();
+        await trio[C].Database.Server.StopAsync(Test);
+        File.Delete(trio[C].Database.Files.StandbySignal);
+        await trio[C].Database.StartPlainAsync();
+        await trio[C].Database.AskAsync("create table t as select 2 as i");
+        await trio[A].Database.AskAsync("create table t as select 1 as i");
+        var name = trio[C].Memory.Memory.Name;
+
+        trio.Boot(C);
+
+        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming && r.Copy != name);
+        await trio[C].Database.UntilAsync(Rows, "1");
+        Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
+    }
+
+    [Fact]
+    public async Task Maintenance_ServerIsStoppedByHand_StaysStoppedUntilItEnds()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        trio[B].IsMaintained = true;
+
+        await trio[B].Database.Server.StopAsync(Test);
+
+        await trio.UntilAsync(B, r => r.Role == CopyRole.Down && trio[B].Problem.Contains("until the maintenance ends", StringComparison.Ordinal));
+        Assert.Null(trio[B].Database.Server.Running);
+        trio[B].IsMaintained = false;
+        await trio.UntilAsync(B, r => r.Receipt == WalReceipt.Streaming);
+    }
+
+    /// <param name="isWhole">False: only the main process hangs, so that open sessions go on.</param>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Report_PrimaryHangs_SaysSoUntilItAnswers(bool isWhole)
+    {
+        const int freeze = 19, thaw = 18;
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var driver = new CopyDriver(
+            new CopySite("shop", primary.Files, new CopyFile(primary.Beside("copy"), A), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
+            {
+                HungAfter = () => TimeSpan.FromSeconds(2),
+            });
+        await driver.UntilAsync(r => r is { Role: CopyRole.Primary, End.Timeline: > 0 });
+        int[] processes = isWhole ? [.. Postmaster.Processes(primary.Files)] : [primary.Server.Running!.Id];
+
+        foreach (var process in processes) _ = Posix.Kill(process, freeze);
+        var hung = await driver.UntilAsync(r => r.IsHung);
+
+        Assert.Equal((CopyRole.Primary, true), (hung.Role, hung.IsUnable));
+        foreach (var process in processes) _ = Posix.Kill(process, thaw);
+        await driver.UntilAsync(r => !r.IsUnable);
+    }
+}
