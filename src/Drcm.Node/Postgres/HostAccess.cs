@@ -33,7 +33,7 @@ internal sealed partial class HostAccess(DatabaseFiles files)
         $"{address}/{(IPAddress.Parse(address).AddressFamily == AddressFamily.InterNetwork ? 32 : 128)}";
 
     private string Others() => files.Version >= FirstWithInclude
-        ? $"include \"{files.Access}\""
+        ? $"include \"{files.Access.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
         : Reference().Replace(files.Owner.Read(() => File.ReadAllText(files.Access)), $"@{Path.GetDirectoryName(files.Access)}/");
 
     /// <summary><c>@FILE</c> with names. PostgreSQL looks for it beside the file that refers to it.</summary>
