@@ -46,7 +46,7 @@ internal sealed class CopyFile(string path, NodeId node)
     /// would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
     public string? WhyMissing(string data, string state) => File.Exists(path) && Memory.Known != default
-        ? $"{data} {state}, but this node had data there; mount its disk, or if the disk is new, remove {path} to copy all data again"
+        ? $"{data} {state}: mount its disk, or remove {path} to copy anew"
         : null;
 
     /// <summary>Stores that the copy has used the promotion.</summary>

@@ -60,7 +60,7 @@ public sealed class CopySitesTests
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1));
 
-        Assert.StartsWith($"{database.Files.Data} is empty, but this node had data there; mount its disk", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{database.Files.Data} is empty: mount its disk, or remove ", refused.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(database.Files.Data));
     }
 
