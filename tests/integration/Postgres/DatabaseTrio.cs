@@ -89,10 +89,12 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         };
     }
 
-    /// <summary>Puts all streaming standbys on the list, and then into S.</summary>
+    /// <summary>Puts all standbys on the list when they stream, and then into S.</summary>
     public async Task SecureAsync(int needed = 1)
     {
-        var standbys = _nodes.Values.Select(n => n.Report).Where(r => r?.Receipt == WalReceipt.Streaming).Select(r => r!.Copy);
+        var standbys = new List<string>();
+        // A report says nothing of the stream while a busy server is late with its answer.
+        foreach (var node in _nodes.Keys.Where(n => n != State.Last.Node)) standbys.Add((await UntilAsync(node, r => r.Receipt == WalReceipt.Streaming)).Copy);
         State = State with { List = SyncList.Of(standbys, needed), ListAt = Next() };
         await UntilAsync(State.Last.Node, r => r.Entry == State.ListAt && r.IsInForce && r.Flushed.Length == State.List.Copies.Count);
         State = State with { Successors = State.List };
