@@ -191,10 +191,11 @@ public sealed class ScriptRunnerTests : IDisposable
     {
         ProcessGroup? group = null;
         var mark = _directory["mark"];
-        var text = $"(while [ ! -e {mark} ]; do echo chatter; done; touch {mark}.seen) & echo started";
+        // The result has only the end of the output, so both write the same. The loop also ends with the folder of a test that has failed.
+        var text = $"(while [ -d {_directory.Root} ] && [ ! -e {mark} ]; do echo chatter; done; touch {mark}.seen) & echo chatter";
         var result = await _runner.RunAsync(Sample.Shell(text) with { OnStarted = g => group = g }, Test);
         Assert.True(result.Succeeded);
-        Assert.Contains("started", result.Output, StringComparison.Ordinal);
+        Assert.Contains("chatter", result.Output, StringComparison.Ordinal);
         Assert.False(ProcessGroups.IsEmpty(group!));
         await File.WriteAllTextAsync(mark, "", Test);
         await Wait.UntilAsync(() => File.Exists(mark + ".seen"), Test);
@@ -208,7 +209,7 @@ public sealed class ScriptRunnerTests : IDisposable
     {
         ProcessGroup? group = null;
         var (go, done) = (_directory["go"], _directory["done"]);
-        var text = $"(set -e; while [ ! -e {go} ]; do sleep 0.01; done; head -c 1000000 /dev/zero; echo $? >{done}.new; mv {done}.new {done}; exec sleep 600) &";
+        var text = $"(set -e; while [ ! -e {go} ]; do test -d {_directory.Root}; sleep 0.01; done; head -c 1000000 /dev/zero; echo $? >{done}.new; mv {done}.new {done}; exec sleep 600) &";
         await _runner.RunAsync(Sample.Shell(text) with { OnStarted = g => group = g }, Test);
         try
         {
