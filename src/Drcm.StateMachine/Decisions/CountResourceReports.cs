@@ -84,6 +84,7 @@ internal static class CountResourceReports
     {
         var known = Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id);
         return known is { IsOnlyReported: true } ? $": {known.Group!.Name} stays where it is"
+            : failures > known?.Resource.MigrationThreshold ? $": {failures} failures, and {known.Resource.MigrationThreshold} are enough for {known.Group?.Name ?? "it"} to move"
             : $": {failures} of {known?.Resource.MigrationThreshold ?? 0} failures until {known?.Group?.Name ?? "it"} moves";
     }
 
