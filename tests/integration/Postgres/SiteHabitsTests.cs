@@ -43,6 +43,32 @@ public sealed class SiteHabitsTests
         Assert.NotEmpty(await File.ReadAllTextAsync($"{link}.log", Test));
     }
 
+    /// <summary>An old host has all habits at once.</summary>
+    [Fact]
+    public async Task Promote_OldHost_ServesWithItsRowsAndFiles()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var (files, real, wal) = (database.Files, database.Beside("disk/bob's data"), database.Beside("wal"));
+        await File.AppendAllTextAsync(files.Settings, "include_dir 'conf.d'\nrestore_command = 'sleep 0.3; exit 1'\n", Test);
+        await File.AppendAllTextAsync(Path.Combine(files.Data, "postgresql.auto.conf"), "recovery_target_name = 'before'\nsynchronous_standby_names = 'barman'\n", Test);
+        Directory.CreateDirectory(Path.Combine(files.Data, "conf.d"));
+        await File.WriteAllTextAsync(Path.Combine(files.Data, "conf.d/site.conf"), "default_transaction_isolation = serializable\nstatement_timeout = 1\n", Test);
+        Directory.Move(files.Wal, wal);
+        Directory.CreateSymbolicLink(files.Wal, wal);
+        Directory.CreateDirectory(database.Beside("disk"));
+        Directory.Move(files.Data, real);
+        Directory.CreateSymbolicLink(files.Data, real);
+        string[] folders = [Directory.CreateDirectory($"{real}.old").FullName, Directory.CreateDirectory($"{real}.new").FullName];
+        await database.StartPlainAsync();
+        await database.AskAsync("set synchronous_commit = local; create table t as select 1 as i");
+
+        await ServeAsync(await new DatabaseSearch().FindAsync(files.Data, Test), database.Beside("copy"));
+
+        Assert.Equal("1", await database.AskAsync("select i from t"));
+        Assert.Equal(wal, new FileInfo(files.Wal).LinkTarget);
+        Assert.All(folders, folder => Assert.True(Directory.Exists(folder), $"{folder} is gone"));
+    }
+
     [Fact]
     public async Task StartAsync_FoldersOfRunAreGone_MakesThem()
     {
