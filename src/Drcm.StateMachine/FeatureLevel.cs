@@ -11,9 +11,12 @@ public static class FeatureLevel
     /// <summary>Level of 2.0.0 of commit 7c04e8ed. <c>FeatureTable</c> lists the features of each level.</summary>
     public const int Second = 2;
 
-    /// <summary>Level of this release.</summary>
+    /// <summary>Level of 2.0.0 of commit fc604ebd.</summary>
     public const int Third = 3;
 
+    /// <summary>Level of this release.</summary>
+    public const int Fourth = 4;
+
     /// <summary>The newest level that this release knows.</summary>
-    public const int Newest = Third;
+    public const int Newest = Fourth;
 }

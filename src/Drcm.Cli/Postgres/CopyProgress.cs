@@ -14,18 +14,23 @@ internal sealed class CopyProgress(ControlClient client, PostgresPlan plan, Text
     private readonly HashSet<string> _told = [];
     private readonly Dictionary<string, long> _since = [];
 
-    public async Task ShowAsync(CancellationToken cancellationToken)
+    /// <returns>Why the database was withdrawn; null: it has begun.</returns>
+    public async Task<string?> ShowAsync(CancellationToken cancellationToken)
     {
+        string? problem = null;
         var awaited = plan.Others.Where(o => !o.IsSilent).Select(o => o.Node).Prepend(plan.Node).ToHashSet();
         while (true)
         {
             var status = await client.StatusAsync(cancellationToken);
             if (status.Databases.FirstOrDefault(d => d.Database == plan.Database) is { } line)
             {
+                // This node may read of the beginning later than the leader.
+                if (line.IsNew && problem is not null) return problem.Length > 0 ? problem : "its log has the reason";
+                if (!line.IsNew) problem = status.Unfit.FirstOrDefault(u => u.Node == plan.Node && u.What == plan.Database)?.Why ?? problem ?? "";
                 var copies = line.Copies.Where(c => awaited.Contains(c.Node)).ToArray();
                 foreach (var copy in copies) Tell(line, copy);
                 Draw(copies);
-                if (copies.All(c => IsReady(line, c))) return;
+                if (copies.All(c => IsReady(line, c))) return null;
             }
             await Task.Delay(Pause, cancellationToken);
         }

@@ -32,8 +32,10 @@ internal static class PostgresInitCommand
             var answer = await client.InitPostgresAsync(name, cancellationToken);
             if (isJson || answer.Outcome != CommandOutcome.Committed) return OperatorAction.Report(answer, isJson);
             foreach (var line in answer.Lines) Console.Out.WriteLine($"{line}.");
-            await new CopyProgress(client, plan, Console.Out).ShowAsync(cancellationToken);
-            return ExitCodes.Success;
+            if (await new CopyProgress(client, plan, Console.Out).ShowAsync(cancellationToken) is not { } why) return ExitCodes.Success;
+            Console.Error.WriteLine($"drcm: {plan.Database} did not get a primary on {plan.Node}: {why}");
+            Console.Error.WriteLine("drcm: the nodes put everything back, and start PostgreSQL as before. Correct the cause, then repeat the command.");
+            return ExitCodes.Failed;
         });
     }
 

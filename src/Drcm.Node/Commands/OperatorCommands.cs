@@ -40,6 +40,7 @@ internal static class OperatorCommands
         ControlProtocol.DiskReport => DiskReports.Read(request) is { } report ? (report, []) : (null, ["there is no disk in the report"]),
         ControlProtocol.DiskAcceptLoss => OfNode(request, node => new AcceptLoss(request.Name ?? "", node)),
         ControlProtocol.PostgresBegin => ReadBegin(request),
+        ControlProtocol.PostgresDeleted => OfNode(request, node => new ReportDeletion(request.Name ?? "", node, request.Words?.FirstOrDefault() ?? "")),
         ControlProtocol.PostgresAcceptLoss => OfNode(request, node => new AcceptRowLoss(request.Name ?? "", node)),
         ControlProtocol.SyncReport => ReadPush(request.Push),
         ControlProtocol.AlertsSilence => ReadSilence(actor, request),

@@ -10,6 +10,9 @@ internal sealed partial class BaseBackup(CopySite site)
     /// <summary>Begins the ending of a folder that receives data.</summary>
     public const string New = "copy-";
 
+    /// <summary>Tells a copy from a backup in PostgreSQL's files and views.</summary>
+    public const string Label = "drcm_copy";
+
     private static readonly TimeSpan Patience = TimeSpan.FromDays(7);
 
     private readonly DatabaseFiles _files = site.Files;
@@ -37,7 +40,7 @@ internal sealed partial class BaseBackup(CopySite site)
         var data = site.Folders.Make(SiblingFolders.Of(_files, ending));
         string[] words =
         [
-            "-D", data, "-d", primary.PublicInfo("drcm_copy"), "-c", "fast", "-X", "stream", "--progress", .. wal is null ? (string[])[] : ["--waldir", wal],
+            "-D", data, "-d", primary.PublicInfo(Label), "-l", Label, "-c", "fast", "-X", "stream", "--progress", .. wal is null ? (string[])[] : ["--waldir", wal],
         ];
         _ = await new DatabasePrograms(_files).RunAsync(
             "pg_basebackup", words, Patience, cancellationToken, text => Hear(text, progress), primary.Environment);

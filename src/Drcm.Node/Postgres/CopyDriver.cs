@@ -19,6 +19,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     private readonly CopySite _site;
     private readonly LocalSession _workSession;
     private readonly CopyWork _work;
+    private readonly CopyCare _care;
     private readonly ServerWatch _watch;
     private readonly MaintenanceHold _hold = new();
     private readonly DatabaseServer _server;
@@ -28,6 +29,8 @@ internal sealed class CopyDriver : IAsyncDisposable
     private readonly ReplayDelay _delay = new();
     private volatile string _failure = "";
     private volatile CopyOrder? _done;
+    private volatile bool _hasFailedToBegin;
+    private long? _firstFailure;
     private long _streamedAt = Stopwatch.GetTimestamp();
 
     public CopyDriver(CopySite site)
@@ -36,7 +39,8 @@ internal sealed class CopyDriver : IAsyncDisposable
         _workSession = new LocalSession(site.Files);
         _watch = new ServerWatch(site);
         _server = new DatabaseServer(site.Files);
-        _work = new CopyWork(site, _workSession, _hold) { Progressed = () => Progressed?.Invoke() };
+        _care = new CopyCare(site, _hold);
+        _work = new CopyWork(site, _workSession, _hold, _care) { Progressed = () => Progressed?.Invoke() };
     }
 
     /// <summary>Called when the next report will tell something new.</summary>
@@ -51,8 +55,17 @@ internal sealed class CopyDriver : IAsyncDisposable
     public bool HasStopped => _order is null || (_order is StopCopy && _running.IsCompleted);
 
     /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
-    public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (monitor_timeout)"
+    public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
         : WalRoom.WhyFull(_site.Files) ?? (_failure.Length > 0 ? _failure : _work.Trouble);
+
+    /// <summary>Why backups are at risk; empty: nothing is known, or this is no primary.</summary>
+    public string ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : "";
+
+    /// <summary>What clients of the primary would miss here; empty: nothing is known, or this is the primary.</summary>
+    public string SettingsProblem => _care.Unlike;
+
+    /// <summary>Orders have changed a server that ran without drcm, and it has neither served nor followed since.</summary>
+    public bool IsBeginning => new FormerServer(_site).IsNoted;
 
     /// <summary>The server and the files are left to the administrator.</summary>
     public bool IsMaintained
@@ -117,6 +130,10 @@ internal sealed class CopyDriver : IAsyncDisposable
             IsInForce = isPrimary && progress.InForceSince is not null,
             InForceSince = isPrimary ? progress.InForceSince ?? 0 : 0,
             Flushed = answer?.Flushed ?? [],
+            Stalled = isPrimary ? _watch.Stalled : [],
+            IsHasty = isPrimary && _care.IsHasty,
+            HasGivenUp = HasGivenUp,
+            Archive = _care.Archive.Mark,
             Replayed = look?.Replayed ?? 0,
             DelayMs = look is { IsPrimary: false } ? DelayOf(look) : null,
             Copied = progress.IsReturning ? (int)(100 * _work.Copied) : null,
@@ -129,11 +146,14 @@ internal sealed class CopyDriver : IAsyncDisposable
         await _cancel.CancelAsync();
         await _running;
         // The next driver of this database may need the folder that is being removed.
-        await _work.Removal;
+        await _care.Removal.Ended;
         _cancel.Dispose();
         await _workSession.DisposeAsync();
         await _watch.DisposeAsync();
     }
+
+    /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that serves.</summary>
+    private bool HasGivenUp => _hasFailedToBegin && _site.MayGiveUp();
 
     private long? DelayOf(CopyLook standby) =>
         _delay.At(MonotonicClock.Now, standby.PrimaryEnd, standby.Replayed) is { } delay
@@ -163,23 +183,35 @@ internal sealed class CopyDriver : IAsyncDisposable
     private async Task RunAsync(Task former, CopyOrder order, CancellationToken cancellationToken)
     {
         await former;
-        _failure = "";
+        if (!HasGivenUp) _failure = "";
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
-                if (!ReferenceEquals(_done, order)) await _work.RunAsync(order, cancellationToken);
-                _done = order;
-                _failure = "";
+                if (!HasGivenUp || order is StopCopy) await StepAsync(order, cancellationToken);
                 if (order is StopCopy) return;
-                await _work.LookAfterAsync(order, cancellationToken);
             }
             catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
             {
-                if (!cancellationToken.IsCancellationRequested) _failure = e.Message;
+                if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException) Fail(e.Message);
             }
             Progressed?.Invoke();
             await Task.Delay(ReferenceEquals(_done, order) ? CareInterval : RetryInterval, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
         }
+    }
+
+    private async Task StepAsync(CopyOrder order, CancellationToken cancellationToken)
+    {
+        if (!ReferenceEquals(_done, order)) await _work.RunAsync(order, cancellationToken);
+        _done = order;
+        _failure = "";
+        if (order is not StopCopy) await _work.LookAfterAsync(order, cancellationToken);
+    }
+
+    private void Fail(string why)
+    {
+        _failure = why;
+        _firstFailure = IsBeginning && !_hold.IsOn && _site.MayGiveUp() ? _firstFailure ?? Stopwatch.GetTimestamp() : null;
+        _hasFailedToBegin = _firstFailure is { } first && Stopwatch.GetElapsedTime(first) >= _site.BeginPatience;
     }
 }

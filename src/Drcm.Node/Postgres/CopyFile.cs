@@ -46,7 +46,7 @@ internal sealed class CopyFile(string path, NodeId node)
     /// would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
     public string? WhyMissing(string data, string state) => File.Exists(path) && Memory.Known != default
-        ? $"{data} {state}: mount its disk, or remove {path} to copy anew"
+        ? $"{data} {state}: mount its disk, or remove {path} for a new copy"
         : null;
 
     /// <summary>Stores that the copy has used the promotion.</summary>
@@ -71,7 +71,7 @@ internal sealed class CopyFile(string path, NodeId node)
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void MarkStray() => Change(_ => NewCopy() with { Loss = CopyMemory.Stray });
 
-    /// <summary>The database begins anew, with whatever data there are.</summary>
+    /// <summary>The database begins again, with whatever data there are.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void BeginAnew() => Change(memory => memory == new CopyMemory(memory.Name, LogIndex.None, default) && CopyName.IsPlain(memory.Name) ? memory : NewCopy());
 

@@ -16,20 +16,18 @@ internal sealed record CopyLook(
           timeline_id, checkpoint_lsn, false, pg_current_wal_flush_lsn(), null from pg_control_checkpoint() where not pg_is_in_recovery()
         """;
 
-    /// <summary>A receiver also shows <c>streaming</c> for a moment if the primary no longer has the WAL.</summary>
+    /// <summary>A receiver also shows <c>streaming</c> for a moment if the primary no longer has the WAL, and while it hangs.</summary>
     private const string Standby = """
         select received_tli, flushed_lsn, timeline_id, pg_last_wal_replay_lsn(),
           status = 'streaming' and sender_host = $1 and sender_port = $2::int
-            and (written_lsn is not null or backend_start < clock_timestamp() - interval '0.5 s'),
+            and (written_lsn is not null or backend_start < clock_timestamp() - interval '0.5 s')
+            and (current_setting('wal_receiver_timeout') = '0' or last_msg_receipt_time > clock_timestamp() - 2 * current_setting('wal_receiver_timeout')::interval),
           pg_last_wal_replay_lsn(), latest_end_lsn
         from pg_control_checkpoint() left join (pg_stat_wal_receiver r join pg_stat_activity a using (pid)) on true
         where pg_is_in_recovery()
         """;
 
-    private const string FlushedBy = """
-        select application_name from pg_stat_replication
-        where application_name = any(string_to_array($1, ',')) and state = 'streaming' and flush_lsn >= $2::pg_lsn
-        """;
+    private const string Senders = "select application_name, flush_lsn, state = 'streaming' from pg_stat_replication where flush_lsn is not null";
 
     /// <param name="followed">The server that a standby has to follow; null: none.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -46,15 +44,10 @@ internal sealed record CopyLook(
             : throw new DatabaseException("PostgreSQL changes its role");
     }
 
-    /// <returns>Copies of the list that have all WAL up to the position on their disks.</returns>
+    /// <returns>For each connection of a standby: its name, the end of the WAL on its disk, and whether it has caught up.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<ImmutableArray<string>> FlushedAsync(
-        DatabaseSession session, SyncList list, long position, CancellationToken cancellationToken)
-    {
-        var names = string.Join(',', list.Copies);
-        var rows = await session.AskAsync(FlushedBy, cancellationToken, names, WalText.Of(position));
-        return [.. rows.Select(row => row[0]!).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
-    }
+    public static async Task<(string Copy, long Flushed, bool IsStreaming)[]> StandbysAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        [.. (await session.AskAsync(Senders, cancellationToken)).Select(row => (row[0] ?? "", WalText.Position(row[1])!.Value, row[2] == "t"))];
 
     private static WalEnd EndOf(string? timeline, string? position) =>
         timeline is null ? default : new WalEnd(int.Parse(timeline, CultureInfo.InvariantCulture), WalText.Position(position) ?? 0);

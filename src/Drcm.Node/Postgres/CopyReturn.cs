@@ -70,6 +70,7 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Maintenan
         var copied = await _backup.CopyAsync(primary, progress, cancellationToken);
         hold.RefuseChange();
         await server.StopAtOnceAsync();
+        new FormerServer(site).Forget();
         site.Memory.Replace();
         var until = isKept && (!File.Exists(site.Files.Untouched) || KeptData.HasUserData(site.Files)) ? KeptData.Until : (DateTimeOffset?)null;
         var former = await _backup.UseAsync(copied, until);

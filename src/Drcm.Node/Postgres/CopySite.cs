@@ -14,9 +14,21 @@ internal sealed record CopySite(
 {
     public NodeId Self { get; init; }
 
-    public OwnFolders Folders { get; } = new($"{Memory.Path}@folders", Files.Owner, text => Notice($"{Database}: {text}"));
+    public OwnFolders Folders => LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@folders", Files.Owner, Tell));
 
-    /// <summary>Time without an answer after which the server counts as hung.</summary>
+    /// <summary>Receives the path of each folder with former data that was deleted.</summary>
+    public Action<string> Deleted { get; init; } = _ => { };
+
+    /// <summary>What the nodes report about the WAL archive.</summary>
+    public Func<Task<ArchiveMark?[]>> HeardMarks { get; init; } = () => Task.FromResult<ArchiveMark?[]>([]);
+
+    /// <summary>The log has withdrawn the database, or would do so if this node gave up (<see cref="DatabaseState.MayBeWithdrawn"/>).</summary>
+    public Func<bool> MayGiveUp { get; init; } = () => false;
+
+    /// <summary>How long the first start as a primary may keep failing.</summary>
+    public TimeSpan BeginPatience { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Time without an answer after which the server counts as hung, and a standby as stalled.</summary>
     public Func<TimeSpan> HungAfter { get; init; } = () => TimeSpan.MaxValue;
 
     /// <summary>Addresses from which nodes copy the data; empty: they use the local socket, as the superuser.</summary>
@@ -27,4 +39,11 @@ internal sealed record CopySite(
 
     /// <summary>The copy has to connect anew, through a slot.</summary>
     public bool LacksSlot => HasSlots() && !CopyName.HasSlot(Memory.Memory.Name);
+
+    private void Tell(OwnFolder folder)
+    {
+        Notice(string.Create(
+            CultureInfo.InvariantCulture, $"{Database}: deleted {folder.Path}{(folder.Until is { } until ? $", which was kept until {until:yyyy-MM-dd HH:mm} UTC at most" : "")}"));
+        Deleted(folder.Path);
+    }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Drcm.Node.Keys;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
 
@@ -23,6 +24,13 @@ internal sealed class CopySites(
     /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
 
+    /// <summary>These three are as in <see cref="CopySite"/>, with the nickname of the database first.</summary>
+    public Func<string, bool> MayGiveUp { get; init; } = _ => false;
+
+    public Func<string, Task<ArchiveMark?[]>> HeardMarks { get; init; } = _ => Task.FromResult<ArchiveMark?[]>([]);
+
+    public Action<string, string> Deleted { get; init; } = (_, _) => { };
+
     /// <summary>Finds the PostgreSQL of the row on this node. Changes nothing there, but creates one if it is missing and the first copy
     /// will replace it.</summary>
     /// <exception cref="DatabaseException">There is none, or this node cannot run it. The message says what to do. It may be
@@ -41,7 +49,10 @@ internal sealed class CopySites(
             name, files, Memory(name), node => AddressOf(node, name, files.Port), configured().Timing.DeadAfter, notice)
         {
             Self = self,
-            HungAfter = () => (configured().Resources.FirstOrDefault(r => r.Id == row.Id) ?? row).MonitorTimeout,
+            HungAfter = () => (configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row).HangTimeout,
+            MayGiveUp = () => MayGiveUp(name),
+            HeardMarks = () => HeardMarks(name),
+            Deleted = folder => Deleted(name, folder),
             Nodes = () => NodesOf(row.Id),
             HasSlots = () => configured().Resources.OfType<PostgresDefinition>().Any(r => r.Id == row.Id && r.SyncCopies > 1),
         };

@@ -5,7 +5,7 @@ using Drcm.StateMachine.Databases;
 namespace Drcm.Node.Postgres;
 
 /// <summary>Carries out one order at a time.</summary>
-internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHold hold)
+internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHold hold, CopyCare care)
 {
     /// <summary>Enough for the next primary to start.</summary>
     private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(1);
@@ -19,7 +19,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
     private readonly CopyOrigin _origin = new(site, hold);
     private readonly ServerLimits _limits = new(site.Files);
     private readonly DatabaseSettings _settings = new(site.Files, site.Nodes);
-    private readonly CopySlots _slots = new();
+    private readonly FormerServer _former = new(site);
     private readonly RewindMark _rewound = new(site.Files);
 
     /// <summary>Set before a promotion, because the server may have become a primary although an answer is
@@ -34,9 +34,6 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
 
     /// <summary>Why the newest promotion has failed; empty: the copy has served or followed since.</summary>
     private string _failedPromotion = "";
-
-    /// <summary>Completes when the newest removal of replaced data has ended, also if it has failed. It may outlast its order.</summary>
-    public Task Removal { get; private set; } = Task.CompletedTask;
 
     /// <summary>Read by reports at any time.</summary>
     public CopyProgress Progress
@@ -84,7 +81,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
         });
     }
 
-    /// <summary>Looks after a copy that has carried out the order: others may change settings, roles, files and keys.</summary>
+    /// <summary>Keeps the order carried out.</summary>
     /// <exception cref="DatabaseException">The order has to be repeated.</exception>
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task LookAfterAsync(CopyOrder order, CancellationToken cancellationToken)
@@ -96,31 +93,10 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
             await StopAtOnceAsync();
             return;
         }
-        if (_settings.WriteAccess()) await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        await care.KeepAccessAsync(session, cancellationToken);
         if (order is Follow follow) await StreamAsync(follow, cancellationToken);
-        var nodes = site.Nodes();
-        var own = nodes.IsEmpty ? null : site.Addresses(site.Self);
-        if (order is Serve serve)
-        {
-            await LetNodesInAsync(session, cancellationToken);
-            await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
-        }
-        var faults = await SettingFaults.FindAsync(session, own?.Host, nodes.Length, cancellationToken);
-        string[] troubles =
-        [
-            _failedPromotion, .. faults, .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken),
-        ];
-        Trouble = string.Join("; ", troubles.Where(t => t.Length > 0));
-        if (Removal.IsCompleted && !hold.IsOn) await RemoveAsync(() => site.Folders.Remove(f => f.Until < DateTimeOffset.UtcNow), cancellationToken);
-    }
-
-    /// <summary>Removing a data directory can take minutes. The next order does not wait for that, because it may be a takeover.</summary>
-    private async Task RemoveAsync(Action remove, CancellationToken cancellationToken)
-    {
-        await Removal.WaitAsync(cancellationToken);
-        var removing = Task.Run(remove, CancellationToken.None);
-        Removal = removing.ContinueWith(_ => { }, TaskScheduler.Default);
-        await removing.WaitAsync(cancellationToken);
+        Trouble = string.Join("; ", (await care.RunAsync(order, session, cancellationToken)).Prepend(_failedPromotion).Where(t => t.Length > 0));
+        await care.TidyAsync(cancellationToken);
     }
 
     /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the database again.</summary>
@@ -129,11 +105,8 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
         var isPrimary = _server.Running is { IsPrimary: true };
         await _server.StopAsync(cancellationToken);
         CopySlots.RemoveAll(site.Files);
-        site.Files.Owner.Do(() =>
-        {
-            File.Delete(site.Files.OwnSettings);
-            File.Delete(site.Files.OwnPassword);
-        });
+        DatabaseSettings.Remove(site.Files);
+        _former.Forget();
         site.Memory.BeginAnew();
         if (isPrimary) site.Notice($"{site.Database}: this node had the primary; to run it without drcm, remove {site.Files.StandbySignal}, then unmask and start its unit");
     }
@@ -178,8 +151,9 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
         hold.MayStart = false;
         _rewound.Remove();
         await StreamAsync(order, cancellationToken);
+        _former.Forget();
         Trouble = "";
-        await RemoveAsync(way.Complete, cancellationToken);
+        await care.Removal.RunAsync(way.Complete, cancellationToken);
     }
 
     /// <summary>The server stays silent until the primary has answered.</summary>
@@ -194,7 +168,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
         }
     }
 
-    private CopyReturn Return() => new(site, _server, hold, part => Copied = part) { Removal = Removal };
+    private CopyReturn Return() => new(site, _server, hold, part => Copied = part) { Removal = care.Removal.Ended };
 
     /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
     private bool IsGivenUp(CopyOrder order) => site.Memory.Memory is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);
@@ -261,6 +235,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
         {
             hold.RefuseStart();
             _origin.CheckStopped(order);
+            care.Archive.NoteStop();
         }
         _settings.Write("", SyncList.Closed);
         if (_server.Running is null) await _server.StartAsync(cancellationToken);
@@ -296,7 +271,8 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
         {
             site.Memory.Use(order.Entry);
             site.Memory.Follow(order.Loss);
-            await new StandbyPromotion(_server, _settings, _limits).RunAsync(await local.GetAsync(CancellationToken.None), order.List, CancellationToken.None);
+            var session = await local.GetAsync(CancellationToken.None);
+            await care.Archive.PromoteAsync(order, session, () => new StandbyPromotion(_server, _settings, _limits).RunAsync(session, order.List, CancellationToken.None));
             if (order.History is [.., var last] && _origin.HasBegunEarly(last.From)) await StopAtOnceAsync();
             _hasRunByHand = false;
         }
@@ -319,13 +295,9 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
         // The takeover begins meanwhile.
         Progress = Progress with { IsHandedOver = true };
         await StopAtOnceAsync();
+        care.Archive.NoteStop();
         _mayBePrimary = false;
         _pause = (Stopwatch.GetTimestamp(), HandOverPause);
-    }
-
-    private async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
-    {
-        if (!site.Nodes().IsEmpty) await NodeRole.EnsureAsync(session, site.Addresses(site.Self).Password, cancellationToken);
     }
 
     private async Task ServeAsync(Serve order, CancellationToken cancellationToken)
@@ -335,9 +307,10 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
         // A daemon that was killed during the promotion has not put the file back.
         if (_origin.HasRunByHand) _server.StartsAsStandby();
         var session = await local.GetAsync(cancellationToken);
-        await LetNodesInAsync(session, cancellationToken);
+        await care.LetNodesInAsync(session, cancellationToken);
         var since = await new ListProof(site.Files, _settings)
             .EnforceAsync(Running, session, order.List, cancellationToken);
+        _former.Forget();
         Progress = Progress with { List = order.List, InForceSince = since };
         // Before the first checkpoint of a new primary, others cannot be rewound.
         var look = await CopyLook.TakeAsync(session, null, cancellationToken);

@@ -6,6 +6,9 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
     /// <summary>The server has neither answered nor refused.</summary>
     public bool IsTimeout => InnerException is TimeoutException or { InnerException: TimeoutException };
 
+    /// <summary>The host lacks the locale of the database. All other errors of that function have a code of their own.</summary>
+    public bool IsOfLocale => InnerException is Npgsql.PostgresException { Routine: "CheckMyDatabase", SqlState: Npgsql.PostgresErrorCodes.InternalError };
+
     /// <summary>The server has too many clients.</summary>
     public bool IsFull => InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.TooManyConnections };
 }

@@ -65,6 +65,13 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         if (raised.Length > 0) notice?.Invoke($"PostgreSQL runs with {string.Join(", ", raised)}, because a standby needs the values that its primary had");
     }
 
+    /// <summary>Starts the server with the administrator's files alone.</summary>
+    /// <exception cref="DatabaseException">It did not start.</exception>
+    public async Task StartAsSiteAsync(CancellationToken cancellationToken)
+    {
+        if (await WhyNotStartedAsync([], cancellationToken, files.Settings) is { } why) throw new DatabaseException(why);
+    }
+
     /// <summary>The next start is that of a standby, whoever starts the server. PostgreSQL removes the file when it
     /// becomes a primary, and reads it only at the start.</summary>
     /// <exception cref="IOException">Not stored.</exception>
@@ -110,12 +117,13 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     }
 
     /// <param name="raised">Settings that override the files: <c>NAME=VALUE</c>. The last of a name counts.</param>
+    /// <param name="settings">Null: drcm's file.</param>
     /// <returns>Null: the server accepts sessions.</returns>
-    private async Task<string?> WhyNotStartedAsync(string[] raised, CancellationToken cancellationToken)
+    private async Task<string?> WhyNotStartedAsync(string[] raised, CancellationToken cancellationToken, string? settings = null)
     {
         var (log, directory) = (new ServerLog(files), Path.GetDirectoryName(files.Settings)!);
         // pg_ctl hands its arguments to a shell: the options as they are, and the log between double quotes.
-        string[] options = ["-D", directory, .. raised.Prepend($"config_file={files.OwnSettings}").SelectMany(s => (string[])["-c", s])];
+        string[] options = ["-D", directory, .. raised.Prepend($"config_file={settings ?? files.OwnSettings}").SelectMany(s => (string[])["-c", s])];
         string[] words =
         [
             "start", "-l", string.Concat(files.Log.Select(c => c is '"' or '$' or '`' or '\\' ? $"\\{c}" : $"{c}")), "-w", "-t", $"{StartPatience.TotalSeconds}",

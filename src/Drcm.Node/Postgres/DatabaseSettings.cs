@@ -31,6 +31,13 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     /// <exception cref="IOException">Not stored.</exception>
     public void WriteMarked(SyncList list) => Write(TextOf(list, $"FIRST {list.Needed} ({Mark}, {Names(list)})"));
 
+    /// <summary>Without drcm's files, the data count as those of others.</summary>
+    /// <exception cref="IOException">Not all are removed.</exception>
+    public static void Remove(DatabaseFiles files) => files.Owner.Do(() =>
+    {
+        foreach (var path in (string[])[files.OwnSettings, files.OwnPassword, files.OwnAccess]) File.Delete(path);
+    });
+
     /// <summary>Makes the server read its settings. Its processes do that one after the other.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static Task ReloadAsync(DatabaseSession session, CancellationToken cancellationToken) =>

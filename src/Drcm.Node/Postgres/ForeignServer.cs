@@ -16,6 +16,7 @@ internal sealed class ForeignServer(CopySite site, DatabaseServer server, Mainte
     {
         if (server.Running is not { } running || running.IsOwn(site.Files)) return;
         hold.RefuseChange();
+        new FormerServer(site).Note(running);
         if (running.Unit() is { } unit) await MaskAsync(unit, cancellationToken);
         await ShortenStopAsync(running, cancellationToken);
         await server.StopAsync(cancellationToken);

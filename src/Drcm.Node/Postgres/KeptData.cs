@@ -10,6 +10,9 @@ internal static class KeptData
     /// <summary>WAL of a former primary that the present one lacks.</summary>
     public const string Diverged = "diverged-";
 
+    /// <summary>WAL of a former primary that the archive has refused.</summary>
+    public const string Unarchived = "unarchived-";
+
     /// <summary>A data directory that may have rows which the primary lacks.</summary>
     public const string Replaced = "replaced-";
 

@@ -8,12 +8,13 @@ internal static class NodeRole
     private const int Rounds = 4096;
     private const int SaltBytes = 16;
 
-    /// <summary><c>pg_rewind</c> needs the functions.</summary>
+    /// <summary><c>pg_rewind</c> needs the functions for files, and <see cref="StandbyLikeness"/> the rules.</summary>
     private const string IsRight = """
         select 1 from pg_authid where rolname = 'drcm' and rolpassword = $1 and rolcanlogin and rolreplication
           and coalesce(rolvaliduntil, 'infinity') = 'infinity' and rolconnlimit = -1
           and has_database_privilege(oid, 'postgres', 'connect') and has_database_privilege(oid, 'postgres', 'temporary')
           and has_function_privilege(oid, 'pg_read_binary_file(text, bigint, bigint, boolean)', 'execute')
+          and has_table_privilege(oid, 'pg_hba_file_rules', 'select') and has_function_privilege(oid, 'pg_hba_file_rules()', 'execute')
         """;
 
     /// <summary>Does not wait for standbys, because they may need the new password to connect.</summary>
@@ -25,7 +26,8 @@ internal static class NodeRole
           grant connect, temporary on database postgres to drcm;
           grant pg_read_all_stats to drcm;
           grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
-            pg_read_binary_file(text, bigint, bigint, boolean) to drcm;
+            pg_read_binary_file(text, bigint, bigint, boolean), pg_hba_file_rules() to drcm;
+          grant select on pg_hba_file_rules to drcm;
         end $drcm$
         """;
 

@@ -7,6 +7,7 @@ namespace Drcm.Node.Postgres;
 internal static class OverridingSettings
 {
     private const string FileName = "postgresql.auto.conf";
+    private const string Comment = "# drcm decides this: ";
 
     /// <summary>Left by a restore, and ignored by a primary. But drcm starts each server as a standby, which would stop at the target, or take WAL
     /// from an archive in the middle of a takeover (rule 4).</summary>
@@ -27,19 +28,35 @@ internal static class OverridingSettings
     public static string Condition { get; } =
         $"name in ({string.Join(", ", Names.Select(n => $"'{n}'"))}) and sourcefile like '%/{FileName}'";
 
+    /// <summary>The names of those that are in the file.</summary>
+    public static ImmutableArray<string> In(DatabaseFiles files) => [.. Lines(files).Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
+
     /// <summary>Turns their lines into comments, before the server starts.</summary>
     /// <returns>Their names.</returns>
     /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
-    public static ImmutableArray<string> Remove(DatabaseFiles files) => files.Owner.Read<ImmutableArray<string>>(() =>
+    public static ImmutableArray<string> Remove(DatabaseFiles files)
     {
-        var path = Path.Combine(files.Data, FileName);
-        // Each byte stays as it is, whatever the encoding of the values.
-        var lines = BestEffort.Read(() => Encoding.Latin1.GetString(File.ReadAllBytes(path)), "").Split('\n');
-        ImmutableArray<string> found = [.. lines.Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
-        if (found.IsEmpty) return [];
-        DurableFile.Replace(path, Encoding.Latin1.GetBytes(string.Join('\n', lines.Select(l => Names.Contains(NameOf(l)) ? $"# drcm decides this: {l}" : l))));
+        var found = In(files);
+        if (!found.IsEmpty) Change(files, line => Names.Contains(NameOf(line)) ? Comment + line : line);
         return found;
-    });
+    }
 
-    private static string NameOf(string line) => line.TrimStart().Split('=', ' ', '\t')[0].ToLowerInvariant();
+    /// <summary>Undoes <see cref="Remove"/> for these names.</summary>
+    /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
+    public static void Restore(DatabaseFiles files, string[] names)
+    {
+        if (names.Length > 0) Change(files, line => line.StartsWith(Comment, StringComparison.Ordinal) && names.Contains(NameOf(line[Comment.Length..])) ? line[Comment.Length..] : line);
+    }
+
+    public static string NameOf(string line) => line.TrimStart().Split('=', ' ', '\t')[0].ToLowerInvariant();
+
+    /// <summary>Each byte stays as it is, whatever the encoding of the values.</summary>
+    private static string[] Lines(DatabaseFiles files) =>
+        files.Owner.Read(() => BestEffort.Read(() => Encoding.Latin1.GetString(File.ReadAllBytes(Path.Combine(files.Data, FileName))), "")).Split('\n');
+
+    private static void Change(DatabaseFiles files, Func<string, string> change)
+    {
+        var bytes = Encoding.Latin1.GetBytes(string.Join('\n', Lines(files).Select(change)));
+        files.Owner.Do(() => DurableFile.Replace(Path.Combine(files.Data, FileName), bytes));
+    }
 }

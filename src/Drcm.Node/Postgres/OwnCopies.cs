@@ -120,7 +120,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
             lock (_lock) copies = [.. _copies.Values];
             Changed?.Invoke(
                 [.. copies.Select(c => c.Report).OfType<CopyReport>()],
-                [.. copies.Where(c => c.Problem.Length > 0).Select(c => new UnfitReport(c.Row.Id.ToString(), c.Problem))]);
+                [.. copies.SelectMany(c => c.Unfit)]);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.KeepAlive;
 
 namespace Drcm.Node.Postgres;
 
@@ -17,15 +18,15 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <summary>Looks are rarer the longer nothing has changed: this part of the time since then.</summary>
     private const double LookShare = 0.25;
 
-    /// <summary>During a takeover, connections fail and are tried again. People hear only of what lasts.</summary>
-    private static readonly TimeSpan ProblemPatience = TimeSpan.FromSeconds(5);
-
     private readonly NodeId _self;
     private readonly Func<PostgresDefinition, CancellationToken, Task<CopySite>> _siteOf;
     private readonly Action _tell;
     private readonly Action<int> _isRunning;
     private readonly SemaphoreSlim _news = new(0);
     private readonly CancellationTokenSource _end = new();
+    private readonly LastingProblem _problem = new(TimeProvider.System);
+    private readonly LastingProblem _ofArchive = new(TimeProvider.System);
+    private readonly LastingProblem _ofSettings = new(TimeProvider.System);
     private readonly Task _running;
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
@@ -34,10 +35,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     private volatile TaskCompletionSource _looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CopyDriver? _driver;
     private long _changedAt = Stopwatch.GetTimestamp();
-    private long _fineAt = Stopwatch.GetTimestamp();
     private int _server;
 
-    /// <param name="tell">Called when <see cref="Report"/> or <see cref="Problem"/> has changed.</param>
+    /// <param name="tell">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
     /// <param name="isRunning">Receives the main process of a server that was not there before.</param>
     public OwnCopy(
         NodeId self, PostgresDefinition row, DatabaseState? database, bool isMaintained, Func<PostgresDefinition, CancellationToken, Task<CopySite>> siteOf, Action tell,
@@ -57,7 +57,13 @@ internal sealed class OwnCopy : IAsyncDisposable
     public CopyReport? Report { get; private set; }
 
     /// <summary>Why the copy does not do what the log orders, and what helps; empty: no problem has lasted.</summary>
-    public string Problem { get; private set; } = "";
+    public string Problem => _problem.Text;
+
+    /// <summary>That, and what is wrong around the copy.</summary>
+    public IEnumerable<UnfitReport> Unfit => ((UnfitReport[])
+    [
+        new(Row.Id.ToString(), Problem), new(DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text), new(DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
+    ]).Where(u => u.Why.Length > 0);
 
     /// <summary>The copy serves clients under the newest promotion.</summary>
     public bool IsPrimary => _database is { IsTakenOver: false } database && Report is { Role: CopyRole.Primary } report
@@ -97,7 +103,7 @@ internal sealed class OwnCopy : IAsyncDisposable
         while (former == _server || Report is not { Receipt: WalReceipt.Streaming })
         {
             if (driver.Server is not null) seen = Stopwatch.GetTimestamp();
-            else if (Problem.Length > 0 && Stopwatch.GetElapsedTime(seen) > 2 * ProblemPatience) throw new DatabaseException(Problem);
+            else if (Problem.Length > 0 && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience) throw new DatabaseException(Problem);
             await NextLook.WaitAsync(cancellationToken);
         }
     }
@@ -152,9 +158,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     private async Task<CopyDriver> DriverAsync()
     {
         var isMaintained = _isMaintained;
-        if (_driver is { IsMaintained: true, Server: null } idle && !isMaintained)
+        // The administrator may have moved the data, or the log has withdrawn the database.
+        if (_driver is { } idle && !isMaintained && (idle is { IsMaintained: true, Server: null } || (_database is null && idle.IsBeginning)))
         {
-            // The administrator may have moved the data.
             _driver = null;
             await idle.DisposeAsync();
         }
@@ -164,8 +170,12 @@ internal sealed class OwnCopy : IAsyncDisposable
             return driver;
         }
         var site = await _siteOf(Row, _end.Token);
-        // What the node remembers is about a former database of that name.
-        if (_database is null) site.Memory.BeginAnew();
+        if (_database is null)
+        {
+            if (!isMaintained) await new FormerServer(site).PutBackAsync(_end.Token);
+            // What the node remembers is about a former database of that name.
+            site.Memory.BeginAnew();
+        }
         if (KeptData.Unrecorded(site) is [_, ..] folders)
             site.Notice($"{site.Database}: drcm has no record of {string.Join(", ", folders)}, and never deletes what it has not recorded");
         return new CopyDriver(site) { Progressed = LookAgain, IsMaintained = isMaintained };
@@ -203,11 +213,8 @@ internal sealed class OwnCopy : IAsyncDisposable
 
     private void Judge(string problem)
     {
-        if (problem.Length == 0) _fineAt = Stopwatch.GetTimestamp();
-        else if (Stopwatch.GetElapsedTime(_fineAt) < ProblemPatience) return;
-        if (problem == Problem) return;
-        Problem = problem;
-        _tell();
+        bool[] changes = [_problem.See(problem), _ofArchive.See(_driver?.ArchiveProblem ?? ""), _ofSettings.See(_driver?.SettingsProblem ?? "")];
+        if (changes.Contains(true)) _tell();
     }
 
     private TimeSpan Pace()

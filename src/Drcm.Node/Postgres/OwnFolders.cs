@@ -6,8 +6,8 @@ namespace Drcm.Node.Postgres;
 /// <summary>The only class that deletes data of a database, and only folders that it has recorded in the spool, by path and inode. A folder
 /// that somebody has made, copied or renamed is the site's. Thread-safe.</summary>
 /// <param name="record">A line for each folder: inode, birth, end, and path.</param>
-/// <param name="notice">Receives each deletion of data that were kept.</param>
-internal sealed class OwnFolders(string record, Account owner, Action<string> notice)
+/// <param name="deleted">Receives each deleted folder with former data.</param>
+internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
 {
     private readonly Lock _lock = new();
 
@@ -53,8 +53,7 @@ internal sealed class OwnFolders(string record, Account owner, Action<string> no
     {
         foreach (var folder in All.Where(isChosen))
         {
-            if (BestEffort.Do(() => Delete(folder.Path)) && folder.Until is { } until)
-                notice(string.Create(CultureInfo.InvariantCulture, $"deleted {folder.Path}, which was kept until {until:yyyy-MM-dd HH:mm} UTC at most"));
+            if (BestEffort.Do(() => Delete(folder.Path)) && folder.HasFormerData) deleted(folder);
         }
     }
 
@@ -81,6 +80,9 @@ internal sealed class OwnFolders(string record, Account owner, Action<string> no
 internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeOffset? Until)
 {
     public bool IsThere => FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
+
+    /// <summary>False: drcm only worked in it.</summary>
+    public bool HasFormerData => Until is not null || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);
 
     public string Line => string.Create(CultureInfo.InvariantCulture, $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}");
 

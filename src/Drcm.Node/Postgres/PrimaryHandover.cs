@@ -18,6 +18,9 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
     /// <summary>The sessions of clients have ended in vain, so they get some time before the next try.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
+    /// <summary>The stop would end the archive's command in the middle of a file. An archive that lags does not hold up the move.</summary>
+    private static readonly TimeSpan ArchivePatience = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan NearInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(1);
     private const int LooksPerEnd = 10;
@@ -26,6 +29,8 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
         select 1 from pg_stat_replication where application_name = $1 and state = 'streaming'
           and pg_wal_lsn_diff(pg_current_wal_flush_lsn(), flush_lsn) < $2::int and pg_wal_lsn_diff(flush_lsn, replay_lsn) < $2::int
         """;
+
+    private const string IsArchiving = "select 1 from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> 'off' limit 1";
 
     private const string HasAll = """
         select 1 from pg_stat_replication
@@ -50,6 +55,9 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
         _ = await session.AskAsync("checkpoint", cancellationToken);
         while (true)
         {
+            var begun = Stopwatch.GetTimestamp();
+            while (Stopwatch.GetElapsedTime(begun) < ArchivePatience && await session.OneAsync(IsArchiving, cancellationToken) is not null)
+                await Task.Delay(NearInterval, cancellationToken);
             while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null) await Task.Delay(NearInterval, cancellationToken);
             if (await EndSessionsAsync(cancellationToken)) return;
             await Task.Delay(Pause, cancellationToken);

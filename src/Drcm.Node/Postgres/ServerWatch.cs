@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
 
@@ -29,13 +30,19 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     private long _knockedAt;
     private long _lookedAt;
     private TimeSpan _silence;
+    private StalledStandbys _standbys = new();
+    private long _standbysAt;
+    private SyncList _list = SyncList.Nobody;
 
     public bool IsHung => _silence >= site.HungAfter();
+
+    /// <summary>A primary: the copies that confirm nothing.</summary>
+    public ImmutableArray<string> Stalled { get; private set; } = [];
 
     /// <returns>Null: drcm's server does not run, or is about to start or to stop.</returns>
     public async Task<ServerAnswer?> LookAsync(Postmaster? server, CopyProgress progress, CancellationToken cancellationToken)
     {
-        if (server != _server) (_server, _last, _silence, _knock) = (server, null, TimeSpan.Zero, Task.CompletedTask);
+        if (server != _server) (_server, _last, _silence, _knock, _standbys, Stalled) = (server, null, TimeSpan.Zero, Task.CompletedTask, new(), []);
         if (server is null) return null;
         if (_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) >= KnockInterval) (_knock, _knockedAt) = (KnockAsync(server), Stopwatch.GetTimestamp());
         // An answer that comes late is about an earlier order.
@@ -62,13 +69,10 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         _end.Dispose();
     }
 
-    /// <summary>A pause of the whole host is no silence of the server.</summary>
-    private void Count(bool isSilent)
-    {
-        var passed = Stopwatch.GetElapsedTime(_lookedAt);
-        _silence = !isSilent ? TimeSpan.Zero : _silence + (passed < 2 * Step ? passed : 2 * Step);
-        _lookedAt = Stopwatch.GetTimestamp();
-    }
+    /// <summary>A pause of the whole host is no silence of a server.</summary>
+    private static TimeSpan Watched(long since) => Stopwatch.GetElapsedTime(since) is var passed && passed < 2 * Step ? passed : 2 * Step;
+
+    private void Count(bool isSilent) => (_silence, _lookedAt) = (isSilent ? _silence + Watched(_lookedAt) : TimeSpan.Zero, Stopwatch.GetTimestamp());
 
     /// <returns>Null: the answer is an error.</returns>
     private async Task<ServerAnswer?> AskAsync(CopyProgress progress)
@@ -78,7 +82,13 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         {
             var session = await OpenAsync(end);
             var look = await CopyLook.TakeAsync(session, progress.Followed, end);
-            return new ServerAnswer(look, progress.InForceSince is { } since ? await CopyLook.FlushedAsync(session, progress.List, since, end) : []);
+            // Commits still wait for the last list while the primary hands over.
+            if (progress.InForceSince is not null || !look.IsPrimary) _list = progress.List;
+            if (!look.IsPrimary) return new ServerAnswer(look, []);
+            var standbys = await CopyLook.StandbysAsync(session, end);
+            var flushed = standbys.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
+            (Stalled, _standbysAt) = (_standbys.After(Watched(_standbysAt), site.HungAfter(), _list, look.End.Position, flushed), Stopwatch.GetTimestamp());
+            return new ServerAnswer(look, [.. progress.List.Copies.Where(copy => standbys.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince))]);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {

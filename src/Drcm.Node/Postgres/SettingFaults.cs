@@ -5,6 +5,9 @@ namespace Drcm.Node.Postgres;
 /// <summary>Settings by others that keep a server from its work under drcm, each as a sentence with its place and a remedy.</summary>
 internal static class SettingFaults
 {
+    /// <summary>Is in each sentence about commits that do not wait for a standby.</summary>
+    public const string LosesRows = "a takeover loses rows";
+
     /// <summary>One fault in any file, and a reload applies nothing.</summary>
     private const string Broken = """
         select 'correct ' || sourcefile || ':' || sourceline || ' (' || error || '): until then, PostgreSQL ignores all changes'
@@ -30,7 +33,7 @@ internal static class SettingFaults
 
     /// <summary>drcm's own sessions always wait, so the value for clients is read from the files.</summary>
     private const string Hasty = $"""
-        select 'set synchronous_commit = on in ' || sourcefile || ':' || sourceline || ', or a takeover loses rows'
+        select 'set synchronous_commit = on in ' || sourcefile || ':' || sourceline || ', or {LosesRows}'
         from (select * from pg_file_settings where lower(name) = 'synchronous_commit' order by seqno desc limit 1) f where lower(setting) in {DoesNotWait}
         """;
 
@@ -38,7 +41,7 @@ internal static class SettingFaults
 
     /// <summary>They are in the data, so only the primary reports them.</summary>
     private const string HastyRoles = $"""
-        select 'a takeover loses rows of ' || concat_ws(' in ', 'role ' || quote_ident(rolname), 'database ' || quote_ident(datname), case when setrole = 0 and setdatabase = 0 then 'all roles' end)
+        select '{LosesRows} of ' || concat_ws(' in ', 'role ' || quote_ident(rolname), 'database ' || quote_ident(datname), case when setrole = 0 and setdatabase = 0 then 'all roles' end)
           || ', which has ' || s || '; RESET it'
         from pg_db_role_setting left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase, unnest(setconfig) s
         where starts_with(s, 'synchronous_commit=') and lower(split_part(s, '=', 2)) in {DoesNotWait} and not pg_is_in_recovery() order by 1

@@ -154,7 +154,6 @@ internal static class DaemonAssembly
         mounts.Changed = (configuredAt, seen) => loop.Notice((host, _) => host.MountsSeen(configuredAt, seen));
         links.Changed = seen => loop.Notice((host, now) => host.LinksSeen(now, seen));
         checks.Changed = unfit => loop.Notice((host, _) => host.UnfitSeen(unfit));
-        databases.SiteOf = Sites(identity, ring, loop, loggers.CreateLogger<Postgres.OwnCopies>()).FindAsync;
         databases.Changed = (reports, unfit) => loop.Notice((host, _) => host.DatabasesSeen(reports, unfit));
         databases.Running = (database, server) => exits.Follow(database, [server]);
         actions.Aliases.Changed = units => loop.Notice((host, _) => host.UnitsSeen(units));
@@ -165,6 +164,7 @@ internal static class DaemonAssembly
         };
         floating.Start(identity.Definition, adopted, lease.Inherited, local.AnnounceInterval);
         var commands = new CommandForwarder(identity.Id.Value, log, log.Requests, loop);
+        databases.SiteOf = DatabaseAssembly.Sites(identity, ring, loop, commands, loggers.CreateLogger<Postgres.OwnCopies>()).FindAsync;
         Replicate(identity, replicator, copies, gates, loop, log, commands, groups, logs);
         var drbd = new Drbd.DrbdPrograms(identity.Id, new ScriptRunner());
         var disks = new Drbd.DiskMonitor(identity.Id, drbd)
@@ -260,13 +260,6 @@ internal static class DaemonAssembly
             new ClaimMonitor(announcer.AnnounceOnce, loggers.CreateLogger<ClaimMonitor>()),
             removed => new AddressMonitor(holder, removed, loggers.CreateLogger<AddressMonitor>()));
     }
-
-    private static Postgres.CopySites Sites(NodeIdentity identity, KeyRing keys, NodeLoop loop, ILogger logger) => new(
-        identity.Id, identity.Local.SpoolDir, keys, () => loop.State.Definition ?? identity.Definition, text => logger.LogWarning("{Text}", text))
-    {
-        IsCopied = name => loop.State.Databases.TryGetValue(name, out var database) && database.Last.Node != identity.Id
-            && !StateMachine.Cluster.Maintenance.Covers(loop.State, new StateMachine.ResourceId(StateMachine.ResourceKind.Postgres, name), identity.Id),
-    };
 
     public static ActionExecutor Actions(NodeIdentity identity, StartedGroups groups, AddressHolder addresses, Func<IpAddressDefinition, string?> takeRemoval, ResourceLogs logs, ILoggerFactory loggers,
         Postgres.OwnCopies? databases = null)

@@ -187,6 +187,10 @@ public static class Incidents
                 yield return new Incident(
                     IncidentKind.NotRunning, id, since, $"{name} has no primary", Sentence(why), NamesOf(state, database.Slot));
             }
+            else if (database.WhyCommitsWait is { } waits)
+            {
+                yield return new Incident(IncidentKind.NotRunning, id, default, $"{name} acknowledges no commit", Sentence(waits), NamesOf(state, database.Slot));
+            }
             else if (database.WhyNoSuccessor is { } whyNot)
             {
                 yield return new Incident(

@@ -86,6 +86,13 @@ internal static class DatabaseRecords
             : Put(state, database with { Successors = database.List, Failed = database.Failed.Remove(database.Last.Node) });
     }
 
+    public static Outcome Apply(ClusterState state, DatabaseWithdrawn e)
+    {
+        if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
+        if (database.Last.At != e.After || !database.MayBeWithdrawn) return $"{e.Database} has had another primary meanwhile";
+        return state with { Databases = state.Databases.Remove(e.Database) };
+    }
+
     /// <summary>Rule 8, when a node of a pair begins to continue alone. If the other node can have a primary meanwhile, nobody is promoted before both have
     /// answered, because either history may count when they meet again.</summary>
     /// <param name="first">Index of the first state of the generation.</param>

@@ -83,6 +83,8 @@ internal static class EventRules
         DatabaseListChanged e => DatabaseRecords.Apply(state, context, e),
         DatabaseSecured e => DatabaseRecords.Apply(state, e),
         DatabaseLossAccepted e => DatabaseRecords.Apply(state, context, e),
+        DatabaseWithdrawn e => DatabaseRecords.Apply(state, e),
+        DatabaseDataDeleted => state,
         DiskGuarded e => DiskRecords.Apply(state, e),
         DiskOutdated e => DiskRecords.Apply(state, context, e),
         DiskCurrent e => DiskRecords.Apply(state, e),

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Databases;
+
 namespace Drcm.StateMachine.Cluster;
 
 /// <summary>Something that a node cannot serve, and the slots that need it and are there all the same.</summary>
@@ -12,7 +14,7 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
 
     /// <summary>A node reports checks, disks and copies that are bad, resources that it could not start, and faults of
     /// its host.</summary>
-    public static string TitleOf(string node, string what) => HostFault.Of(what)?.Title(node)
+    public static string TitleOf(string node, string what) => HostFault.Of(what)?.Title(node) ?? DatabaseRemarks.Title(node, what)
         ?? (IsOfReadiness(what) ? $"{node} could not take over {what}" : $"{what} is bad on {node}");
 
     /// <summary>A clause; empty if the reason has the remedy.</summary>

@@ -207,7 +207,7 @@ public sealed class SlotTopology(SlotId id, ResourceDefinition resource, Immutab
     public string Identity { get; } = resource.IsExclusive ? resource.Identity : "";
 
     /// <summary><see cref="Identity"/> as it is in the log of a cluster with that feature level.</summary>
-    public string IdentityAt(int level) => Identity.Length > 0 && level < FeatureLevel.Newest ? Resource.IdentityAt(level) : Identity;
+    public string IdentityAt(int level) => Identity.Length > 0 && level < FeatureLevel.Third ? Resource.IdentityAt(level) : Identity;
 
     /// <summary>The group of the slot; null if there is none.</summary>
     public GroupDefinition? Group { get; init; }

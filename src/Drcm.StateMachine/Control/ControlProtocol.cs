@@ -125,6 +125,9 @@ public static class ControlProtocol
     /// <summary>An operator lets a node use a copy that lacks the newest writes.</summary>
     public const string DiskAcceptLoss = "disk_accept_loss";
 
+    /// <summary>Between nodes only: a node reports to the leader that it has deleted former data of a database.</summary>
+    public const string PostgresDeleted = "postgres_deleted";
+
     /// <summary>Between nodes only: the owner of a disk reports to the leader what DRBD does.</summary>
     public const string DiskReport = "disk_report";
 
@@ -186,7 +189,7 @@ public static class ControlProtocol
 /// asked for; the other fields are its own.</param>
 /// <param name="File">config_apply, config_preview: the text of the file.</param>
 /// <param name="Reason">node_confirm_down, cluster_recover: why the operator is sure, for the log.</param>
-/// <param name="Words">postgres_begin: name and timeline of the copy. events: the members of the group that <paramref name="Resource"/> names. audit_report: the options of <c>drcm audit</c>.
+/// <param name="Words">postgres_begin: name and timeline of the copy. postgres_deleted: the folder. events: the members of the group that <paramref name="Resource"/> names. audit_report: the options of <c>drcm audit</c>.
 /// cluster_recover: the nodes whose hosts are lost for good. maintenance_part_on, maintenance_part_off: nodes, <c>kind:nickname@home</c> or
 /// <c>group:nickname</c>.</param>
 /// <param name="Sync">sync_*: the parameters of the request.</param>

@@ -8,7 +8,8 @@ public static class DatabaseFindings
     {
         { Primary: null } => "",
         { WhyNoSuccessor: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}{Lacks(line)}.",
-        _ => $"If {line.Primary} fails now, {string.Join(" or ", line.Successors)} takes over {line.Database}, and no acknowledged row is lost.",
+        _ => $"If {line.Primary} fails now, {string.Join(" or ", line.Successors)} takes over {line.Database}, and "
+            + (line.IsHasty ? "rows of clients with a lower synchronous_commit may be lost." : "no acknowledged row is lost."),
     };
 
     /// <summary>Bytes as PostgreSQL writes them: <c>12 MB</c>.</summary>
@@ -19,7 +20,7 @@ public static class DatabaseFindings
         foreach (var line in status.Databases)
         {
             var slots = FindingWords.Slots(status, slot => $"{slot.Kind}:{slot.Nickname}" == line.Database);
-            if (line.WhyNoPrimary is { } why) yield return new(HealthLevel.Critical, "not-running", slots, why);
+            if ((line.WhyNoPrimary ?? line.WhyCommitsWait) is { } why) yield return new(HealthLevel.Critical, "not-running", slots, why);
             else if (line.WhyNoSuccessor is not null) yield return new(HealthLevel.Degraded, "no-standby", slots, Takeover(line).TrimEnd('.'));
         }
     }

@@ -28,6 +28,15 @@ public sealed record DatabaseLine(
     string? WhyNoSuccessor,
     ImmutableArray<CopyLine> Copies)
 {
+    /// <summary>True if the database waits for <c>drcm postgres init</c>.</summary>
+    public bool IsNew { get; init; }
+
+    /// <summary>True if a setting lets commits of some clients end before a standby has them.</summary>
+    public bool IsHasty { get; init; }
+
+    /// <summary>Why the primary acknowledges no commit; null if it does.</summary>
+    public string? WhyCommitsWait { get; init; }
+
     public static DatabaseLine Of(DatabaseOutlook seen, ClusterState state)
     {
         var (database, view) = (seen.State, seen.View);
@@ -35,7 +44,10 @@ public sealed record DatabaseLine(
             seen.Slot.Resource.ToString(), seen.Primary?.Value, view.IsAlways ? SyncMode.Always : SyncMode.Available, view.Needed,
             database?.List.Needed ?? 0, seen.Primary is { } primary && view.Of(primary) is { IsInForce: true } report && report.Entry == database!.ListAt,
             [.. seen.Successors.Select(n => n.Value)], seen.Missing, seen.WhyNoPrimary, seen.WhyNoSuccessor,
-            [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))]);
+            [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))])
+        {
+            IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait,
+        };
     }
 }
 

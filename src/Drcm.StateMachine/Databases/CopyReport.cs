@@ -45,6 +45,18 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>A primary: copies of the list that have flushed <see cref="InForceSince"/>.</summary>
     public ImmutableArray<string> Flushed { get; init; } = [];
 
+    /// <summary>A primary: copies that leave its WAL unconfirmed for too long, whatever they report themselves.</summary>
+    public ImmutableArray<string> Stalled { get; init; } = [];
+
+    /// <summary>A primary: a setting lets commits of some clients end before a standby has them.</summary>
+    public bool IsHasty { get; init; }
+
+    /// <summary>The copy with which the database began does not become a primary, and the node has stopped trying.</summary>
+    public bool HasGivenUp { get; init; }
+
+    /// <summary>The newest one that the node knows; null: none.</summary>
+    public ArchiveMark? Archive { get; init; }
+
     /// <summary>End of the WAL that queries see; 0: PostgreSQL does not show it.</summary>
     public long Replayed { get; init; }
 
@@ -59,7 +71,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
 
     /// <summary>The report without what changes with each new row, or while data is copied.</summary>
     public CopyReport Steady() =>
-        this with { End = IsSilent ? End : default, Replayed = 0, DelayMs = null, Copied = null };
+        this with { End = IsSilent ? End : default, Replayed = 0, DelayMs = null, Copied = null, Archive = null };
 
     /// <summary>Compares the copies one by one.</summary>
     public bool Equals(CopyReport? other) => other is not null
@@ -67,7 +79,8 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
         && (IsSilent, IsUnable, Receipt, IsInForce, InForceSince)
             == (other.IsSilent, other.IsUnable, other.Receipt, other.IsInForce, other.InForceSince)
         && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
-        && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan());
+        && (IsHasty, HasGivenUp, Archive) == (other.IsHasty, other.HasGivenUp, other.Archive)
+        && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 
     public override int GetHashCode() => End.GetHashCode();
 }

@@ -44,6 +44,9 @@ public sealed record DatabaseState(string Name)
     /// last primary and of all of S.</summary>
     public bool IsInDoubt => Successors.Copies.Contains(Doubt);
 
+    /// <summary>Only the node with which the database began was ever promoted, so it has all rows.</summary>
+    public bool MayBeWithdrawn => Promotions[0].From.Position == long.MaxValue && Promotions.All(p => p.Node == Last.Node);
+
     /// <summary>The last primary.</summary>
     public Promotion Last => Promotions[^1];
 

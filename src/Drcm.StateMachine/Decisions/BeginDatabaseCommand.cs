@@ -21,6 +21,16 @@ internal static class BeginDatabaseCommand
             $"an operator began {NameOf(command.Database)} with the data of {command.Node}; the other nodes copy it");
     }
 
+    /// <summary>The node with the data has given up. When it reads this, it starts its server as before.</summary>
+    public static void Withdraw(Plan plan, DatabaseState database)
+    {
+        var node = database.Last.Node;
+        var why = plan.State.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(database.FullName)?.Why;
+        plan.Emit(
+            new DatabaseWithdrawn(database.Name, database.Last.At),
+            $"{database.FullName} did not get a primary on {node}, so the nodes put everything back{(why is null ? "" : $": {why}")}");
+    }
+
     /// <summary>Why a database without a record does not run.</summary>
     public static string Missing(string database) =>
         $"{NameOf(database)} has not begun: run 'drcm postgres init {ShellWords.Quoted(database)}' on the node that has the data";

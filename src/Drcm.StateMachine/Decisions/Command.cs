@@ -116,6 +116,9 @@ public sealed record ReportDisk(DiskNews News, string Disk, NodeId Node, SlotId 
     public bool IsHeard { get; init; }
 }
 
+/// <summary>A node reports that it has deleted former data of a replicated database.</summary>
+public sealed record ReportDeletion(string Database, NodeId Node, string Folder) : Command;
+
 /// <summary>An operator gives up rows of a replicated database that only lost copies have.</summary>
 /// <param name="Node">The node that continues with its copy.</param>
 public sealed record AcceptRowLoss(string Database, NodeId Node) : Command

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.KeepAlive;
 
@@ -67,14 +68,18 @@ internal static class CountHostReports
         }
     }
 
-    /// <summary>What nodes cannot serve. The first reason counts until the node can.</summary>
+    /// <summary>What nodes cannot serve. The first reason counts until the node can. Only that of a database changes.</summary>
     public static void Unfit(Plan plan, LeaderView view)
     {
         foreach (var (node, report) in CurrentReports.OfUp(plan.State, view))
         {
             foreach (var (what, why) in report.Unfit)
             {
-                if (why.Length > 0 && !node.Unfit.ContainsKey(what)) plan.Emit(new NodeUnfit(node.Id, what, why), $"{UnfitNode.TitleOf(node.Id.Value, what)}: {why}");
+                var known = node.Unfit.GetValueOrDefault(what)?.Why;
+                // Earlier releases report each new figure in a reason.
+                var isNew = known is not null && why.Length > 0 && known != why && DatabaseRemarks.IsOfDatabase(what) && plan.State.Level >= FeatureLevel.Fourth;
+                if (isNew) plan.Emit(new NodeFit(node.Id, what), $"{node.Id} has another reason for {what}");
+                if (isNew || (why.Length > 0 && known is null)) plan.Emit(new NodeUnfit(node.Id, what, why), $"{UnfitNode.TitleOf(node.Id.Value, what)}: {why}");
             }
             foreach (var what in node.Unfit.Keys)
             {

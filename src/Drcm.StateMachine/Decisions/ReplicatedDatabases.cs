@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Takeovers;
 
@@ -33,6 +34,17 @@ internal static class ReplicatedDatabases
         }
     }
 
+    public static void Run(Plan plan, ReportDeletion command)
+    {
+        if (plan.State.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        else
+        {
+            plan.EmitTold(
+                new DatabaseDataDeleted(command.Database, command.Node, Words.Clip(command.Folder)),
+                $"{command.Node} has deleted former data of postgres:{command.Database}: {command.Folder}");
+        }
+    }
+
     /// <summary>What a node knows about each database. One that an operator has stopped is left out.</summary>
     public static ImmutableArray<DatabaseOutlook> Look(ClusterState state, LeaderView view)
     {
@@ -63,6 +75,8 @@ internal static class ReplicatedDatabases
     {
         var name = slot.Resource.Nickname;
         if (plan.State.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot);
+        else if (database.MayBeWithdrawn && view.Of(database.Last.Node) is { HasGivenUp: true } first && first.Entry >= database.Promotions[0].At)
+            BeginDatabaseCommand.Withdraw(plan, database);
         else if (DatabaseDecider.Next(database, view) is { } next) plan.Emit(next.Event, next.Reason);
         else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why) plan.Refuse(why, slot);
     }
@@ -73,13 +87,16 @@ internal static class ReplicatedDatabases
         NodeId[] listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
         NodeId[] all = state.Databases.TryGetValue(postgres.Id.Nickname, out var database) ? [.. listed.Union([database.Last.Node])] : listed;
         NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>()
-            .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))];
+            .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))
+            .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(postgres.Id.Nickname)))];
         NodeId[] lost = [.. RecoveryState.StillLost(state)];
         return new DatabaseView
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, postgres.Id.Nickname)).OfType<HeardCopy>()],
             Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id)],
             Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
+            WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, postgres.Id.Nickname) is null
+                && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == postgres.Id.ToString()) == true).Select(n => n.Id)],
             Lost = [.. lost.Intersect(all)],
             IsRestUp = nodes.All(n => n.Status == NodeStatus.Up || lost.Contains(n.Id)),
             Needed = postgres.SyncCopies,

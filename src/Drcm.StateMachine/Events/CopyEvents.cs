@@ -40,6 +40,13 @@ public sealed record DatabaseSecured(string Database, LogIndex After) : ClusterE
 public sealed record DatabaseLossAccepted(string Database, LogIndex After, NodeId Node, string Copy)
     : ClusterEvent(EventTable.DatabaseLossAccepted);
 
+/// <summary><c>drcm postgres init</c> has failed: the database has not begun.</summary>
+/// <param name="After">Index of the last promotion.</param>
+public sealed record DatabaseWithdrawn(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseWithdrawn);
+
+/// <summary>The node has deleted a folder with former data of the database.</summary>
+public sealed record DatabaseDataDeleted(string Database, NodeId Node, string Folder) : ClusterEvent(EventTable.DatabaseDataDeleted);
+
 /// <summary>The DRBD of the slot's owner acknowledges no write without its peer before the log has <see cref="DiskOutdated"/> (docs/drbd.md).</summary>
 /// <param name="Disk">Name of the DRBD resource.</param>
 public sealed record DiskGuarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskGuarded);

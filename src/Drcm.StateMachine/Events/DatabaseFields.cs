@@ -47,6 +47,17 @@ internal static class DatabaseFields
         Copied = (int?)Known(f.Long(r?.Copied ?? None)),
         IsHung = f.HasMore(r?.IsHung == true) && f.Flag(r?.IsHung),
         IsStray = f.HasMore(r?.IsStray == true) && f.Flag(r?.IsStray),
+        Stalled = f.HasMore(r?.Stalled.IsEmpty == false) ? Copies(ref f, r?.Stalled) : [],
+        IsHasty = f.HasMore(r?.IsHasty == true) && f.Flag(r?.IsHasty),
+        HasGivenUp = f.HasMore(r?.HasGivenUp == true) && f.Flag(r?.HasGivenUp),
+        Archive = f.HasValue(r?.Archive is not null) ? f.Part(r?.Archive, Archive) : null,
+    };
+
+    private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) => new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))
+    {
+        Unsure = f.Number(m?.Unsure),
+        Doubtful = f.Part(m?.Doubtful ?? default, End),
+        GapBefore = f.Number(m?.GapBefore),
     };
 
     private static long? Known(long value) => value == None ? null : value;

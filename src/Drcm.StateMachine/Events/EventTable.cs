@@ -288,6 +288,14 @@ internal static class EventTable
         "resource.repaired", (ref f, e) => new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation)),
         (e, _) => new(null, e.Slot, e.Token.Value), FeatureLevel.Third);
 
+    public static readonly EventType DatabaseWithdrawn = Add<DatabaseWithdrawn>(
+        "database.withdrawn", (ref f, e) => new(f.Name(e?.Database), f.Index(e?.After)),
+        (e, _) => EventAbout.Of(e.Database), FeatureLevel.Fourth);
+
+    public static readonly EventType DatabaseDataDeleted = Add<DatabaseDataDeleted>(
+        "database.data_deleted", (ref f, e) => new(f.Name(e?.Database), f.Node(e?.Node), f.Text(e?.Folder)),
+        (e, _) => EventAbout.Of(e.Database, e.Node) with { Detail = e.Folder }, FeatureLevel.Fourth);
+
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 
     /// <summary>All events, in the order in which they were introduced.</summary>

@@ -20,6 +20,7 @@ internal static class BeginTakeover
     {
         var last = database.Last;
         if (!view.Up.Contains(last.Node)) return $"{last.Node}, the primary of {database.FullName}, is down";
+        if (view.WithoutCopy.Contains(last.Node)) return $"{last.Node}, the primary of {database.FullName}, does not find its data";
         if (view.Of(last.Node) is not { } report || report.Entry < last.At) return null;
         if (report.IsUnable && view.Copies.Any(c => view.IsAble(c) && Succession.MayFollow(database, view.Copies, c)))
             return report.IsHung ? $"PostgreSQL on {last.Node}, the primary of {database.FullName}, hangs" : $"{last.Node} cannot be the primary of {database.FullName} at present";

@@ -3,14 +3,14 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Takeovers;
 
-/// <summary>Rule 2: commits wait for the standbys that receive from the primary, and for no others.</summary>
+/// <summary>Rule 2: commits wait for the standbys that receive and confirm the WAL of the primary, and for no others.</summary>
 internal static class ChooseList
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
         if (view.Serving(database) is not { } primary) return null;
         var list = view.ListOf(
-            view.Copies.Where(c => IsReady(database, view, primary, c)).Select(c => c.Report.Copy).Union(Awaited(database, view)));
+            view.Copies.Where(c => IsReady(database, view, primary, c)).Select(c => c.Report.Copy).Union(Awaited(database, view)).Except(primary.Stalled));
         if (list == database.List || (view.IsAlways && list.Needed < view.Needed)) return null;
         return new ReasonedEvent(
             new DatabaseListChanged(database.Name, database.ListAt, list), $"commits of {database.FullName} on {database.Last.Node} wait for {list}");

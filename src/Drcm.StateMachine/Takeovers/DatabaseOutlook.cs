@@ -29,6 +29,21 @@ public sealed record DatabaseOutlook(
         }
     }
 
+    /// <summary>Why the primary acknowledges no commit, until a standby returns; null: it does, or is about to.</summary>
+    public string? WhyCommitsWait
+    {
+        get
+        {
+            if (Primary is not { } primary || !View.IsAlways || State!.List.IsNobody) return null;
+            NodeId[] others = [.. Nodes.Where(n => n != primary)];
+            string[] faults = [.. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}"];
+            return faults.Length > 0 && others.Length - faults.Length < View.Needed ? $"commits of {State.FullName} wait, because sync is always: {string.Join(", ", faults)}" : null;
+        }
+    }
+
+    /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
+    public bool IsHasty => Primary is { } primary && View.Of(primary)!.IsHasty;
+
     /// <summary>WAL that the newest other copy lacks; null: there is none, or no primary. It is as old as the reports.</summary>
     public long? Missing => Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
 
@@ -46,9 +61,15 @@ public sealed record DatabaseOutlook(
         if (report.Role == CopyRole.Down) return "does not run PostgreSQL";
         if (report.IsStray) return "has left the history of the database, and is replaced";
         if (report.IsHung) return "does not answer";
+        if (IsStalled(report) && report.Receipt != WalReceipt.Lost) return $"confirms no WAL of {State.Last.Node}";
         if (report.IsUnable) return "cannot be the primary at present";
         if (!IsDecidable) return "has no majority of the voters then";
         if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, Others.Where(View.IsUp))) return null;
         return report.Receipt == WalReceipt.Lost ? $"does not receive from {State.Last.Node}" : "may lack the newest rows";
     }
+
+    private bool IsStalled(CopyReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
+
+    private string? WhyNotConfirming(NodeId node) =>
+        !View.Up.Contains(node) || (View.Of(node) is { } report && (report.Receipt == WalReceipt.Lost || IsStalled(report))) ? WhyNotSuccessor(node) : null;
 }

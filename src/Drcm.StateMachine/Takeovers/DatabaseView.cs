@@ -15,6 +15,9 @@ public sealed record DatabaseView
     /// <summary>Nodes that are about to stop their copy: the host shuts down, or cm.cfg no longer lists it. No commit should wait for them.</summary>
     public ImmutableSortedSet<NodeId> Parting { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
+    /// <summary>Nodes that run, and have said for a while that they do not find their copy.</summary>
+    public ImmutableSortedSet<NodeId> WithoutCopy { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
     /// <summary>How many standbys have to flush a commit.</summary>
     public int Needed { get; init; } = 1;
 

@@ -72,6 +72,23 @@ public sealed class PostgresInitTests
         Assert.Equal((ControlProtocol.PostgresInit, "shop"), (served.Source.Commands[0].Request.Command, served.Source.Commands[0].Request.Name));
     }
 
+    [Fact]
+    public async Task Init_DatabaseIsWithdrawn_FailsWithTheReasonOfPostgres()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Postgres = Possible;
+        served.Source.Answer = new CommandAnswer(CommandOutcome.Committed, 58, ["an operator began postgres:shop"]);
+        var starting = WithCopy(40).Databases[0] with { Primary = null };
+        served.Source.Shown = FakeDaemon.Status with { Databases = [starting with { IsNew = true }] };
+        served.Source.Coming.Enqueue(served.Source.Shown);
+        served.Source.Coming.Enqueue(FakeDaemon.Status with { Databases = [starting], Unfit = [new("n1", "postgres:shop", "PostgreSQL does not start", default, [])] });
+
+        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["postgres", "init", "shop", "--yes", "--socket", served.Path], Token);
+
+        Assert.Equal(1, result.Exit);
+        Assert.StartsWith("drcm: postgres:shop did not get a primary on n1: PostgreSQL does not start\n", result.Errors, StringComparison.Ordinal);
+    }
+
     private static ClusterStatus WithCopy(int? copied) => FakeDaemon.Status with
     {
         Databases =

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Drcm.Node.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Databases;
@@ -13,7 +14,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(2);
 
-    private readonly Dictionary<NodeId, TestNode> _nodes = [];
+    private readonly ConcurrentDictionary<NodeId, TestNode> _nodes = [];
     private readonly CancellationTokenSource _end = new();
     private long _entry;
 
@@ -22,15 +23,20 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     /// <summary>Commits wait for more than one standby.</summary>
     public bool HasSlots { get; set; }
 
+    /// <summary>Time after which a server counts as hung, and a standby as stalled.</summary>
+    public TimeSpan HungAfter { get; set; } = TimeSpan.MaxValue;
+
     public TestNode this[NodeId name] => _nodes[name];
 
     /// <summary>The first node is the primary, the others stream and may replace it.</summary>
-    public static async Task<DatabaseTrio> StartAsync()
+    /// <param name="settings">Lines for the <c>postgresql.conf</c> of all nodes.</param>
+    public static async Task<DatabaseTrio> StartAsync(string settings = "")
     {
         var trio = new DatabaseTrio();
         try
         {
             trio.Add(Names[0], await TestDatabase.MakeAsync());
+            await File.AppendAllTextAsync(trio[Names[0]].Database.Files.Settings, settings);
             trio.PromoteTo(Names[0], new WalEnd(1, long.MaxValue), SyncList.Nobody);
             trio.Boot(Names[0]);
             await trio.UntilAsync(Names[0], r => r.Role == CopyRole.Primary);
@@ -94,7 +100,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     {
         var standbys = new List<string>();
         // A report says nothing of the stream while a busy server is late with its answer.
-        foreach (var node in _nodes.Keys.Where(n => n != State.Last.Node)) standbys.Add((await UntilAsync(node, r => r.Receipt == WalReceipt.Streaming)).Copy);
+        foreach (var node in Names.Where(n => n != State.Last.Node)) standbys.Add((await UntilAsync(node, r => r.Receipt == WalReceipt.Streaming)).Copy);
         State = State with { List = SyncList.Of(standbys, needed), ListAt = Next() };
         await UntilAsync(State.Last.Node, r => r.Entry == State.ListAt && r.IsInForce && r.Flushed.Length == State.List.Copies.Count);
         State = State with { Successors = State.List };
@@ -147,9 +153,15 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
         public string Problem => _driver?.Problem ?? "";
 
+        public string ArchiveProblem => _driver?.ArchiveProblem ?? "";
+
         public void Start(DatabaseTrio trio, CancellationToken cancellationToken)
         {
-            _driver = new CopyDriver(new CopySite("shop", database.Files, Memory, n => trio[n].Database.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage) { Self = name, HasSlots = () => trio.HasSlots });
+            _driver = new CopyDriver(new CopySite("shop", database.Files, Memory, n => trio[n].Database.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage)
+            {
+                Self = name, HasSlots = () => trio.HasSlots, HungAfter = () => trio.HungAfter,
+                HeardMarks = () => Task.FromResult<ArchiveMark?[]>([.. Names.Select(n => trio._nodes.GetValueOrDefault(n)?.Report?.Archive)]),
+            });
             _power = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             _loop = RunAsync(trio, _driver, _power.Token);
         }

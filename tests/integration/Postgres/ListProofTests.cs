@@ -30,7 +30,7 @@ public sealed class ListProofTests
 
         _ = Posix.Kill(checkpointer, 18);
         var since = await proof;
-        while (await CopyLook.FlushedAsync(session, OnlyB, since, TestContext.Current.CancellationToken) is not ["b"]) await Task.Yield();
+        while (await CopyLook.StandbysAsync(session, TestContext.Current.CancellationToken) is not [("b", var flushed, true)] || flushed < since) await Task.Yield();
         standby.Kill();
         var commit = primary.AskAsync(Insert);
         await primary.UntilAsync("select query from pg_stat_activity where wait_event = 'SyncRep'", Insert);
@@ -47,7 +47,7 @@ public sealed class ListProofTests
         await EnforceAsync(primary, session, SyncList.Nobody);
 
         await session.AskAsync(Insert, None);
-        Assert.Empty(await CopyLook.FlushedAsync(session, SyncList.Nobody, 0, None));
+        Assert.Empty(await CopyLook.StandbysAsync(session, None));
     }
 
     [Fact]

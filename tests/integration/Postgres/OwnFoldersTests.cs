@@ -7,9 +7,9 @@ namespace Drcm.Integration.Tests.Postgres;
 public sealed class OwnFoldersTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
-    private readonly List<string> _notices = [];
+    private readonly List<OwnFolder> _deleted = [];
 
-    private OwnFolders Folders => new(_directory["record"], FileOwner.Of(_directory.Root), _notices.Add);
+    private OwnFolders Folders => new(_directory["record"], FileOwner.Of(_directory.Root), _deleted.Add);
 
     public void Dispose() => _directory.Dispose();
 
@@ -26,7 +26,18 @@ public sealed class OwnFoldersTests : IDisposable
 
         Assert.False(Directory.Exists(own));
         Assert.True(File.Exists(_directory["site/file"]));
-        Assert.StartsWith($"deleted {own}", Assert.Single(_notices), StringComparison.Ordinal);
+        Assert.Equal(own, Assert.Single(_deleted).Path);
+    }
+
+    [Fact]
+    public void Remove_FormerDataAndAnUnfinishedCopy_TellsOfTheData()
+    {
+        var former = Folders.Make(_directory[$"main.{KeptData.Replaced}1"]);
+        _ = Folders.Make(_directory[$"main.{BaseBackup.New}1"]);
+
+        Folders.Remove(_ => true);
+
+        Assert.Equal(former, Assert.Single(_deleted).Path);
     }
 
     [Fact]

@@ -157,7 +157,8 @@ internal sealed class TestDatabase : IAsyncDisposable
     private static async Task<TestDatabase> OfAsync(TemporaryDirectory directory) =>
         new(directory, await new DatabaseSearch().FindAsync(directory["data"], CancellationToken.None));
 
-    private static TemporaryDirectory NewDirectory()
+    /// <summary>A folder in which the servers may write.</summary>
+    public static TemporaryDirectory NewDirectory()
     {
         var directory = new TemporaryDirectory();
         FileOwner.Give(directory.Root, Owner);

@@ -73,6 +73,24 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(B, r => r.Receipt == WalReceipt.Streaming);
     }
 
+    /// <summary>The standby still takes itself for streaming.</summary>
+    [Fact]
+    public async Task Report_ReceiverOfAStandbyHangs_PrimarySaysSoUntilItConfirms()
+    {
+        const int freeze = 19, thaw = 18;
+        await using var trio = await DatabaseTrio.StartAsync();
+        var receiver = int.Parse((await trio[B].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
+        var copy = trio[B].Memory.Memory.Name;
+        _ = Posix.Kill(receiver, freeze);
+        await trio[A].Database.AskAsync("create table t as select 1 as i");
+
+        trio.HungAfter = TimeSpan.FromSeconds(2);
+
+        await trio.UntilAsync(A, r => r.Stalled.SequenceEqual([copy]));
+        _ = Posix.Kill(receiver, thaw);
+        await trio.UntilAsync(A, r => r is { Role: CopyRole.Primary, Stalled: [] });
+    }
+
     /// <param name="isWhole">False: only the main process hangs, so that open sessions go on.</param>
     [Theory]
     [InlineData(false)]

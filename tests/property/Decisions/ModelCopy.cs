@@ -23,6 +23,9 @@ internal sealed class ModelCopy(string database, NodeId node)
 
     public void Fill(bool isFull) => _last = _last with { IsUnable = isFull };
 
+    /// <summary>Changes what its reports say besides role and position.</summary>
+    public void Say(Func<CopyReport, CopyReport> change) => _last = change(_last);
+
     /// <summary>From now on, it receives through a slot of its own.</summary>
     public void TakeSlot() => _last = _last with { Copy = $"{_last.Copy}{CopyName.WithSlot}" };
 

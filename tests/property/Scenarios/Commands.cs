@@ -37,6 +37,7 @@ internal static class Commands
         ["fenced", var node, "original", var other, .. var by] => new ConfirmFenced(new(node), string.Join(' ', by)) { OriginalHeardBy = [new(other)] },
         ["accept-loss", var database, var node] => new AcceptRowLoss(database, new(node)),
         ["accept-loss", var database, var node, "heard", var by] => new AcceptRowLoss(database, new(node)) { HeardBy = [new(by)] },
+        ["deleted", var database, "on", var node, var folder] => new ReportDeletion(database, new(node), folder),
         ["begin", var database, "on", var node] => new BeginDatabase(database, new(node), $"{node}.1", 1),
         ["rotate", var key, .. var live] => new AdvanceKeyRotation(KeyStep.AcceptBoth, key, [.. live.Select(n => new NodeId(n))], [.. live.Select(n => new NodeId(n))]),
         ["cut_off", var node, var slot] => new ConfirmCutOff(new(node), "fence_scsi", [run.Slot(slot)]),

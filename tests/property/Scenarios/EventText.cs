@@ -59,6 +59,8 @@ internal static class EventText
         DatabaseTakeoverBegun e => $" {e.Database} after={e.After}",
         DatabasePromoted e => $" {e.Database} {e.Copy} on {e.Node} list={e.List}",
         DatabaseListChanged e => $" {e.Database} list={e.List}",
+        DatabaseWithdrawn e => $" {e.Database}",
+        DatabaseDataDeleted e => $" {e.Database} {e.Folder} on {e.Node}",
         DatabaseSecured e => $" {e.Database}",
         DatabaseLossAccepted e => $" {e.Database} {e.Copy} on {e.Node}",
         DiskGuarded e => $" {e.Disk} of {e.Slot}",

@@ -65,11 +65,16 @@ internal static class OptionKeys
             (r, value) => r is PostgresDefinition postgres ? postgres with { SyncCopies = value } : r,
             "How many standbys of a PostgreSQL have to store a commit before it is acknowledged.",
             "postgres:shop, sync_copies=1", level: FeatureLevel.Third, leftOut: "1", hasKey: (options, r) => IsOfDatabase(options, "sync_copies", r)),
+        Key("hang_timeout", KeyTypes.Seconds, PostgresDefinition.HangDefault,
+            r => r is PostgresDefinition postgres ? postgres.HangTimeout : PostgresDefinition.HangDefault,
+            (r, value) => r is PostgresDefinition postgres ? postgres with { HangTimeout = value } : r,
+            "A PostgreSQL primary that gives no answer for this long is replaced. Commits no longer wait for a standby that confirms nothing for this long.",
+            "postgres:shop, hang_timeout=7", level: FeatureLevel.Fourth, leftOut: "7", hasKey: (options, r) => IsOfDatabase(options, "hang_timeout", r)),
     ];
 
     /// <summary>The options that decide where a resource runs, and not how it starts.</summary>
     public static ImmutableArray<ConfigKey<ResourceDefinition>> OfPlacement { get; } =
-        [.. All.Where(k => k.Name is "migration_threshold" or "failback" or "apart" or "foreign" or "catch_up" or "sync" or "sync_copies")];
+        [.. All.Where(k => k.Name is "migration_threshold" or "failback" or "apart" or "foreign" or "catch_up" or "sync" or "sync_copies" or "hang_timeout")];
 
     private static ConfigKey<ResourceDefinition, T> Key<T>(
         string name, KeyType<T> type, KeyDefault<ResourceDefinition, T> otherwise, Func<ResourceDefinition, T> get, Func<ResourceDefinition, T, ResourceDefinition> set,

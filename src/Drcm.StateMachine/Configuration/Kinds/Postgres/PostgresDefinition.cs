@@ -29,6 +29,12 @@ public sealed record PostgresDefinition : ResourceDefinition
     /// <summary>How many standbys have to flush a commit before it is acknowledged.</summary>
     public int SyncCopies { get; init; } = 1;
 
+    /// <summary>Time without an answer after which a server counts as hung, and a standby as stalled.</summary>
+    public TimeSpan HangTimeout { get; init; } = HangDefault;
+
+    /// <summary>A primary that hangs is then replaced within 10 s.</summary>
+    internal static TimeSpan HangDefault => TimeSpan.FromSeconds(7);
+
     public override string Identity => $"postgres:{Cluster}";
 
     public override string Summary => Cluster;

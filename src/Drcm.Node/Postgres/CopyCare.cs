@@ -1,0 +1,88 @@
+using System.Diagnostics;
+using Drcm.StateMachine.Databases;
+
+namespace Drcm.Node.Postgres;
+
+/// <summary>Looks after a copy that has carried out its order: others may change settings, roles, files and keys.</summary>
+internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
+{
+    /// <summary>Each comparison is a session on the primary.</summary>
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(30);
+
+    private readonly DatabaseSettings _settings = new(site.Files, site.Nodes);
+    private readonly StandbyLikeness _likeness = new(site);
+    private readonly CopySlots _slots = new();
+    private long? _comparedAt;
+
+    public WalArchive Archive { get; } = new(site);
+
+    public DataRemoval Removal { get; } = new();
+
+    /// <summary>A standby: what clients of the primary would miss here, with the remedy; empty: nothing is known.</summary>
+    public string Unlike { get; private set; } = "";
+
+    /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
+    public bool IsHasty { get; private set; }
+
+    /// <summary>Follows changes of the nodes, and of the administrator's <c>pg_hba.conf</c>.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task KeepAccessAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (_settings.WriteAccess()) await DatabaseSettings.ReloadAsync(session, cancellationToken);
+    }
+
+    /// <exception cref="DatabaseException">The primary does not answer.</exception>
+    public async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (!site.Nodes().IsEmpty) await NodeRole.EnsureAsync(session, site.Addresses(site.Self).Password, cancellationToken);
+    }
+
+    /// <returns>What has to be corrected, each with its remedy.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task<string[]> RunAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (order is Serve serve)
+        {
+            (Unlike, _comparedAt) = ("", null);
+            await LetNodesInAsync(session, cancellationToken);
+            await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
+            await Archive.ServeAsync(serve, session, cancellationToken);
+        }
+        if (order is Follow follow)
+        {
+            await Archive.FollowAsync(follow, cancellationToken);
+            await CompareAsync(follow, session, cancellationToken);
+        }
+        var nodes = site.Nodes();
+        string[] faults =
+        [
+            .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
+            .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken),
+        ];
+        IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
+        return faults;
+    }
+
+    /// <summary>Deletes kept data whose time is over.</summary>
+    public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
+        ? Removal.RunAsync(() => site.Folders.Remove(f => f.Until < DateTimeOffset.UtcNow), cancellationToken)
+        : Task.CompletedTask;
+
+    private async Task CompareAsync(Follow order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if ((_comparedAt is { } at && Stopwatch.GetElapsedTime(at) < CompareInterval) || Postmaster.Of(site.Files) is not { } server) return;
+        _comparedAt = Stopwatch.GetTimestamp();
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(site.LostAfter);
+        try
+        {
+            Unlike = await _likeness.WhyNotAlikeAsync(server, session, site.Addresses(order.Primary), patience.Token);
+        }
+        catch (Exception e) when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            // The primary is busy, or runs an earlier release. The last result stays.
+        }
+    }
+}

@@ -1,0 +1,164 @@
+using System.Diagnostics;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Databases;
+
+namespace Drcm.Node.Postgres;
+
+/// <summary>Has each primary archive the WAL that the one before it has left. PostgreSQL takes all that a standby receives for archived, and a former
+/// primary archives nothing more (docs/internals/postgres.md).</summary>
+internal sealed class WalArchive(CopySite site)
+{
+    /// <summary>A primary that is cut off may archive this many files after its last mark: 1 GB with segments of the usual size.</summary>
+    private const int UnsureMax = 64;
+
+    /// <summary>So many files wait for a moment in any busy database.</summary>
+    private const int UsualFiles = 4;
+
+    /// <summary>Gives the file that the archive has refused last since the start of the server, unless it has taken one afterwards. No row: drcm has
+    /// nothing to do with the archive.</summary>
+    private const string Question = """
+        select case when last_failed_time > greatest(last_archived_time, pg_postmaster_start_time()) then last_failed_wal end,
+          pg_size_bytes(current_setting('wal_keep_size'))
+        from pg_stat_archiver where current_setting('archive_mode') = 'on'
+        """;
+
+    /// <summary>After a planned move, the last mark of the former primary arrives within this time.</summary>
+    private static readonly TimeSpan MarkPatience = TimeSpan.FromSeconds(2);
+
+    private readonly ArchiveMarkFile _file = new($"{site.Memory.Path}@archive");
+    private readonly ArchiveQueue _queue = new(site.Files);
+
+    /// <summary>The promotion for which files were queued, and the newest one that the copy lacked afterwards.</summary>
+    private (LogIndex At, WalEnd? Lacking) _queued;
+
+    /// <summary>The promotion that waits for the last mark of the former primary.</summary>
+    private (LogIndex At, long Since) _waiting;
+
+    /// <summary>Read by reports at any time.</summary>
+    public ArchiveMark? Mark => _file.Mark;
+
+    /// <summary>A primary: why backups are at risk, with the remedy; empty: they are not.</summary>
+    public string Trouble { get; private set; } = "";
+
+    /// <summary>A standby remembers how far the archive is.</summary>
+    /// <exception cref="IOException">Not stored.</exception>
+    public async Task FollowAsync(CopyOrder order, CancellationToken cancellationToken)
+    {
+        Trouble = "";
+        if (await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
+        _file.Store(mark);
+        _queue.RemoveBefore(mark.Waiting);
+    }
+
+    /// <summary>Queues the files that may not be archived, so that the first checkpoint leaves them. If the disk refuses, that is repeated later.</summary>
+    /// <exception cref="DatabaseException">The server does not answer, or the promotion has failed.</exception>
+    public async Task PromoteAsync(Promote order, DatabaseSession session, Func<Task> promote)
+    {
+        var mark = await NewestAsync(order, CancellationToken.None);
+        var isQueued = mark is not null && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
+        await promote();
+        // Until now, PostgreSQL has removed old files even if they were queued.
+        if (isQueued) _ = BestEffort.Do(() => NoteQueued(order, mark!));
+    }
+
+    /// <summary>A primary says how far the archive is.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task ServeAsync(Serve order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (order.History is not [.., var own] || await session.AskAsync(Question, cancellationToken) is not [[var refused, { } kept]])
+        {
+            Trouble = "";
+            return;
+        }
+        var timeline = TimelineFile.Newest(site.Files);
+        if ((Mark?.At == own.At ? Mark : Inherit(order, await NewestAsync(order, cancellationToken), timeline)) is not { } mark) return;
+        if (refused is not null && _queue.Waits(refused) && _queue.FileOf(refused) <= mark.Doubtful)
+        {
+            Store(mark = mark with { GapBefore = timeline }, timeline);
+            PassOver(refused, timeline);
+        }
+        if (refused is not null && !_queue.Waits(refused)) refused = null;
+        if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore)) mark = mark with { GapBefore = 0 };
+        Store(mark with { Unsure = refused is null ? UnsureMax : 0 }, timeline);
+        Trouble = TroubleOf(Mark!, timeline, refused, long.Parse(kept, CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
+    public void NoteStop()
+    {
+        if (Mark is { } mark && mark.At == site.Memory.Memory.Used && ControlFile.Of(site.Files) is { System: not 0, IsStandby: false })
+            _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(site.Files)));
+    }
+
+    private async Task<ArchiveMark?> NewestAsync(CopyOrder order, CancellationToken cancellationToken) =>
+        ArchiveMark.Newest(order, [Mark, .. await site.HeardMarks().WaitAsync(cancellationToken)]);
+
+    /// <returns>The first mark of this primary; null: that of the former one may still be on its way.</returns>
+    private ArchiveMark? Inherit(Serve order, ArchiveMark? former, int timeline)
+    {
+        var (own, before) = (order.History[^1], order.History.SkipLast(1).LastOrDefault());
+        if (former?.At == own.At) return former;
+        if (former is not null && _queued.At != own.At)
+        {
+            Queue(order, former);
+            NoteQueued(order, former);
+        }
+        if (_waiting.At != own.At) _waiting = (own.At, Stopwatch.GetTimestamp());
+        if (before is not null && before.Node != own.Node && Stopwatch.GetElapsedTime(_waiting.Since) < MarkPatience) return null;
+        var first = new ArchiveMark(own.At, 0, default);
+        if (former is null) return order.Loss is null && order.History.All(p => p.Node == own.Node) ? first : first with { GapBefore = timeline };
+        _queue.RemoveBefore(former.Waiting);
+        // A primary in between has left no mark.
+        first = first with { Doubtful = Left(order, former).Take(former.At == before?.At ? former.Unsure : UnsureMax).LastOrDefault() };
+        if (_queued.Lacking is not { } lacking || lacking < former.Waiting) return first with { Waiting = former.Waiting, GapBefore = former.GapBefore };
+        site.Notice($"{site.Database}: the former primary had not archived all WAL up to {_queue.NameOf(lacking)}, and this node no longer has it; take a new backup");
+        return first with { GapBefore = timeline };
+    }
+
+    private void Queue(CopyOrder order, ArchiveMark mark)
+    {
+        _queue.RemoveBefore(mark.Waiting);
+        _queue.Add(Left(order, mark));
+    }
+
+    private void NoteQueued(CopyOrder order, ArchiveMark mark)
+    {
+        var present = _queue.Present();
+        _queued = (order.History[^1].At, Left(order, mark).Where(f => !present.Contains(f)).Cast<WalEnd?>().LastOrDefault());
+    }
+
+    /// <summary>The files between the mark and the newest promotion.</summary>
+    private IEnumerable<WalEnd> Left(CopyOrder order, ArchiveMark mark)
+    {
+        var from = order.History[^1].From;
+        return _queue.From(mark.Waiting, TimelineFile.ForksOf(site.Files, from.Timeline).Add(from));
+    }
+
+    /// <summary>Many commands refuse a file that the archive has. PostgreSQL would try it for ever, and archive nothing after it. Nobody knows whether
+    /// the archive has all of it, so it is kept.</summary>
+    private void PassOver(string refused, int timeline)
+    {
+        var folder = SiblingFolders.Of(site.Files, $"{KeptData.Unarchived}{timeline}");
+        if (!site.Folders.All.Any(f => f.Path == folder)) folder = site.Folders.Make(folder, KeptData.Until);
+        site.Files.Owner.Do(() => File.Copy(Path.Combine(site.Files.Wal, refused), Path.Combine(folder, refused), overwrite: true));
+        _queue.Remove(refused);
+        site.Notice($"{site.Database}: the archive refuses {refused}, which the former primary may have archived. It is left out, and stays in {folder} for {KeptData.Age.TotalDays:0} days");
+    }
+
+    /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
+    private string TroubleOf(ArchiveMark mark, int timeline, string? refused, long keptBytes) =>
+        refused is not null && (mark.GapBefore > 0 || mark.Waiting < new WalEnd(timeline, 1) || _queue.FileOf(refused) is null)
+            ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
+        : mark.GapBefore > 0 ? "the archive may lack WAL of a former primary, so older backups cannot be rolled forward; take a new backup"
+        : _queue.Waiting().Length > Math.Max(UsualFiles, keptBytes / 2 / _queue.SegmentBytes)
+            ? "over half of wal_keep_size waits for the archive, so a takeover may leave a gap in it; see PostgreSQL's log"
+        : "";
+
+    private void Store(ArchiveMark mark, int timeline)
+    {
+        if (_queue.Next(timeline) is var next && next > mark.Waiting) mark = mark with { Waiting = next };
+        if (Mark is { } last && last.At == mark.At) mark = mark with { Number = last.Number };
+        if (mark != Mark) _file.Store(mark with { Number = mark.Number + 1 });
+    }
+}

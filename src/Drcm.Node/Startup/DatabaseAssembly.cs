@@ -1,0 +1,46 @@
+using Drcm.Node.Commands;
+using Drcm.Node.Identity;
+using Drcm.Node.Keys;
+using Drcm.Node.Loop;
+using Drcm.Node.Postgres;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Databases;
+using Microsoft.Extensions.Logging;
+
+namespace Drcm.Node.Startup;
+
+/// <summary>Connects the copies of replicated databases with the log and with the other nodes.</summary>
+internal static class DatabaseAssembly
+{
+    /// <summary>A loop that has ended answers no question.</summary>
+    private static readonly TimeSpan LoopPatience = TimeSpan.FromSeconds(1);
+
+    public static CopySites Sites(NodeIdentity identity, KeyRing keys, NodeLoop loop, CommandForwarder commands, ILogger logger) => new(
+        identity.Id, identity.Local.SpoolDir, keys, () => loop.State.Definition ?? identity.Definition, text => logger.LogWarning("{Text}", text))
+    {
+        IsCopied = name => loop.State.Databases.TryGetValue(name, out var database) && database.Last.Node != identity.Id
+            && !Maintenance.Covers(loop.State, new ResourceId(ResourceKind.Postgres, name), identity.Id),
+        MayGiveUp = name => loop.State is { Level: >= FeatureLevel.Fourth } state
+            && (!state.Databases.TryGetValue(name, out var database) || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
+        HeardMarks = name => HeardMarksAsync(loop, name),
+        // Without a leader, only the node's log has it.
+        Deleted = (name, folder) => _ = commands.RunAsync(
+            $"node:{identity.Id}", new ControlRequest(ControlProtocol.Version, ControlProtocol.PostgresDeleted, Name: name, Node: identity.Id.Value, Words: [folder]),
+            CancellationToken.None),
+    };
+
+    private static async Task<ArchiveMark?[]> HeardMarksAsync(NodeLoop loop, string name)
+    {
+        try
+        {
+            var reports = await loop.AskAsync((core, now) => core.Seen(now).Reports).WaitAsync(LoopPatience);
+            return [.. reports.Values.SelectMany(heard => heard.Report.Databases).Where(copy => copy.Database == name).Select(copy => copy.Archive)];
+        }
+        catch (TimeoutException)
+        {
+            return [];
+        }
+    }
+}

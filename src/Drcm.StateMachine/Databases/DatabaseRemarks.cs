@@ -1,0 +1,25 @@
+namespace Drcm.StateMachine.Databases;
+
+/// <summary>Names for what a node finds wrong around a copy that works. They are reported like everything else that it cannot serve.</summary>
+public static class DatabaseRemarks
+{
+    private const string OfArchive = "archive";
+    private const string OfSettings = "settings";
+
+    /// <summary>The WAL archive has a gap, or may get one.</summary>
+    public static string Archive(string database) => $"{OfArchive}:{database}";
+
+    /// <summary>Clients would find another server on this standby than on its primary.</summary>
+    public static string Settings(string database) => $"{OfSettings}:{database}";
+
+    /// <summary>A clause; null: the name is that of something else.</summary>
+    public static string? Title(string node, string what) => what.Split(':', 2) switch
+    {
+        [OfArchive, var database] => $"backups of postgres:{database} are at risk",
+        [OfSettings, var database] => $"{node} would not serve postgres:{database} as its primary does",
+        _ => null,
+    };
+
+    /// <summary>Whether the name is that of a database, or of a remark about it.</summary>
+    public static bool IsOfDatabase(string what) => what.Split(':', 2)[0] is "postgres" or OfArchive or OfSettings;
+}

@@ -1,0 +1,73 @@
+using Drcm.Node.Postgres;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Databases;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Postgres;
+
+[Calm]
+public sealed class OwnCopyTests
+{
+    private static readonly NodeId Self = new("n1");
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    /// <summary>With <c>wal_level = minimal</c>, a server works, but does not start as a standby.</summary>
+    /// <param name="isRestarted">The daemon ends before it reads of the withdrawal.</param>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Withdrawal_ServerDoesNotStartUnderDrcm_RunsAsBefore(bool isRestarted)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await File.AppendAllTextAsync(database.Files.Settings, "wal_level = minimal\nmax_wal_senders = 0\n", Test);
+        await database.StartPlainAsync();
+        await database.AskAsync("create table t as select 1 as i");
+        await database.AskAsync("alter system set restore_command = 'false'");
+        var before = Files(database);
+        var site = SiteOf(database) with { MayGiveUp = () => true, BeginPatience = TimeSpan.Zero };
+        await using var copy = Run(site, Begun(site));
+        await Wait.UntilAsync(() => copy.Report is { HasGivenUp: true }, Test);
+        Assert.Null(database.Server.Running);
+
+        if (isRestarted) await copy.DisposeAsync();
+        else copy.Follow(null, isMaintained: false);
+        await using var next = isRestarted ? Run(site, null) : null;
+
+        await Wait.UntilAsync(() => (next ?? copy).Report is { HasGivenUp: false }, Test);
+        Assert.Equal("1", await database.AskAsync("insert into t select * from t returning i"));
+        Assert.False(database.Server.Running!.IsOwn(database.Files));
+        Assert.Equal(before, Files(database));
+    }
+
+    /// <summary>Otherwise the host would kill it, and the next start would be one after a crash.</summary>
+    [Fact]
+    public async Task ShutDownAsync_ServerRuns_StopsInOrder()
+    {
+        const int shutDown = 1;
+        await using var database = await TestDatabase.MakeAsync();
+        var site = SiteOf(database);
+        await using var copy = Run(site, Begun(site));
+        await Wait.UntilAsync(() => copy.Report is { IsInForce: true }, Test);
+
+        await copy.ShutDownAsync(Test);
+
+        Assert.Empty(Postmaster.Processes(database.Files));
+        Assert.Equal(shutDown, ControlFile.Of(database.Files).State);
+    }
+
+    private static CopySite SiteOf(TestDatabase database) =>
+        new("shop", database.Files, new CopyFile(database.Beside("copy"), Self), _ => database.Address, TimeSpan.FromSeconds(3), _ => { }) { Self = Self };
+
+    private static DatabaseState Begun(CopySite site) =>
+        new("shop") { Promotions = [new(new LogIndex(1), Self, site.Memory.Memory.Name, new WalEnd(1, long.MaxValue))], ListAt = new LogIndex(1) };
+
+    private static OwnCopy Run(CopySite site, DatabaseState? state) => new(
+        Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, state, isMaintained: false,
+        (_, _) => Task.FromResult(site), () => { }, _ => { });
+
+    private static string Files(TestDatabase database) =>
+        $"{string.Join(' ', Directory.GetFiles(database.Files.Data).Order(StringComparer.Ordinal))}\n{File.ReadAllText(Path.Combine(database.Files.Data, "postgresql.auto.conf"))}";
+}

@@ -1,0 +1,42 @@
+using Drcm.Node.Postgres;
+using Drcm.StateMachine.Databases;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Postgres;
+
+public sealed class StalledStandbysTests
+{
+    private const long End = 1000;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(7);
+    private static readonly SyncList List = SyncList.Of(["b"], 1);
+
+    private readonly StalledStandbys _standbys = new();
+
+    [Fact]
+    public void After_StandbyIsSlowOrHasAll_IsNotStalled() =>
+        Assert.All((long[])[1, 2, 3, End, End, End], flushed => Assert.Empty(Look(List, flushed)));
+
+    /// <summary>Otherwise it would join the list again, because it takes itself for streaming.</summary>
+    [Fact]
+    public void After_StalledStandbyLeavesTheListAndLosesItsConnection_StaysStalledUntilItConfirms()
+    {
+        _ = Look(List, 1);
+
+        Assert.Equal(["b"], Look(List, 1));
+        Assert.Equal(["b"], Look(SyncList.Nobody, 1));
+        Assert.Equal(["b"], Look(SyncList.Nobody, null));
+        Assert.Empty(Look(SyncList.Nobody, 2));
+    }
+
+    [Fact]
+    public void After_StalledCopyNeverReturns_IsForgotten()
+    {
+        Assert.Equal(["b"], Look(List, null));
+
+        Assert.Contains(Enumerable.Range(0, 100), _ => Look(SyncList.Nobody, null).Length == 0);
+    }
+
+    private string[] Look(SyncList list, long? flushed) =>
+        [.. _standbys.After(Limit, Limit, list, End, flushed is { } position ? new Dictionary<string, long> { ["b"] = position } : [])];
+}
