@@ -34,7 +34,8 @@ internal static class PostgresInitCommand
             foreach (var line in answer.Lines) Console.Out.WriteLine($"{line}.");
             if (await new CopyProgress(client, plan, Console.Out).ShowAsync(cancellationToken) is not { } why) return ExitCodes.Success;
             Console.Error.WriteLine($"drcm: {plan.Database} did not get a primary on {plan.Node}: {why}");
-            Console.Error.WriteLine("drcm: the nodes put everything back, and start PostgreSQL as before. Correct the cause, then repeat the command.");
+            Console.Error.WriteLine("drcm: the nodes put everything back, and try to start PostgreSQL as before. CHECK THAT IT RUNS: the same cause may keep it down.");
+            Console.Error.WriteLine("drcm: correct the cause, start PostgreSQL if it is down, and repeat the command.");
             return ExitCodes.Failed;
         });
     }

@@ -67,7 +67,7 @@ internal static class NodeFindings
         {
             yield return new(Degraded, "file-differs", differing,
                 $"The cm.cfg of {Names(differing)} differs from the configuration in force",
-                "'drcm config diff' there shows how. 'drcm config apply' brings it into force, 'drcm config restore' undoes the edit");
+                "'drcm config diff' there shows how. 'drcm config apply FILE' brings it into force, 'drcm config restore' undoes the edit");
         }
 
         ImmutableArray<string> Active(Func<NodeLine, bool> which) => NodesWith(status, n => IsActive(n) && which(n));

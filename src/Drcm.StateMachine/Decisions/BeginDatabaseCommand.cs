@@ -14,6 +14,7 @@ internal static class BeginDatabaseCommand
             plan.Refuse(refusal);
             return;
         }
+        FailureCounts.BeginDatabase(plan, NameOf(command.Database));
         // Until the node restarts PostgreSQL, others may receive more of the same WAL.
         var from = new WalEnd(command.Timeline, long.MaxValue);
         plan.EmitTold(
@@ -45,10 +46,10 @@ internal static class BeginDatabaseCommand
         if (topology?.SlotsOf(name).Select(s => topology.Slots[s]).ToArray() is not { Length: > 0 } slots)
         {
             return new Refusal(
-                RefusalCode.NotFound, $"{name} is not configured: add it to [CM_POSTGRES] and to the lists of its nodes, then run 'drcm config apply'");
+                RefusalCode.NotFound, $"{name} is not configured: add it to [CM_POSTGRES] and to the lists of its nodes, then run 'drcm config apply FILE'");
         }
         return slots.Any(s => s.Lists(topology.Definition, command.Node)) ? null : new Refusal(
-            RefusalCode.CannotRun, $"{command.Node} is not listed for {name}: add it there in cm.cfg, then run 'drcm config apply'");
+            RefusalCode.CannotRun, $"{command.Node} is not listed for {name}: add it there in cm.cfg, then run 'drcm config apply FILE'");
     }
 
     private static ResourceId NameOf(string database) => new(ResourceKind.Postgres, database);

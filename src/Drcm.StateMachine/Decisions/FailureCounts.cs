@@ -58,6 +58,15 @@ internal static class FailureCounts
         }
     }
 
+    /// <summary>Failures from a beginning that was withdrawn would move the new primary away.</summary>
+    public static void BeginDatabase(Plan plan, ResourceId database)
+    {
+        foreach (var slot in plan.State.Slots.Values.Where(s => s.Id.Resource == database))
+        {
+            foreach (var node in slot.Failures.Keys) plan.Emit(new FailuresCleared(slot.Id, node), $"{database} begins again: its failures on {node} no longer count");
+        }
+    }
+
     private static bool StartsAnew(Topology before, Topology now, ResourceId id) =>
         before.Resources.TryGetValue(id, out var former) && now.Resources.TryGetValue(id, out var row)
         && (ChangedRow.IsAnotherStart(former, row)
