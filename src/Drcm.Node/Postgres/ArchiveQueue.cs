@@ -61,9 +61,12 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     public void Remove(string name) => _ = Rename(name, Ready, Done);
 
     /// <summary>Also removes partial segments and the files of backups, which begin with the name of a segment.</summary>
-    public void RemoveBefore(WalEnd next)
+    /// <returns>False: none has waited.</returns>
+    public bool RemoveBefore(WalEnd next)
     {
-        foreach (var name in Names(Ready).Where(n => (FileOf(n) ?? FileOf(n.Split('.')[0])) < next)) Remove(name);
+        string[] names = [.. Names(Ready).Where(n => (FileOf(n) ?? FileOf(n.Split('.')[0])) < next)];
+        foreach (var name in names) Remove(name);
+        return names.Length > 0;
     }
 
     /// <summary>Whether a backup that began on this timeline or later has ended, and is archived. Copies for other nodes are none.</summary>

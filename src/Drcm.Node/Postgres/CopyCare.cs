@@ -12,7 +12,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     private readonly DatabaseSettings _settings = new(site.Files, site.Nodes);
     private readonly StandbyLikeness _likeness = new(site);
     private readonly CopySlots _slots = new();
-    private long? _comparedAt;
+    private (long At, bool IsPrimary)? _compared;
+    private string _closed = "";
+    private bool _isMasked;
 
     public WalArchive Archive { get; } = new(site);
 
@@ -45,21 +47,21 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     {
         if (order is Serve serve)
         {
-            (Unlike, _comparedAt) = ("", null);
             await LetNodesInAsync(session, cancellationToken);
             await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
         }
-        if (order is Follow follow)
+        if (order is Follow) await Archive.FollowAsync(order, cancellationToken);
+        if (order is Serve or Follow)
         {
-            await Archive.FollowAsync(follow, cancellationToken);
-            await CompareAsync(follow, session, cancellationToken);
+            await CompareAsync(order, session, cancellationToken);
+            await MaskAsync(cancellationToken);
         }
         var nodes = site.Nodes();
         string[] faults =
         [
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
-            .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken),
+            .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
         ];
         IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
         return faults;
@@ -70,15 +72,25 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         ? Removal.RunAsync(() => site.Folders.Remove(f => f.Until < DateTimeOffset.UtcNow), cancellationToken)
         : Task.CompletedTask;
 
-    private async Task CompareAsync(Follow order, DatabaseSession session, CancellationToken cancellationToken)
+    /// <summary>A server that was stopped when the database began has not told its unit.</summary>
+    private async Task MaskAsync(CancellationToken cancellationToken)
     {
-        if ((_comparedAt is { } at && Stopwatch.GetElapsedTime(at) < CompareInterval) || Postmaster.Of(site.Files) is not { } server) return;
-        _comparedAt = Stopwatch.GetTimestamp();
+        if (_isMasked || hold.IsOn || site.Unit is not { } unit) return;
+        await DistributionUnit.MaskAsync(site, unit, cancellationToken);
+        _isMasked = true;
+    }
+
+    private async Task CompareAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, "", "");
+        if ((_compared is { } last && Stopwatch.GetElapsedTime(last.At) < CompareInterval) || Postmaster.Of(site.Files) is not { } server) return;
+        _compared = (Stopwatch.GetTimestamp(), order is Serve);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(site.LostAfter);
         try
         {
-            Unlike = await _likeness.WhyNotAlikeAsync(server, session, site.Addresses(order.Primary), patience.Token);
+            if (order is Follow follow) Unlike = await _likeness.WhyNotAlikeAsync(server, session, site.Addresses(follow.Primary), patience.Token);
+            else _closed = await _likeness.WhyClosedAsync(server, session, patience.Token) ?? "";
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {

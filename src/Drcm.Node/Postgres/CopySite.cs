@@ -16,6 +16,9 @@ internal sealed record CopySite(
 
     public OwnFolders Folders => LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@folders", Files.Owner, Tell));
 
+    /// <summary>See <see cref="DistributionUnit.Of"/>.</summary>
+    public string? Unit { get; init; }
+
     /// <summary>Receives the path of each folder with former data that was deleted.</summary>
     public Action<string> Deleted { get; init; } = _ => { };
 

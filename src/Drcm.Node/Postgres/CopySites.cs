@@ -49,6 +49,7 @@ internal sealed class CopySites(
             name, files, Memory(name), node => AddressOf(node, name, files.Port), configured().Timing.DeadAfter, notice)
         {
             Self = self,
+            Unit = DistributionUnit.Of(row),
             HungAfter = () => (configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row).HangTimeout,
             MayGiveUp = () => MayGiveUp(name),
             HeardMarks = () => HeardMarks(name),

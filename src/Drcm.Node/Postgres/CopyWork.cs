@@ -68,7 +68,7 @@ internal sealed class CopyWork(CopySite site, LocalSession local, MaintenanceHol
             DatabaseServer.LetClientsIn(server.Id);
         }
         else _origin.CompareAgain();
-        await new ForeignServer(site, _server, hold).EndAsync(cancellationToken);
+        await new ForeignServer(site, _server, hold).EndAsync(order, cancellationToken);
         await (order switch
         {
             Follow follow => FollowAsync(follow, cancellationToken),

@@ -1,7 +1,4 @@
-using Drcm.Node.Scripts;
-using Drcm.Node.Scripts.Native;
-using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
 
@@ -9,35 +6,17 @@ namespace Drcm.Node.Postgres;
 /// drcm stops it and starts it again.</summary>
 internal sealed class ForeignServer(CopySite site, DatabaseServer server, MaintenanceHold hold)
 {
-    private static readonly TimeSpan UnitPatience = TimeSpan.FromSeconds(20);
-
     /// <exception cref="OperationCanceledException">It may still run.</exception>
-    public async Task EndAsync(CancellationToken cancellationToken)
+    public async Task EndAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         if (server.Running is not { } running || running.IsOwn(site.Files)) return;
         hold.RefuseChange();
         new FormerServer(site).Note(running);
-        if (running.Unit() is { } unit) await MaskAsync(unit, cancellationToken);
-        await ShortenStopAsync(running, cancellationToken);
+        if (running.Unit() is { } unit) await DistributionUnit.MaskAsync(site, unit, cancellationToken);
+        // An orderly stop would archive a segment of this empty cluster, under a name that the database has, too.
+        if (running.IsPrimary && order.History is [.., var last] && last.Node != site.Self && !KeptData.HasUserData(site.Files)) await server.StopAtOnceAsync();
+        else await ShortenStopAsync(running, cancellationToken);
         await server.StopAsync(cancellationToken);
-    }
-
-    /// <summary>Otherwise the distribution would start the server at the next boot, and after updates.</summary>
-    private async Task MaskAsync(string unit, CancellationToken cancellationToken)
-    {
-        var result = await new ScriptRunner().RunAsync(
-            new ScriptCall
-            {
-                Resource = default,
-                Action = ScriptAction.Stop,
-                Context = new ScriptContext(default, LogIndex.None, ""),
-                Words = ["systemctl", "mask", "--", unit],
-                Timeout = UnitPatience,
-            },
-            cancellationToken);
-        site.Notice(result.Succeeded
-            ? $"{site.Database}: only drcm starts PostgreSQL from now on, so {unit} is masked; 'systemctl unmask {unit}' undoes that"
-            : $"{site.Database}: {unit} cannot be masked, and may start PostgreSQL at boot: {result.Summary}");
     }
 
     /// <summary>The last checkpoint of a server takes the shorter the newer the one before it is. Clients are served meanwhile.</summary>

@@ -11,6 +11,9 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     private const int PortLine = 3;
     private const int SocketLine = 4;
 
+    /// <summary>SIGUSR1, with which the processes of a server wake each other.</summary>
+    private const int Wake = 10;
+
     /// <summary>Programs that start PostgreSQL themselves.</summary>
     private static readonly string[] Managers = ["patroni", "pgautofailover", "stolon"];
 
@@ -56,6 +59,13 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     public static void EndProcess(DatabaseFiles files, int id)
     {
         if (IsAtWork(id, files)) _ = Posix.Kill(id, Posix.SigTerm);
+    }
+
+    /// <summary>After three failures, the archiver would sleep for a minute. PostgreSQL 13 shows it in no view.</summary>
+    public static void WakeArchiver(DatabaseFiles files)
+    {
+        foreach (var id in Processes(files).Where(id => BestEffort.Read(() => File.ReadAllText($"/proc/{id}/cmdline"), "").Contains(": archiver", StringComparison.Ordinal)))
+            _ = Posix.Kill(id, Wake);
     }
 
     /// <summary>After a crash, the file may name a process of another program. Each process of PostgreSQL works in the

@@ -41,16 +41,9 @@ internal sealed class StandbyLikeness(CopySite site)
         return settings.Count == 0 ? "" : $"run the same ALTER SYSTEM on both, for {string.Join(", ", settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal))}";
     }
 
-    private static async Task<IEnumerable<string>> LinesAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        (await session.AskAsync(Access, cancellationToken)).Select(row => row[0]!);
-
-    private static async Task<HashSet<string>> SettingsAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-    [
-        .. (await session.OneAsync(Altered, cancellationToken) ?? "").Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .Where(line => !line.StartsWith('#') && !OverridingSettings.Names.Contains(OverridingSettings.NameOf(line))),
-    ];
-
-    private async Task<string?> WhyClosedAsync(Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
+    /// <summary>A clause with the remedy; null: the host has the locales of all databases.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task<string?> WhyClosedAsync(Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
     {
         foreach (var row in await own.AskAsync(Locales, cancellationToken))
         {
@@ -62,9 +55,18 @@ internal sealed class StandbyLikeness(CopySite site)
             {
                 // Other errors are about drcm's login there.
                 if (e.IsOfLocale)
-                    return $"it cannot open the database {row[0]}; install the locale {string.Join(" and ", row[1..].Distinct())}, then run drcm postgres restart";
+                    return $"it cannot open the database {row[0]}; install the locale {string.Join(" and ", row[1..].Distinct())}, then run drcm postgres restart {site.Database}";
             }
         }
         return null;
     }
+
+    private static async Task<IEnumerable<string>> LinesAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        (await session.AskAsync(Access, cancellationToken)).Select(row => row[0]!);
+
+    private static async Task<HashSet<string>> SettingsAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    [
+        .. (await session.OneAsync(Altered, cancellationToken) ?? "").Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Where(line => !line.StartsWith('#') && !OverridingSettings.Names.Contains(OverridingSettings.NameOf(line))),
+    ];
 }

@@ -25,14 +25,14 @@ internal sealed class WalArchive(CopySite site)
     /// <summary>After a planned move, the last mark of the former primary arrives within this time.</summary>
     private static readonly TimeSpan MarkPatience = TimeSpan.FromSeconds(2);
 
+    /// <summary>A former primary repeats its last mark this long, so that the next one sees it.</summary>
+    private static readonly TimeSpan LastMarkTime = TimeSpan.FromSeconds(10);
+
     private readonly ArchiveMarkFile _file = new($"{site.Memory.Path}@archive");
     private readonly ArchiveQueue _queue = new(site.Files);
 
-    /// <summary>The promotion for which files were queued, and the newest one that the copy lacked afterwards.</summary>
-    private (LogIndex At, WalEnd? Lacking) _queued;
-
-    /// <summary>The promotion that waits for the last mark of the former primary.</summary>
-    private (LogIndex At, long Since) _waiting;
+    private long? _stoppedAt;
+    private long? _promotedAt;
 
     /// <summary>Read by reports at any time.</summary>
     public ArchiveMark? Mark => _file.Mark;
@@ -45,9 +45,9 @@ internal sealed class WalArchive(CopySite site)
     public async Task FollowAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         Trouble = "";
-        if (await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
+        if (IsWithin(_stoppedAt, LastMarkTime) || await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
         _file.Store(mark);
-        _queue.RemoveBefore(mark.Waiting);
+        _ = _queue.RemoveBefore(mark.Waiting);
     }
 
     /// <summary>Queues the files that may not be archived, so that the first checkpoint leaves them. If the disk refuses, that is repeated later.</summary>
@@ -55,10 +55,10 @@ internal sealed class WalArchive(CopySite site)
     public async Task PromoteAsync(Promote order, DatabaseSession session, Func<Task> promote)
     {
         var mark = await NewestAsync(order, CancellationToken.None);
-        var isQueued = mark is not null && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
+        var isQueued = mark is not null && mark.At != order.Entry && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
         await promote();
-        // Until now, PostgreSQL has removed old files even if they were queued.
-        if (isQueued) _ = BestEffort.Do(() => NoteQueued(order, mark!));
+        _promotedAt = Stopwatch.GetTimestamp();
+        if (isQueued) _ = BestEffort.Do(() => Inherit(order, mark));
     }
 
     /// <summary>A primary says how far the archive is.</summary>
@@ -71,9 +71,21 @@ internal sealed class WalArchive(CopySite site)
             Trouble = "";
             return;
         }
-        var timeline = TimelineFile.Newest(site.Files);
-        if ((Mark?.At == own.At ? Mark : Inherit(order, await NewestAsync(order, cancellationToken), timeline)) is not { } mark) return;
-        if (refused is not null && _queue.Waits(refused) && _queue.FileOf(refused) <= mark.Doubtful)
+        var heard = await site.HeardMarks().WaitAsync(cancellationToken);
+        if (Mark?.At != own.At)
+        {
+            var former = ArchiveMark.Newest(order, [Mark, .. heard]);
+            if (former is not null && former.At != own.At) Queue(order, former);
+            Inherit(order, former);
+        }
+        var (mark, timeline) = (Mark!, TimelineFile.Newest(site.Files));
+        // The last mark of the former primary may have come after the promotion.
+        if (order.History is [.., var before, _] && heard.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last)
+        {
+            if (_queue.RemoveBefore(last.Waiting)) Postmaster.WakeArchiver(site.Files);
+            mark = mark with { Doubtful = Left(order, last).Take(last.Unsure).LastOrDefault() };
+        }
+        if (refused is not null && _queue.Waits(refused) && _queue.FileOf(refused) <= mark.Doubtful && !IsWithin(_promotedAt, MarkPatience))
         {
             Store(mark = mark with { GapBefore = timeline }, timeline);
             PassOver(refused, timeline);
@@ -87,45 +99,39 @@ internal sealed class WalArchive(CopySite site)
     /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
     public void NoteStop()
     {
-        if (Mark is { } mark && mark.At == site.Memory.Memory.Used && ControlFile.Of(site.Files) is { System: not 0, IsStandby: false })
-            _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(site.Files)));
+        if (Mark is not { } mark || mark.At != site.Memory.Memory.Used || ControlFile.Of(site.Files) is not { System: not 0, IsStandby: false }) return;
+        _stoppedAt = Stopwatch.GetTimestamp();
+        _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(site.Files)));
     }
+
+    private static bool IsWithin(long? since, TimeSpan time) => since is { } at && Stopwatch.GetElapsedTime(at) < time;
 
     private async Task<ArchiveMark?> NewestAsync(CopyOrder order, CancellationToken cancellationToken) =>
         ArchiveMark.Newest(order, [Mark, .. await site.HeardMarks().WaitAsync(cancellationToken)]);
 
-    /// <returns>The first mark of this primary; null: that of the former one may still be on its way.</returns>
-    private ArchiveMark? Inherit(Serve order, ArchiveMark? former, int timeline)
-    {
-        var (own, before) = (order.History[^1], order.History.SkipLast(1).LastOrDefault());
-        if (former?.At == own.At) return former;
-        if (former is not null && _queued.At != own.At)
-        {
-            Queue(order, former);
-            NoteQueued(order, former);
-        }
-        if (_waiting.At != own.At) _waiting = (own.At, Stopwatch.GetTimestamp());
-        if (before is not null && before.Node != own.Node && Stopwatch.GetElapsedTime(_waiting.Since) < MarkPatience) return null;
-        var first = new ArchiveMark(own.At, 0, default);
-        if (former is null) return order.Loss is null && order.History.All(p => p.Node == own.Node) ? first : first with { GapBefore = timeline };
-        _queue.RemoveBefore(former.Waiting);
-        // A primary in between has left no mark.
-        first = first with { Doubtful = Left(order, former).Take(former.At == before?.At ? former.Unsure : UnsureMax).LastOrDefault() };
-        if (_queued.Lacking is not { } lacking || lacking < former.Waiting) return first with { Waiting = former.Waiting, GapBefore = former.GapBefore };
-        site.Notice($"{site.Database}: the former primary had not archived all WAL up to {_queue.NameOf(lacking)}, and this node no longer has it; take a new backup");
-        return first with { GapBefore = timeline };
-    }
-
     private void Queue(CopyOrder order, ArchiveMark mark)
     {
-        _queue.RemoveBefore(mark.Waiting);
+        _ = _queue.RemoveBefore(mark.Waiting);
         _queue.Add(Left(order, mark));
     }
 
-    private void NoteQueued(CopyOrder order, ArchiveMark mark)
+    /// <summary>Stores the first mark of this primary. Until its promotion, PostgreSQL has removed old files even if they were queued.</summary>
+    private void Inherit(CopyOrder order, ArchiveMark? former)
     {
-        var present = _queue.Present();
-        _queued = (order.History[^1].At, Left(order, mark).Where(f => !present.Contains(f)).Cast<WalEnd?>().LastOrDefault());
+        var (own, timeline) = (order.History[^1], TimelineFile.Newest(site.Files));
+        var first = new ArchiveMark(own.At, 0, default) { Unsure = UnsureMax };
+        if (former is null) Store(order.Loss is null && order.History.All(p => p.Node == own.Node) ? first : first with { GapBefore = timeline }, timeline);
+        else if (former.At == own.At) _file.Store(former);
+        else
+        {
+            var present = _queue.Present();
+            var lacking = Left(order, former).LastOrDefault(f => !present.Contains(f));
+            if (lacking != default)
+                site.Notice($"{site.Database}: the former primary had not archived all WAL up to {_queue.NameOf(lacking)}, and this node no longer has it; take a new backup");
+            // A primary in between may have left no mark.
+            var doubtful = Left(order, former).Take(former.At == order.History[^2].At ? former.Unsure : UnsureMax).LastOrDefault();
+            Store(first with { Waiting = former.Waiting, Doubtful = doubtful, GapBefore = lacking == default ? former.GapBefore : timeline }, timeline);
+        }
     }
 
     /// <summary>The files between the mark and the newest promotion.</summary>
@@ -135,7 +141,7 @@ internal sealed class WalArchive(CopySite site)
         return _queue.From(mark.Waiting, TimelineFile.ForksOf(site.Files, from.Timeline).Add(from));
     }
 
-    /// <summary>Many commands refuse a file that the archive has. PostgreSQL would try it for ever, and archive nothing after it. Nobody knows whether
+    /// <summary>Many commands refuse a file that the archive has. PostgreSQL would never stop trying it, and archive nothing after it. Nobody knows whether
     /// the archive has all of it, so it is kept.</summary>
     private void PassOver(string refused, int timeline)
     {
@@ -143,6 +149,7 @@ internal sealed class WalArchive(CopySite site)
         if (!site.Folders.All.Any(f => f.Path == folder)) folder = site.Folders.Make(folder, KeptData.Until);
         site.Files.Owner.Do(() => File.Copy(Path.Combine(site.Files.Wal, refused), Path.Combine(folder, refused), overwrite: true));
         _queue.Remove(refused);
+        Postmaster.WakeArchiver(site.Files);
         site.Notice($"{site.Database}: the archive refuses {refused}, which the former primary may have archived. It is left out, and stays in {folder} for {KeptData.Age.TotalDays:0} days");
     }
 

@@ -43,11 +43,13 @@ public sealed class FirstCopyTests : IAsyncDisposable
     {
         await BeginAsync();
         var second = await MakeAsync(Second);
+        await File.AppendAllTextAsync(second.Files.Settings, $"archive_mode = on\narchive_command = 'touch {second.Beside("archived")}'\n", Test);
         await second.StartPlainAsync();
 
         await FollowAsync();
 
         await second.UntilAsync(Rows, "1");
+        Assert.False(File.Exists(second.Beside("archived")), "WAL of the empty cluster is in the archive");
         Assert.Single(second.Siblings(KeptData.Replaced));
     }
 

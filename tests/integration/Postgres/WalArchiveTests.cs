@@ -66,6 +66,24 @@ public sealed class WalArchiveTests : IDisposable
     }
 
     [Fact]
+    public async Task Promotion_DaemonRestartsAndThePrimaryMovesOnAtOnce_ArchivesNothingTwice()
+    {
+        await using var trio = await StartAsync();
+        await TakeOverAsync(trio, B);
+        await trio[B].StopAsync();
+        await trio[B].Database.UntilAsync("select count(*) from pg_stat_replication where state = 'streaming'", "2");
+        await trio[B].Database.UntilAsync("select last_archived_wal from pg_stat_archiver", await FillAsync(trio));
+
+        trio.BeginTakeover();
+        trio.Boot(B);
+        await trio.UntilAsync(B, r => r.IsSilent);
+        await TakeOverAsync(trio, C);
+
+        await ArchiveAllAsync(trio);
+        Assert.Equal(("0", 0), (await trio[C].Database.AskAsync("select failed_count from pg_stat_archiver"), trio[C].Report!.Archive!.GapBefore));
+    }
+
+    [Fact]
     public async Task Promotion_ArchiveHasAFileThatNobodyKnowsOf_GoesOnAndAsksForABackup()
     {
         await using var trio = await StartAsync();
