@@ -30,8 +30,8 @@ internal sealed class DatabaseRun
             var (copy, node) = (World.Copies[i], i);
             steps.AddRange(
             [
-                (copy.Apply, 1), (copy.Obey, 2), (copy.Write, 1), (copy.Receive, 3), (copy.Flush, 1), (copy.Replay, 1), (copy.Crash, 0.05),
-                (() => copy.IsFull = _random.Chance(0.1), 0.1), (() => World.Leader.Send(node), 2), (() => World.Leader.Hear(node), 2), (() => World.Leader.Switch(node), 0.1),
+                (copy.Apply, 1), (copy.Obey, 2), (copy.Server.Write, 1), (copy.Receive, 3), (copy.Server.Flush, 1), (copy.Server.Replay, 1), (copy.Crash, 0.05),
+                (() => copy.Server.IsFull = _random.Chance(0.1), 0.1), (() => World.Leader.Send(node), 2), (() => World.Leader.Hear(node), 2), (() => World.Leader.Switch(node), 0.1),
                 (() => World.Leader.Move(node), 0.05), (() => World.Leader.AcceptLoss(node), 0.02),
             ]);
             if (hasBackups) steps.Add((copy.Restore, 0.02));
@@ -75,7 +75,7 @@ internal sealed class DatabaseRun
     {
         var (rows, missed) = (0, 0);
         NodeId? target = null;
-        foreach (var copy in World.Copies) copy.IsFull = false;
+        foreach (var copy in World.Copies) copy.Server.IsFull = false;
         for (var i = 0; i < CalmRounds && World.Violation.Length == 0; i++)
         {
             if (i == CalmRounds / 2) rows = World.Acknowledged.Length;
@@ -84,9 +84,9 @@ internal sealed class DatabaseRun
                 if (copy.Node == target && World.Log.Database.IsTakenOver && missed++ < SlowRounds) continue;
                 copy.Apply();
                 copy.Obey();
-                copy.Write();
+                copy.Server.Write();
                 for (var n = 0; n < 200; n++) copy.Receive();
-                copy.Flush();
+                copy.Server.Flush();
                 copy.Receive();
                 World.Acknowledge();
             }

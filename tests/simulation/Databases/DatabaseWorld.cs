@@ -8,13 +8,8 @@ namespace Drcm.Simulation.Databases;
 /// take any time.</summary>
 internal sealed class DatabaseWorld
 {
-    /// <summary>The data that all copies begin with.</summary>
-    public const string FirstWal = "0";
-
     private const int StoryLines = 60;
 
-    /// <summary>Timeline of each promotion.</summary>
-    private readonly List<int> _timelines = [1];
     private readonly Queue<string> _story = [];
 
     /// <summary>Promotions before the newest one that has lost rows on purpose. Its history may repeat their timelines.</summary>
@@ -39,6 +34,8 @@ internal sealed class DatabaseWorld
 
     public DatabaseLog Log { get; }
 
+    public Timelines Timelines { get; } = new();
+
     public ImmutableArray<SimulatedCopy> Copies { get; }
 
     public SimulatedLeader Leader { get; }
@@ -51,19 +48,15 @@ internal sealed class DatabaseWorld
 
     public IEnumerable<string> Story => _story;
 
-    public int Promotions => _timelines.Count - 1;
+    public int Promotions => Timelines.Numbers.Count - 1;
 
     public SimulatedCopy Of(NodeId node) => Copies.First(c => c.Node == node);
 
-    public int TimelineOf(string wal) => _timelines[wal[^1] - FirstWal[0]];
-
-    /// <summary>The first record of a new timeline. PostgreSQL gives it the number after the one that it has followed.</summary>
-    public char NextLine(string wal)
+    /// <summary>Within one history, each promotion must begin a timeline of its own.</summary>
+    public void CheckNextTimeline(string wal)
     {
-        var timeline = TimelineOf(wal) + 1;
-        if (_timelines.Skip(_givenUp).Contains(timeline)) Fail($"timeline {timeline} begins twice");
-        _timelines.Add(timeline);
-        return (char)(FirstWal[0] + _timelines.Count - 1);
+        var timeline = Timelines.Of(wal) + 1;
+        if (Timelines.Numbers.Skip(_givenUp).Contains(timeline)) Fail($"timeline {timeline} begins twice");
     }
 
     /// <summary>Clients can read all rows of a new primary, so none of them may be lost later.</summary>
@@ -71,7 +64,7 @@ internal sealed class DatabaseWorld
     public void Show(SimulatedCopy primary, LogIndex loss)
     {
         Tell($"{primary.Node} becomes primary with {primary.Wal}");
-        if (loss > _loss) (Acknowledged, _givenUp, _loss) = (primary.Wal, _timelines.Count, loss);
+        if (loss > _loss) (Acknowledged, _givenUp, _loss) = (primary.Wal, Timelines.Numbers.Count, loss);
         else if (primary.Wal.StartsWith(Acknowledged, StringComparison.Ordinal)) Acknowledged = primary.Wal;
         else Fail($"{primary.Node} becomes primary with {primary.Wal}, but {Acknowledged} was acknowledged");
     }
@@ -81,7 +74,7 @@ internal sealed class DatabaseWorld
     {
         foreach (var primary in Copies)
         {
-            if (primary.Acknowledged is not { } rows || Acknowledged.StartsWith(rows, StringComparison.Ordinal)) continue;
+            if (primary.Server.Acknowledged is not { } rows || Acknowledged.StartsWith(rows, StringComparison.Ordinal)) continue;
             if (rows.StartsWith(Acknowledged, StringComparison.Ordinal)) Acknowledged = rows;
             else Fail($"{primary.Node} acknowledges {rows}, but {Acknowledged} was acknowledged");
         }

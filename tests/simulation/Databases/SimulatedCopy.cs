@@ -3,56 +3,30 @@ using Drcm.StateMachine.Databases;
 
 namespace Drcm.Simulation.Databases;
 
-/// <summary>A node's PostgreSQL, with the part of drcmd that drives it as <see cref="CopyOrder"/> demands. WAL is a text with one
-/// character for each record: the promotion that wrote it.</summary>
+/// <summary>A node's PostgreSQL, with the part of drcmd that drives it as <see cref="CopyOrder"/> demands.</summary>
 internal sealed class SimulatedCopy(DatabaseWorld world, int number)
 {
-    private readonly Dictionary<string, int> _confirmed = new(StringComparer.Ordinal);
     private int _applied;
     private int _names = 1;
-    private int _replayed = 1;
-    private string _tail = "";
     private LogIndex _used;
 
     /// <summary>The accepted loss that the data follow.</summary>
     private LogIndex _loss;
 
-    /// <summary>Node that WAL is received from, as stored in the settings; null: none.</summary>
-    private SimulatedCopy? _source;
-    private SimulatedCopy? _formerSource;
+    private SimulatedServer? _formerSource;
 
-    /// <summary>The order that <see cref="_source"/> was checked for.</summary>
+    /// <summary>The order that the source of the server was checked for.</summary>
     private LogIndex _connectedFor;
-    private int _inForceSince;
 
-    /// <summary>The list that all processes use, and the one that they are about to read.</summary>
-    private SyncList _old = SyncList.Nobody;
-    private SyncList _new = SyncList.Nobody;
+    public SimulatedServer Server { get; } = new(world.Random, world.Timelines);
 
     public NodeId Node { get; } = new($"n{number + 1}");
 
     public string Copy { get; private set; } = $"n{number + 1}.1{CopyName.WithSlot}";
 
-    public CopyRole Role { get; private set; } = CopyRole.Standby;
+    public CopyRole Role => Server.Role;
 
-    /// <summary>The disk is full, so no row is written or received.</summary>
-    public bool IsFull { get; set; }
-
-    /// <summary>Flushed WAL.</summary>
-    public string Wal { get; private set; } = DatabaseWorld.FirstWal;
-
-    /// <summary>What this primary may acknowledge; null: it is none.</summary>
-    public string? Acknowledged
-    {
-        get
-        {
-            if (Role != CopyRole.Primary) return null;
-            var list = _old.Or(_new);
-            if (list.IsNobody) return Wal;
-            int[] flushed = [.. list.Copies.Concat(list.Copies.Select(Former)).Select(c => _confirmed.GetValueOrDefault(c)).OrderDescending()];
-            return list.Copies.Count < list.Needed ? "" : Wal[..Math.Min(Wal.Length, flushed[list.Needed - 1])];
-        }
-    }
+    public string Wal => Server.Wal;
 
     /// <summary>The daemon reads some of the entries that it has not applied yet.</summary>
     public void Apply()
@@ -60,33 +34,12 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         if (_applied < world.Log.Newest) _applied += 1 + world.Random.Below(world.Log.Newest - _applied);
     }
 
-    public void Write()
-    {
-        if (Role == CopyRole.Primary && !IsFull) Wal += Wal[^1];
-    }
-
-    public void Replay() => _replayed = Math.Min(Wal.Length, _replayed + 1);
-
-    public void Flush() => (Wal, _tail) = (Wal + _tail, "");
-
-    /// <summary>The next record arrives, and the standby reports what it has flushed. PostgreSQL does that even if its WAL has left the
-    /// history of the primary.</summary>
-    public void Receive()
-    {
-        if (IsFull || Role != CopyRole.Standby || _source is not { Role: not CopyRole.Down } source) return;
-        var all = Wal + _tail;
-        if (source.Wal.StartsWith(all, StringComparison.Ordinal) && source.Wal.Length > all.Length)
-        {
-            if (_tail.Length > 0 || world.Random.Chance(0.3)) _tail += source.Wal[all.Length];
-            else Wal += source.Wal[all.Length];
-        }
-        source._confirmed[Copy] = Wal.Length;
-    }
+    public void Receive() => Server.Receive(Copy);
 
     /// <summary>PostgreSQL ends at once. What it has not flushed may be lost.</summary>
     public void Crash()
     {
-        if (world.Random.Chance(0.5)) Flush();
+        if (world.Random.Chance(0.5)) Server.Flush();
         Stop();
     }
 
@@ -102,7 +55,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
     {
         if (Role is CopyRole.Primary or CopyRole.Promoting) return;
         Stop();
-        Wal = Wal[..(1 + world.Random.Below(Wal.Length))];
+        Server.CutTo(1 + world.Random.Below(Wal.Length));
         _loss = LogIndex.None;
         Rename(isNew: world.Rules.Copies);
     }
@@ -121,16 +74,16 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
             case FallSilent: EndReceiver(); break;
             case Follow when Role != CopyRole.Standby: Stop(); break;
             case Follow order: Connect(order); break;
-            case Promote when IsFull: break;
+            case Promote when Server.IsFull: break;
             case Promote order:
                 EndReceiver();
-                Flush();
-                (_used, Role) = (order.Entry, CopyRole.Promoting);
+                Server.BeginPromotion();
+                _used = order.Entry;
                 break;
-            case HandOver order when Role == CopyRole.Primary && _confirmed.GetValueOrDefault(order.To) >= Wal.Length: Stop(); break;
+            case HandOver order when Role == CopyRole.Primary && Server.ConfirmedBy(order.To) >= Wal.Length: Stop(); break;
             case HandOver: break;
             case Serve order when Role == CopyRole.Promoting: BecomePrimary(order.List); break;
-            case Serve order: Use(order.List); break;
+            case Serve order: Server.Use(order.List); break;
         }
     }
 
@@ -146,27 +99,27 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
             Follow follow => report with { Receipt = ReceiptOf(follow) },
             Serve { List: var list } when Role == CopyRole.Primary => report with
             {
-                IsInForce = _new == list && (_old == _new || !world.Rules.Force),
-                InForceSince = _inForceSince,
-                Flushed = [.. list.Copies.Where(c => !world.Rules.Flush || _confirmed.GetValueOrDefault(c) >= _inForceSince)],
+                IsInForce = world.Rules.Force ? Server.Enforces(list) : Server.Has(list),
+                InForceSince = Server.InForceSince,
+                Flushed = [.. list.Copies.Where(c => !world.Rules.Flush || Server.ConfirmedBy(c) >= Server.InForceSince)],
             },
             _ => report,
         };
     }
 
-    private bool IsSilent => Role == CopyRole.Standby && (_source is null || !world.Rules.Ended) && (_tail.Length == 0 || !world.Rules.Flushed);
+    private bool IsSilent => Role == CopyRole.Standby && (Server.Source is null || !world.Rules.Ended) && (Server.Tail.Length == 0 || !world.Rules.Flushed);
 
     private WalEnd End
     {
         get
         {
-            var wal = world.Rules.Whole || Role != CopyRole.Standby ? Wal : Wal[..Math.Min(_replayed, Wal.Length)];
-            if (!world.Rules.Flushed) wal += _tail;
-            return new WalEnd(world.TimelineOf(wal), wal.Length);
+            var wal = world.Rules.Whole || Role != CopyRole.Standby ? Wal : Wal[..Server.Replayed];
+            if (!world.Rules.Flushed) wal += Server.Tail;
+            return new WalEnd(world.Timelines.Of(wal), wal.Length);
         }
     }
 
-    private CopyReport Identity() => new(DatabaseLog.Name, Copy, Role, End) { Used = _used, IsUnable = IsFull };
+    private CopyReport Identity() => new(DatabaseLog.Name, Copy, Role, End) { Used = _used, IsUnable = Server.IsFull };
 
     private CopyOrder Order() => CopyOrders.Of(world.Log.At(_applied), Node, Identity());
 
@@ -175,102 +128,74 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
     private WalReceipt ReceiptOf(Follow order)
     {
         if (Role != CopyRole.Standby || _connectedFor != order.Entry) return WalReceipt.Lost;
-        if (_source is { Role: not CopyRole.Down }) return WalReceipt.Streaming;
+        if (Server.Source is { Role: not CopyRole.Down }) return WalReceipt.Streaming;
         return world.Random.Chance(0.5) ? WalReceipt.Waiting : WalReceipt.Lost;
     }
 
-    /// <summary>A connection of the copy that has broken, and that its primary still counts.</summary>
-    private static string Former(string copy) => $"{copy} before";
-
     private void Stop()
     {
-        if (!world.Rules.Slots && _source is { } source) source._confirmed[Former(Copy)] = source._confirmed.GetValueOrDefault(Copy);
-        (Role, _tail, _old, _inForceSince) = (CopyRole.Down, "", SyncList.Nobody, 0);
-        _replayed = Math.Min(_replayed, Wal.Length);
-        _confirmed.Clear();
+        if (!world.Rules.Slots) Server.Source?.KeepConnection(Copy);
+        Server.Stop();
     }
 
     private void Start()
     {
-        Role = CopyRole.Standby;
-        if (!world.Rules.Kept) _source ??= _formerSource;
+        Server.Start();
+        if (!world.Rules.Kept) Server.Source ??= _formerSource;
         if (world.Rules.Entry || _used == LogIndex.None || world.Log.At(_applied) is not { IsTakenOver: false } known || known.Last.At != _used) return;
-        (Role, _old) = (CopyRole.Primary, _new);
-        _inForceSince = Wal.Length;
+        Server.StartAsPrimary();
         Show();
     }
 
     private void EndReceiver()
     {
-        if (!world.Rules.Ended || _source is null) return;
-        (_formerSource, _source, _connectedFor) = (_source, null, LogIndex.None);
-        if (world.Rules.Flushed) Flush();
+        if (!world.Rules.Ended || Server.Source is null) return;
+        (_formerSource, Server.Source, _connectedFor) = (Server.Source, null, LogIndex.None);
+        if (world.Rules.Flushed) Server.Flush();
     }
 
     private void Connect(Follow order)
     {
-        var source = world.Of(order.Primary);
-        if (!world.Rules.Newer && source.Role != CopyRole.Down) Rewind(source);
+        var source = world.Of(order.Primary).Server;
+        if (!world.Rules.Newer && source.Role != CopyRole.Down) Server.Rewind(source);
         if (_connectedFor == order.Entry) return;
-        Flush();
+        Server.Flush();
         if (IsGivenUp(order))
         {
-            _source = null;
+            Server.Source = null;
             if (source.Role != CopyRole.Primary) return;
             Replace(source);
         }
         _loss = order.Loss?.At ?? LogIndex.None;
         if (!Lineage.Contains(order.History, End) && world.Rules.Lineage)
         {
-            _source = null;
+            Server.Source = null;
             if (source.Role == CopyRole.Down) return;
             if (source.Role == CopyRole.Primary && world.Random.Chance(0.2)) Replace(source);
-            else if (world.TimelineOf(source.Wal) > world.TimelineOf(Wal)) Rewind(source);
+            else if (source.End.Timeline > Server.End.Timeline) Server.Rewind(source);
             else return;
         }
-        (_source, _connectedFor) = (source, order.Entry);
+        (Server.Source, _connectedFor) = (source, order.Entry);
     }
 
-    private void Rewind(SimulatedCopy source)
+    private void Replace(SimulatedServer source)
     {
-        var same = 0;
-        while (same < Math.Min(Wal.Length, source.Wal.Length) && Wal[same] == source.Wal[same]) same++;
-        Wal = Wal[..same];
-        _replayed = Math.Min(_replayed, same);
-    }
-
-    /// <summary>A base backup.</summary>
-    private void Replace(SimulatedCopy source)
-    {
-        Wal = source.Wal;
-        _replayed = Wal.Length;
+        Server.Replace(source);
         Rename(isNew: true);
     }
 
     private void Rename(bool isNew)
     {
         if (isNew) Copy = $"{Node}.{++_names}{CopyName.WithSlot}";
-        (_source, _formerSource, _connectedFor) = (null, null, LogIndex.None);
-        _replayed = Math.Min(_replayed, Wal.Length);
+        (Server.Source, _formerSource, _connectedFor) = (null, null, LogIndex.None);
     }
 
     private void BecomePrimary(SyncList list)
     {
-        Role = CopyRole.Primary;
         Show();
-        Wal += world.NextLine(Wal);
-        _confirmed.Clear();
-        // Until all processes have read the list, some wait for nobody.
-        (_old, _new, _inForceSince) = (SyncList.Nobody, list, Wal.Length);
+        world.CheckNextTimeline(Wal);
+        Server.BecomePrimary(list);
     }
 
     private void Show() => world.Show(this, world.Log.At(_applied)!.Loss?.At ?? LogIndex.None);
-
-    private void Use(SyncList list)
-    {
-        if (_new != list) (_old, _new) = (_old.Or(_new), list);
-        else if (_old != _new) _old = _new;
-        else return;
-        _inForceSince = Wal.Length;
-    }
 }
