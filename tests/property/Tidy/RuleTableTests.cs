@@ -9,6 +9,9 @@ namespace Drcm.Property.Tests.Tidy;
 /// variant is left out.</summary>
 public sealed partial class RuleTableTests
 {
+    /// <summary>Begins the rows about the rules of docs/internals/postgres.md.</summary>
+    private const string OfDatabases = "rule ";
+
     private static readonly string Root = Path.GetFullPath(Path.Combine(Here(), "../../.."));
 
     [Fact]
@@ -16,7 +19,7 @@ public sealed partial class RuleTableTests
     {
         var rows = Rows();
 
-        Assert.Equal(File.ReadLines(Path.Combine(Root, "docs/internals/ownership.md")).Select(l => HeadingPattern().Match(l)).Where(m => m.Success).Select(m => m.Groups["rule"].Value), rows.Select(r => r.Rule));
+        Assert.Equal(File.ReadLines(Path.Combine(Root, "docs/internals/ownership.md")).Select(l => HeadingPattern().Match(l)).Where(m => m.Success).Select(m => m.Groups["rule"].Value), rows.Select(r => r.Rule).Where(r => !r.StartsWith(OfDatabases, StringComparison.Ordinal)));
         Assert.All(rows, r => Assert.True(r.Names.Count > 0, $"{r.Rule} has no test that fails without it"));
     }
 
@@ -51,7 +54,7 @@ public sealed partial class RuleTableTests
     [GeneratedRegex(@"^### (?<rule>[OT]\d+): ", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex HeadingPattern();
 
-    [GeneratedRegex(@"^\| (?<rule>[OT]\d+) \|[^|]*\|(?<names>[^|]*)\|$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\| (?<rule>(?:[OT]|rule )\d+) \|[^|]*\|(?<names>[^|]*)\|$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex RowPattern();
 
     [GeneratedRegex("`(?<name>[A-Za-z_.-]+)`", RegexOptions.None, matchTimeoutMilliseconds: 1000)]

@@ -1,4 +1,5 @@
 using Drcm.Simulation.Broken;
+using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Reconciliation;
 
@@ -88,6 +89,9 @@ internal static class ClusterBreaks
         ["watched-without-the-arbitrator"] = Of(SoloRules.All with { SilenceIsAGap = false }, "solo-both"),
         ["watched-across-a-restart"] = Of(SoloRules.All with { RestartIsAGap = false }, "solo-confirmed-late"),
         ["solo-follows-before-it-has-released"] = Of(ProtocolRules.All with { StepsDownFirst = false }, "solo-both"),
+        ["any-timeline-counts"] = new(OldDatabaseRules.AnyTimelineCounts) { Story = "promoted-by-hand" },
+        ["alone-without-doubt"] = new(OldDatabaseRules.AloneWithoutDoubt) { Story = "database-both-alone" },
+        ["recovery-keeps-successors"] = new(OldDatabaseRules.RecoveryKeepsSuccessors) { Story = "recovered-with-an-old-log" },
     };
 
     /// <summary>Runs the variant's own story, or random stories from its known seed on, until there is a violation.</summary>

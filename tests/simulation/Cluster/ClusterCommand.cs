@@ -6,7 +6,7 @@ internal static class ClusterCommand
     public const string Verb = "cluster";
 
     private const string Usage = """
-        Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..16 | --pair] [--upgraded | --recovered] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
+        Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..16 | --pair] [--upgraded | --recovered] [--databases] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
                Drcm.Simulation cluster --story FILE [--break NAME]
                Drcm.Simulation cluster --break NAME|all|list
 
@@ -16,6 +16,8 @@ internal static class ClusterCommand
         --pair: two nodes without a witness that may go on alone: three in four ask a gateway, the fourth has fence agents.
         --upgraded: every node begins with the first release, and is upgraded in the midst of the faults.
         --recovered: a majority is lost for good, an operator has the rest continue, and the lost hosts return with their old spools.
+        --databases: a replicated PostgreSQL with clients and an operator who works by hand; no acknowledged row may be lost unless the log announces it. Without
+        --pair and --recovered, a quarter of the seeds are of each of these kinds. Not with --upgraded.
         --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant must be caught by its own story, and
         --break all does this for every variant.
         Exit code 0: no violation, or each caught; 1: a violation, or one was not; 2: usage.
@@ -37,6 +39,9 @@ internal static class ClusterCommand
                     break;
                 case "--recovered":
                     options = options with { IsRecovered = true };
+                    break;
+                case "--databases":
+                    options = options with { HasDatabase = true };
                     break;
                 case "--json":
                     options = options with { Json = true };
@@ -66,6 +71,7 @@ internal static class ClusterCommand
                     return Refuse();
             }
         }
+        if (options is { HasDatabase: true, IsUpgraded: true }) return Refuse();
         if (options.Break == "list")
         {
             Console.WriteLine(string.Join('\n', ClusterBreaks.All.Keys));

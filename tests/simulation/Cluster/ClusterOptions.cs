@@ -1,3 +1,5 @@
+using Drcm.Simulation.Cluster.Postgres;
+
 namespace Drcm.Simulation.Cluster;
 
 /// <summary>Options of the command line.</summary>
@@ -35,10 +37,15 @@ internal sealed record ClusterOptions
     /// <summary>A majority is lost for good, the rest is recovered, and the lost hosts return.</summary>
     public bool IsRecovered { get; init; }
 
-    public ClusterStory StoryOf(ulong seed) => IsRecovered ? ClusterStory.OfLostMajority(seed, Nodes) : ClusterStory.Of(seed, Nodes, Faulty, IsPair, IsUpgraded);
+    /// <summary>The cluster has a replicated database, clients that write to it, and an operator who works on it by hand.</summary>
+    public bool HasDatabase { get; init; }
+
+    public ClusterStory StoryOf(ulong seed) => HasDatabase ? DatabaseStories.Of(seed, this)
+        : IsRecovered ? ClusterStory.OfLostMajority(seed, Nodes)
+        : ClusterStory.Of(seed, Nodes, Faulty, IsPair, IsUpgraded);
 
     public bool MustSettle => Break is null;
 
     /// <summary>Further options for the command that repeats one seed.</summary>
-    public string Again => $"{(IsPair ? " --pair" : "")}{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}{(Break is null ? "" : $" --break {Break}")}";
+    public string Again => $"{(HasDatabase ? " --databases" : "")}{(IsPair ? " --pair" : "")}{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}{(Break is null ? "" : $" --break {Break}")}";
 }

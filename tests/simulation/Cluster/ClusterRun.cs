@@ -14,6 +14,10 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(5);
 
+    /// <summary>Further time for a database: its standbys copy it at the start. After the faults, an operator may have to accept a loss.</summary>
+    private static readonly TimeSpan DatabaseStartTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DatabaseMax = TimeSpan.FromSeconds(20);
+
     /// <summary>Time for delays that can follow each other after the faults: up to 30 s until a failed stop or start is tried again, 5 s in which starts wait for earlier kinds,
     /// 5 s in which stops wait for later kinds, and 4 s for a slow start. The budget also has 4 D (a node is given up as lagging, is silent, and is waited for) and two
     /// elections.</summary>
@@ -39,7 +43,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
 
     public ClusterRun Run(bool mustSettle)
     {
-        World.RunFor(StartTime);
+        World.RunFor(World.Database is null ? StartTime : StartTime + DatabaseStartTime);
         foreach (var step in story.Steps)
         {
             World.RunFor(step.After);
@@ -60,7 +64,8 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         var healed = World.Now;
         var isTroubled = World.Hosts.Values.Any(h => h.IsTroubled) || World.Truth.Nodes.Values.Any(n => n.Standby == StandbyKind.Trouble);
         var budget = BackoffsMax + ElectionsMax + (World.Definition.Timing.DeadAfter * 4) + (isTroubled ? World.TroubleMemory * 2 : TimeSpan.Zero)
-            + (World.IsPair ? PairMax : TimeSpan.Zero) + (World.Hosts.Values.Any(h => h.HasLostLink) ? OwnLinks.GoodAfterMax : TimeSpan.Zero);
+            + (World.IsPair ? PairMax : TimeSpan.Zero) + (World.Hosts.Values.Any(h => h.HasLostLink) ? OwnLinks.GoodAfterMax : TimeSpan.Zero)
+            + (World.Database is null ? TimeSpan.Zero : DatabaseMax);
         TimeSpan? since = null;
         // A node may have been given up wrongly just before, which takes up to 2 D to show. So the cluster must stay settled for that long.
         var isSettled = World.RunUntil(
@@ -78,10 +83,11 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
     private bool IsSettled()
     {
         Undo();
-        return World.Log.Leader is not null
+        return World.Database?.Operator.IsSettled() != false
+            && World.Log.Leader is not null
             && World.Hosts.Values.All(h => h.IsTakingPart && !h.IsFencing)
             && World.Truth.Nodes.Values.All(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None })
-            && World.IsSettled()
+            && (World.Database is not null || World.IsSettled())
             && World.Truth.Level == FeatureLevel.Newest
             && (_newer is null || CanonicalText.AreOfSameFile(World.Truth.DefinitionText, _newer))
             && World.Hosts.Values.All(World.Log.Has)
@@ -114,7 +120,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         }
     }
 
-    private string Unsettled() => string.Join(", ", World.Truth.Slots.Values
+    private string Unsettled() => World.Database?.Operator.Awaited is { } awaited ? $"the operator waits for {awaited}" : string.Join(", ", World.Truth.Slots.Values
         .Where(s => s.Phase != SlotPhase.Started || s.Owner != s.Id.Home || !World.Hosts[s.Owner.Value].Runs(s.Id.Resource))
         .Select(s => $"{s.Id} {s.Phase} on '{s.Owner}'").Concat(World.Hosts.Values.Select(h => $"{h.Id} has {string.Join(' ', h.Machine.Present.Keys)}")));
 }

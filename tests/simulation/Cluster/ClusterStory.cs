@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 
@@ -23,7 +24,15 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
         ["plain-pair"] = n => WorldCluster.WithArbitrator(WorldCluster.Of(n)),
         ["fenced-pair"] = n => WorldCluster.Fenced(n) with { GoesAlone = false },
         ["cable-pair"] = n => WorldCluster.WithCable(WorldCluster.WithArbitrator(WorldCluster.Of(n))),
+        ["plain-database-witness"] = n => DatabaseCluster.Of(n, hasWitness: true),
+        ["plain-database-pair"] = n => WorldCluster.WithArbitrator(DatabaseCluster.Of(n, hasWitness: false)),
     };
+
+    /// <summary>A cluster with a replicated database. The seed determines everything else.</summary>
+    public const string Database = "database";
+
+    /// <summary>The same, on two nodes that may continue alone.</summary>
+    public const string DatabasePair = "database-pair";
 
     /// <summary>Two nodes that may continue alone. The seed determines everything else.</summary>
     private const string Pair = "pair";
@@ -114,7 +123,7 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
         if (isUpgraded) lines[0] = lines[0][..^(Upgraded.Length + 1)];
         if (lines.Length > 0
             && lines[0].Split(' ') is ["cluster", var seed, var nodes, var snapshots, .. var shape]
-            && (shape is [] || (shape is [var only] && (only == Pair || Shapes.ContainsKey(only))))
+            && (shape is [] || (shape is [var only] && (only is Pair or Database or DatabasePair || Shapes.ContainsKey(only))))
             && Value(seed, "seed=") is { } first && Value(nodes, "nodes=") is { } size and >= 2 and <= 9 && Value(snapshots, "snapshots=") is { } share)
             return new ClusterStory(first, (int)size, (int)share, [.. lines.Skip(1).Select(FaultStep.Parse)], string.Concat(shape), isUpgraded) { IsMigrated = isMigrated };
         throw new FormatException("a story begins with a line like 'cluster seed=7 nodes=3 snapshots=0'");
@@ -130,14 +139,20 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
         if (Snapshots > 0) yield return this with { Snapshots = 0 };
     }
 
-    private ClusterDefinition Of(int level) => Shapes.TryGetValue(Shape, out var of) ? of(Nodes) : Shape == Pair ? RandomPair(level) : Random(level);
+    private ClusterDefinition Of(int level) => Shape switch
+    {
+        Pair => AsPair(Random(level), Seed),
+        Database => DatabaseCluster.Random(new SplitMix64(Seed + 17), Nodes),
+        DatabasePair => AsPair(DatabaseCluster.Random(new SplitMix64(Seed + 17), Nodes), Seed / 4),
+        _ => Shapes.TryGetValue(Shape, out var of) ? of(Nodes) : Random(level),
+    };
 
     /// <summary>In one of four clusters, keep-alives use only the direct cable.</summary>
-    private ClusterDefinition RandomPair(int level) => (Seed % 4) switch
+    private static ClusterDefinition AsPair(ClusterDefinition cluster, ulong turn) => (turn % 4) switch
     {
-        0 => WorldCluster.WithCable(WorldCluster.WithArbitrator(Random(level))),
-        1 => WorldCluster.WithAgents(Random(level)) with { GoesAlone = false },
-        _ => WorldCluster.WithArbitrator(Random(level)),
+        0 => WorldCluster.WithCable(WorldCluster.WithArbitrator(cluster)),
+        1 => WorldCluster.WithAgents(cluster) with { GoesAlone = false },
+        _ => WorldCluster.WithArbitrator(cluster),
     };
 
     private ClusterDefinition Random(int level)

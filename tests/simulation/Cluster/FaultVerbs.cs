@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Reconciliation;
@@ -85,6 +86,15 @@ internal static class FaultVerbs
         ["apply"] = (30, 60, Apply),
         ["edit"] = (20, 60, Edit),
         ["change-row"] = (40, 60, (w, _, s) => Ask(w, WorldCluster.Configure(ChangedRows.Of(w.InForce, s.Number)))),
+        ["rollback"] = (0, 1, (w, _, _) => Ask(w, WorldCluster.Configure(w.Definition))),
+        ["change-database"] = (0, 3, (w, _, s) => Ask(w, WorldCluster.Configure(DatabaseCluster.Changed(w.InForce, s.Number)))),
+        ["unlist"] = (0, 1, (w, h, _) => Ask(w, WorldCluster.Configure(DatabaseCluster.Unlisted(w.InForce, h.Id)))),
+        ["remove-node"] = (0, 1, (w, h, _) => Ask(w, WorldCluster.Configure(DatabaseCluster.Without(w.InForce, h.Id)))),
+        ["promote-by-hand"] = (0, 1, (w, h, _) => w.Database?.Operator.Promote(h)),
+        ["stop-by-hand"] = (0, 1, (w, h, _) => w.Database?.Operator.Stop(h)),
+        ["restore-by-hand"] = (0, 1, (w, h, _) => w.Database?.Operator.Restore(h)),
+        ["accept-loss"] = (0, 1, (w, h, _) => w.Database?.Operator.AcceptLoss(h)),
+        ["slow-copy"] = (0, 8000, (w, h, s) => w.Database?.Of(h.Id).SlowUntil = w.Now + s.Duration),
     };
 
     /// <summary>Faults of the connections between two nodes that may continue alone. Half of the steps of such a cluster are chosen from these.</summary>

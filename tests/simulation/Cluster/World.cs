@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
@@ -44,6 +45,7 @@ internal sealed class World
         _overlaps = new Overlaps(this);
         foreach (var node in definition.Nodes) Hosts.Add(node.Id, new WorldHost(this, node.Id));
         _hosts = [.. Hosts.Values];
+        if (definition.Resources.Any(r => r.Id == DatabaseCluster.Id)) Database = new WorldDatabase(this);
         Log.Begin(definition.Nodes.Where(n => n.IsVoter).Select(n => Hosts[n.Id]));
         foreach (var host in _hosts) host.StartDaemon();
     }
@@ -84,6 +86,9 @@ internal sealed class World
     public int NewestKey { get; private set; }
 
     public WorldNetwork Network { get; }
+
+    /// <summary>Null: the cluster has no replicated database.</summary>
+    public WorldDatabase? Database { get; }
 
     public TimeSpan Now { get; private set; }
 
@@ -143,6 +148,7 @@ internal sealed class World
         foreach (var log in _logs) log.Heal();
         FenceFailsUntil = TimeSpan.Zero;
         _isHealed = true;
+        Database?.Heal();
         foreach (var host in _hosts) host.Heal();
     }
 
@@ -191,7 +197,9 @@ internal sealed class World
     /// <summary>Begins a generation. T6: a node whose daemon started after a newer generation had begun must not ignore that generation.</summary>
     public WorldLog Begin(WorldHost owner, Generation generation, Func<ClusterState, ClusterState> first)
     {
-        var log = new WorldLog(this, owner.Log, owner, generation, first(owner.Log.State));
+        var before = Database is not null && LosesMajority ? owner.StateOnDisk : owner.Log.State;
+        var log = new WorldLog(this, owner.Log, owner, generation, Rules.FirstState(before, first(before)));
+        if (LosesMajority) Database?.Rows.Recover(owner.Log.State, log.State);
         Say($"{owner.Id} begins generation {generation}");
         if (Log != owner.Log && owner.StartedAt > Log.OpenedAt && !owner.IsConfirmed)
             Fail($"{owner.Id} began after {Log.Generation}, and goes on alone with what was before that");
@@ -229,6 +237,7 @@ internal sealed class World
         Network.Deliver();
         for (var i = 0; i < _logs.Count; i++) _logs[i].Advance();
         foreach (var host in _hosts) host.Advance();
+        Database?.Advance();
         _overlaps.Check(_hosts);
         if (_checkedEntries == Log.Count) return;
         _checkedEntries = Log.Count;

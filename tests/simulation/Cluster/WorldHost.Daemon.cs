@@ -118,6 +118,7 @@ internal sealed partial class WorldHost
         _disk.Forget();
         _fences.Clear();
         Machine.EndInProcess();
+        EndDatabaseWork();
         if (Log.Leader == Id) Log.LoseLeader();
     }
 

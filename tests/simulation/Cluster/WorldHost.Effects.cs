@@ -36,11 +36,10 @@ internal sealed partial class WorldHost
 
     void INodeEffects.Applied(LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events)
     {
+        if (_core is not null) FollowDatabase(_core.State);
     }
 
-    void INodeEffects.Restored(LogIndex from, ClusterState state)
-    {
-    }
+    void INodeEffects.Restored(LogIndex from, ClusterState state) => FollowDatabase(state, isAnotherHistory: true);
 
     void INodeEffects.Answer(long commandId, CommandOutcome outcome, LogIndex index, string text, RefusalCode? refusal) => LastAnswer = (outcome, index, text);
 
@@ -69,16 +68,22 @@ internal sealed partial class WorldHost
         if (request.Kind == ActionKind.Start) CheckStart(request);
         if (_core?.State.Definition?.Groups.FirstOrDefault(g => g.Members.Contains(request.Resource.Id)) is { } group) CheckGroupOrder(request, group);
         if (request is { Kind: ActionKind.Start or ActionKind.Monitor, Resource.IsExclusive: true } && _world.Rules.Reconciler.StartsUnderLease) CheckOrder(request);
-        Machine.Begin(request, Life);
+        if (request.Resource is PostgresDefinition) BeginRoleAction(request);
+        else Machine.Begin(request, Life);
     }
 
-    void IReconcilerEffects.Kill(long actionId) => Machine.Kill(actionId, Life);
+    void IReconcilerEffects.Kill(long actionId)
+    {
+        Machine.Kill(actionId, Life);
+        KillRoleAction(actionId);
+    }
 
-    /// <summary>Members start in order and stop in reverse. Exceptions: members that have ended by themselves, and addresses and crontabs, which are released at once.</summary>
+    /// <summary>Members start in order and stop in reverse. Exceptions: members that have ended by themselves, and addresses and crontabs, which are released at once.
+    /// An address starts while its database is promoted.</summary>
     private void CheckGroupOrder(ActionRequest request, GroupDefinition group)
     {
         var (id, here) = (request.Resource.Id, Machine.Present.Values.Select(r => r.Id).ToHashSet());
-        if (request.Kind == ActionKind.Start && group.Before(id).Where(m => m.Kind != ResourceKind.Cron && !here.Contains(m) && !Machine.HasVanished(m)).Take(1).ToArray() is [var missing])
+        if (request.Kind == ActionKind.Start && group.Before(id).Where(m => m.Kind is not (ResourceKind.Cron or ResourceKind.Postgres) && !here.Contains(m) && !Machine.HasVanished(m)).Take(1).ToArray() is [var missing])
             _world.Fail($"{Id} starts {id} of {group.Name}, and {missing} does not run");
         if (request.Kind == ActionKind.Stop && !id.Kind.IsAlwaysExclusive() && group.Members.Where(m => group.IsBefore(id, m) && here.Contains(m)).Take(1).ToArray() is [var later])
             _world.Fail($"{Id} stops {id} of {group.Name}, and {later} still runs");

@@ -52,6 +52,7 @@ internal sealed partial class WorldHost
         _promises = PromiseTable.Empty;
         (_compactedAt, Applied, OnDisk, _markedLevel) = (0, 0, 0, 0);
         _spool++;
+        ForgetCopy();
         Log = _world.FirstLog;
         Key = _world.NewestKey;
         _restartAt = _world.Now + RestartDelay();

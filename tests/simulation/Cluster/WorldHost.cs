@@ -146,6 +146,7 @@ internal sealed partial class WorldHost : INodeEffects
         Original.End();
         _boot++;
         Machine.LosePower();
+        _world.Database?.Of(Id).Stop();
         _guard.LosePower();
         _runTable = RunTable.Empty;
         _leaseEnd = null;
@@ -164,6 +165,7 @@ internal sealed partial class WorldHost : INodeEffects
         _promises = PromiseTable.Empty;
         _markedLevel = 0;
         _spool++;
+        ForgetCopy();
         _world.Say($"{Id} spool wiped");
     }
 
@@ -288,6 +290,7 @@ internal sealed partial class WorldHost : INodeEffects
         WatchGuard();
         EndFences();
         if (_core is null) return;
+        DriveDatabase();
         ReadSamples();
         if (_core is null || Clock < _core.NextWake) return;
         _core.Tick(Clock);

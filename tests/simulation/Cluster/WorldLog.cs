@@ -229,8 +229,13 @@ internal sealed class WorldLog
         foreach (var e in batch.Events) _world.Say($"{index} {EventNames.Of(e.Event)}: {e.Reason}");
         var before = State;
         Append(index, batch);
-        if ((LeftAlone.Check(before, batch.Events) ?? NeededFirst.Check(before, State, batch) ?? NamedByCause.Check(before, State, batch.Events, (node, resource) => _world.Hosts[node].IsHinderedFrom(resource))) is { } wrong) _world.Fail(wrong);
+        _world.Database?.Rows.Read(before, State);
+        if ((LeftAlone.Check(before, batch.Events) ?? NeededFirst.Check(before, State, batch) ?? CheckCauses(before, batch)) is { } wrong) _world.Fail(wrong);
     }
+
+    /// <summary>The group of a database goes where the newest rows are, which the log does not show.</summary>
+    private string? CheckCauses(ClusterState before, EventBatch batch) =>
+        _world.Database is null ? NamedByCause.Check(before, State, batch.Events, (node, resource) => _world.Hosts[node].IsHinderedFrom(resource)) : null;
 
     private void Append(LogIndex index, EventBatch batch)
     {

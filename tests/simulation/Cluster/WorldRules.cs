@@ -22,6 +22,12 @@ internal sealed record WorldRules
     /// <summary>Returns the state of a node that has read a snapshot, from its state before and the state in the log. Only broken variants change the latter.</summary>
     public Func<ClusterState, ClusterState, ClusterState> Snapshot { get; init; } = (_, restored) => restored;
 
+    /// <summary>Returns the first state of a generation, from the state before and the one that the node has made. Only broken variants change the latter.</summary>
+    public Func<ClusterState, ClusterState, ClusterState> FirstState { get; init; } = (_, first) => first;
+
+    /// <summary>Rule 9 of a replicated database. Off: every timeline counts, whoever has begun it.</summary>
+    public bool ChecksOrigin { get; init; } = true;
+
     /// <summary>O16. Off: the resources of a killed or frozen daemon keep running.</summary>
     public bool HasGuard { get; init; } = true;
 

@@ -1,0 +1,30 @@
+using Drcm.Simulation.Broken;
+using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Events;
+
+namespace Drcm.Simulation.Cluster.Postgres;
+
+/// <summary>Clusters that follow an earlier version of one rule of docs/internals/postgres.md. Each of these has lost rows on real hosts.</summary>
+internal static class OldDatabaseRules
+{
+    /// <summary>Without rule 9, the timeline of a standby that somebody has promoted wins the next takeover.</summary>
+    public static WorldRules AnyTimelineCounts { get; } = WorldRules.All with { ChecksOrigin = false };
+
+    /// <summary>Without the doubt of rule 8, a node that continues alone keeps an S that the other node has given up.</summary>
+    public static WorldRules AloneWithoutDoubt { get; } = WorldRules.All with
+    {
+        FirstState = (before, first) => first.Pair is { IsSolo: true } ? first with { Databases = before.Databases } : first,
+    };
+
+    /// <summary>A recovery keeps S of an old log, and the leader accepts no loss for it.</summary>
+    public static WorldRules RecoveryKeepsSuccessors { get; } = WorldRules.All with
+    {
+        FirstState = (before, first) => first.Pair is null ? first with { Databases = before.Databases } : first,
+        Decisions = DecisionRules.All with
+        {
+            Decide = (state, command) => Decider.Decide(state, command) is var decided && command is Observe && decided.Events.Any(e => e.Event is DatabaseLossAccepted)
+                ? Decider.Decide(state with { Recovery = null }, command)
+                : decided,
+        },
+    };
+}

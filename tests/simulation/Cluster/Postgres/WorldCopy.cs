@@ -1,0 +1,86 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Databases;
+
+namespace Drcm.Simulation.Cluster.Postgres;
+
+/// <summary>The copy of a node during one run of its daemon: takes the newest order and reports, as <c>OwnCopy</c> and <c>CopyDriver</c> do.</summary>
+internal sealed class WorldCopy(World world, WorldDatabase database, WorldData data)
+{
+    /// <summary>Only a problem that lasts this long is reported.</summary>
+    private static readonly TimeSpan ProblemPatience = TimeSpan.FromSeconds(5);
+
+    private readonly WorldCopyWork _work = new(world, database, data);
+    private TimeSpan _streamedAt = world.Now;
+    private TimeSpan _fineAt = world.Now;
+    private DatabaseState? _record;
+
+    /// <summary>Null: nobody has looked yet.</summary>
+    public CopyReport? Report { get; private set; }
+
+    /// <summary>Why the copy does not do what the log orders; empty: no problem has lasted.</summary>
+    public string Problem { get; private set; } = "";
+
+    /// <summary>The log has another history, so the next order is carried out even if it looks like the last one.</summary>
+    public bool IsAnotherHistory { get; set; }
+
+    /// <summary>The node has started the role of the primary as a resource, and has not stopped it.</summary>
+    public bool HasRole { get; set; } = true;
+
+    public bool IsPrimary => _record is { IsTakenOver: false } record && Report is { Role: CopyRole.Primary } report && record.Last.Node == data.Host.Id && report.Used == record.Last.At;
+
+    public bool IsHandingOver => _record is { Move: not null } record && record.Last.Node == data.Host.Id;
+
+    public void Follow(DatabaseState? record, bool isMaintained) => (_record, _work.IsMaintained) = (record, isMaintained);
+
+    /// <summary>cm.cfg no longer lists the node. Its data count as those of others from now on.</summary>
+    public void Leave()
+    {
+        if (_record is null) return;
+        data.Stop();
+        (data.HasSettings, data.Memory) = (false, data.NewCopy());
+    }
+
+    /// <returns>True: the report or the problem has changed.</returns>
+    public bool Advance()
+    {
+        if (!world.Random.Chance(data.IsSlow ? 0.01 : 0.3)) return false;
+        if (_record is not null && !_work.IsPromoting) Take(CopyOrders.Of(_record, data.Host.Id, Look()));
+        var problem = _work.Step();
+        if (problem.Length == 0) _fineAt = world.Now;
+        var before = (Report, Problem);
+        (Report, Problem) = (Look(), world.Now - _fineAt < ProblemPatience ? "" : problem);
+        return (Report, Problem) != before;
+    }
+
+    private void Take(CopyOrder order)
+    {
+        var isSame = !IsAnotherHistory && _work.Order?.Entry == order.Entry && _work.Order.GetType() == order.GetType();
+        var isUndone = _work.IsDone && order is StateMachine.Databases.Follow or FallSilent && data.Server.Role != CopyRole.Standby;
+        IsAnotherHistory = false;
+        if (!isSame || isUndone) _work.Begin(order);
+    }
+
+    private CopyReport Look()
+    {
+        var server = data.Server;
+        if (data.IsRunning && server.End > data.Memory.Known) data.Memory = data.Memory with { Known = server.End };
+        if (data.IsStreaming) _streamedAt = world.Now;
+        var memory = data.Memory;
+        var end = _work.Silent ?? (data.IsRunning ? server.End : memory.Known);
+        var list = server.Role == CopyRole.Primary && _work is { IsDone: true, Order: Serve serve } ? serve.List : null;
+        return new CopyReport(DatabaseCluster.Id.Nickname, memory.Name, _work.IsPromoting ? CopyRole.Promoting : server.Role, memory.Follows(_work.Order?.Loss) || memory.IsStray ? end : default)
+        {
+            Entry = _work.Order?.Entry ?? LogIndex.None,
+            Used = memory.Used,
+            IsSilent = _work.Silent is not null && server.Role != CopyRole.Primary,
+            IsStray = memory.IsStray,
+            Receipt = data.IsStreaming ? WalReceipt.Streaming
+                : _work.IsReturning || world.Now - _streamedAt >= world.InForce.Timing.DeadAfter ? WalReceipt.Lost
+                : WalReceipt.Waiting,
+            IsInForce = list is not null,
+            InForceSince = list is null ? 0 : server.InForceSince,
+            Flushed = list is null ? [] : [.. list.Copies.Where(c => server.ConfirmedBy(c) >= server.InForceSince)],
+            Copied = _work.IsReturning ? 0 : null,
+        };
+    }
+}

@@ -1,0 +1,187 @@
+using Drcm.StateMachine.Databases;
+
+namespace Drcm.Simulation.Cluster.Postgres;
+
+/// <summary>Carries out one order at a time, as <c>CopyWork</c> of the daemon does. Each step returns why the order is not done; empty: nothing hinders it.</summary>
+internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldData data)
+{
+    private const string Unreachable = "the primary cannot be reached";
+    private const string Held = "PostgreSQL is left as it is until the maintenance ends";
+
+    private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(1);
+
+    private readonly WorldOrigin _origin = new(world, data, database.Timelines);
+    private bool _mayBePrimary;
+    private bool _hasRunByHand;
+
+    /// <summary>drcmd has stopped the server itself, so it may start it in maintenance.</summary>
+    private bool _mayStart;
+    private bool _hasEndedReceiver;
+    private TimeSpan _pausedUntil;
+
+    /// <summary>Null: the log has ordered nothing yet.</summary>
+    public CopyOrder? Order { get; private set; }
+
+    public bool IsMaintained { get; set; }
+
+    public bool IsDone { get; private set; }
+
+    /// <summary>The end of the WAL that answers the takeover.</summary>
+    public WalEnd? Silent { get; private set; }
+
+    /// <summary>The copy has to be rewound or replaced.</summary>
+    public bool IsReturning { get; private set; }
+
+    /// <summary>A promotion is not cancelled.</summary>
+    public bool IsPromoting { get; private set; }
+
+    private bool RefusesStart => IsMaintained && !_mayStart && !data.IsRunning;
+
+    public void Begin(CopyOrder order)
+    {
+        (Order, IsDone, Silent, IsReturning, _hasEndedReceiver) = (order, false, null, false, false);
+        if (order is Follow) _pausedUntil = TimeSpan.Zero;
+        if (!data.IsRunning) _origin.IsCompared = false;
+    }
+
+    public string Step() => IsDone ? "" : Order switch
+    {
+        Follow order => Follow(order),
+        FallSilent order => FallSilent(order),
+        Promote order => Promote(order),
+        Serve order => Serve(order),
+        HandOver order => HandOver(order),
+        _ => "",
+    };
+
+    private string Follow(Follow order)
+    {
+        var primary = database.Of(order.Primary);
+        if (_hasEndedReceiver && data.Server.Role != CopyRole.Standby) Begin(order);
+        if (RefusesStart) return Held;
+        if (!data.HasSettings && !data.Reaches(primary)) return Unreachable;
+        if (!data.HasSettings && !data.WasStandby) return Replace(order, primary);
+        if (!_hasEndedReceiver) return ReachSilence(order);
+        if (_origin.WhyNotCompared(primary, IsMaintained) is { } why) return why;
+        if (IsGivenUp(order)) return Replace(order, primary);
+        if (Lineage.Contains(order.History, data.Server.End)) return Stream(order, primary);
+        return _hasRunByHand || !order.History.Any(p => p.From.Timeline == data.Server.End.Timeline) ? Replace(order, primary) : Rewind(order, primary);
+    }
+
+    private string Rewind(Follow order, WorldData primary)
+    {
+        IsReturning = true;
+        if (IsMaintained) return Held;
+        if (!data.Reaches(primary)) return Unreachable;
+        if (primary.Server.Role != CopyRole.Primary || primary.Server.End.Timeline <= data.Server.End.Timeline) return "";
+        data.Stop();
+        data.Server.Rewind(primary.Server);
+        data.Memory = data.Memory with { Known = default };
+        world.Say($"{data.Host.Id} its copy is rewound to {data.Server.End}");
+        return Stream(order, primary);
+    }
+
+    private string Replace(Follow order, WorldData primary)
+    {
+        IsReturning = true;
+        if (IsMaintained) return Held;
+        if (!data.Reaches(primary) || primary.Server.Role != CopyRole.Primary) return Unreachable;
+        // A base backup takes longer than the other steps.
+        if (!world.Random.Chance(0.1)) return "";
+        data.Stop();
+        data.Server.Replace(primary.Server);
+        data.Memory = data.NewCopy();
+        world.Say($"{data.Host.Id} its copy is replaced by {data.Memory.Name} at {data.Server.End}");
+        return Stream(order, primary);
+    }
+
+    private string Stream(Follow order, WorldData primary)
+    {
+        data.Memory = data.Memory.Following(order.Loss);
+        if (!data.IsRunning) data.Start();
+        data.Connect(primary);
+        (_hasRunByHand, _mayStart, IsReturning, IsDone) = (false, false, false, true);
+        return "";
+    }
+
+    private string FallSilent(FallSilent order)
+    {
+        if (RefusesStart) return Held;
+        if (!data.HasSettings) return "the copy is not complete yet; it needs a primary";
+        if (world.Now < _pausedUntil) return "";
+        if (ReachSilence(order) is { Length: > 0 } why) return why;
+        if (IsGivenUp(order)) return "this copy counts for nothing; it needs a primary to copy from";
+        (Silent, IsDone) = (data.Server.End, true);
+        return "";
+    }
+
+    /// <summary>A primary stops at once. Then the server runs as a standby that receives nothing.</summary>
+    private string ReachSilence(CopyOrder order)
+    {
+        if (data.Server.Role == CopyRole.Promoting) return "PostgreSQL is being promoted";
+        if (_origin.HasRunByHand && !_mayBePrimary)
+        {
+            if (IsMaintained) return Held;
+            _hasRunByHand = true;
+        }
+        if (_mayBePrimary || _origin.HasRunByHand || data.Server.Role == CopyRole.Primary) StopAtOnce();
+        _mayBePrimary = false;
+        if (RefusesStart) return Held;
+        if (!data.IsRunning)
+        {
+            _origin.CheckStopped(order);
+            data.Start();
+        }
+        data.Disconnect();
+        (_mayStart, _hasEndedReceiver) = (false, true);
+        _origin.CheckSilent(order);
+        if (data.Server.End < data.Memory.Known && !data.Memory.IsStray)
+        {
+            data.Memory = data.NewCopy();
+            world.Say($"{data.Host.Id} its copy was restored, and is {data.Memory.Name} now");
+        }
+        return "";
+    }
+
+    private string Promote(Promote order)
+    {
+        if (IsPromoting)
+        {
+            if (data.Server.Role == CopyRole.Promoting) return "";
+            if (data.Server.Role == CopyRole.Primary) (data.HasSignal, _hasRunByHand) = (true, false);
+            (IsPromoting, IsDone) = (false, true);
+            return "";
+        }
+        if ((data.Server.Role != CopyRole.Standby || _origin.HasRunByHand) && ReachSilence(order) is { Length: > 0 } why) return why;
+        if (order.History[^1].Copy != data.Memory.Name) return "";
+        (_mayBePrimary, IsPromoting) = (true, true);
+        data.Memory = data.Memory.Following(order.Loss) with { Used = order.Entry };
+        data.BeginPromotion(order);
+        return "";
+    }
+
+    private string Serve(Serve order)
+    {
+        if (data.Server.Role != CopyRole.Primary) return "PostgreSQL is no primary";
+        (_mayBePrimary, _pausedUntil, data.HasSignal) = (false, TimeSpan.Zero, true);
+        data.Server.Use(order.List);
+        IsDone = data.Server.Enforces(order.List);
+        return "";
+    }
+
+    private string HandOver(HandOver order)
+    {
+        if (data.Server.Role != CopyRole.Primary || data.Server.ConfirmedBy(order.To) < data.Server.Wal.Length) return "";
+        StopAtOnce();
+        (_mayBePrimary, _pausedUntil, IsDone) = (false, world.Now + HandOverPause, true);
+        return "";
+    }
+
+    private bool IsGivenUp(CopyOrder order) => !data.Memory.Follows(order.Loss) && !(data.Memory.IsStray && data.Memory.Name == order.Chosen);
+
+    private void StopAtOnce()
+    {
+        _mayStart |= data.IsRunning;
+        data.Stop();
+    }
+}

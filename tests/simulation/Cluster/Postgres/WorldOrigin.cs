@@ -1,0 +1,49 @@
+using Drcm.Simulation.Databases;
+using Drcm.StateMachine.Databases;
+
+namespace Drcm.Simulation.Cluster.Postgres;
+
+/// <summary>Rule 9, as <c>CopyOrigin</c> of the daemon checks it: whether the data belong to the history of the log.</summary>
+internal sealed class WorldOrigin(World world, WorldData data, Timelines timelines)
+{
+    public bool HasRunByHand => world.Rules.ChecksOrigin && data.HasSettings && !data.HasSignal;
+
+    /// <summary>The history was compared with that of the primary since daemon and server have started.</summary>
+    public bool IsCompared { get; set; }
+
+    private int Parent => timelines.ForksOf(data.Server.Wal) is [.., var fork] ? fork.Timeline : 0;
+
+    /// <summary>Before the server starts as a standby, which hides that it was a primary.</summary>
+    public void CheckStopped(CopyOrder order)
+    {
+        if (!data.HasSettings || (!HasRunByHand && (data.WasStandby || order.IsInDoubt))) return;
+        if (!Lineage.HasPromoted(order.History, data.Memory.Name, data.Memory.Used, data.Server.End.Timeline, Parent)) SetAside("has run as a primary without an order");
+    }
+
+    public void CheckSilent(CopyOrder order)
+    {
+        if (!order.IsInDoubt && !Lineage.Explains(order.History, data.Server.End.Timeline, Parent)) SetAside("is on a timeline that no promotion has begun");
+    }
+
+    /// <returns>Why the copy may not follow yet; null: it may.</returns>
+    public string? WhyNotCompared(WorldData primary, bool isMaintained)
+    {
+        if (IsCompared || !world.Rules.ChecksOrigin) return null;
+        if (!data.Reaches(primary)) return "the primary cannot be reached";
+        var (own, other) = (timelines.ForksOf(data.Server.Wal), timelines.ForksOf(primary.Server.Wal));
+        if (!data.Memory.IsStray && !other.AsSpan().StartsWith(own))
+        {
+            if (primary.Server.Role != CopyRole.Primary || isMaintained || own.AsSpan().StartsWith(other)) return "the primary does not have the history of this copy";
+            SetAside("has another history than the primary");
+        }
+        IsCompared = true;
+        return null;
+    }
+
+    private void SetAside(string why)
+    {
+        if (data.Memory.IsStray || !world.Rules.ChecksOrigin) return;
+        data.Memory = data.NewCopy() with { IsStray = true };
+        world.Say($"{data.Host.Id} its copy {why}, and is {data.Memory.Name} now");
+    }
+}
