@@ -147,14 +147,16 @@ internal sealed partial class WorldHost
         if (_core is null || _world.Now < _behindUntil || !ReadBase()) return;
         if (Applied == Log.Count || _disk.IsFull(_world.Now)) return;
         if (Applied >= OnDisk && !Log.IsConnected(this)) return;
-        if (Log.Count - Applied >= LagForSnapshot && _world.SnapshotRandom.Below(100) < _world.Snapshots)
+        // Which rows a recovery loses depends on the exact end of the host's own log.
+        var readable = _world is { Database: not null, LosesMajority: true } && !Log.IsConnected(this) ? Math.Min(OnDisk, Log.Count) : Log.Count;
+        if (readable - Applied >= LagForSnapshot && _world.SnapshotRandom.Below(100) < _world.Snapshots)
         {
             var newest = Applied;
-            while (newest < Log.Count && Log.IsTold(Id, newest)) newest++;
+            while (newest < readable && Log.IsTold(Id, newest)) newest++;
             if (newest - Applied >= LagForSnapshot) Restore(newest - _world.SnapshotRandom.Below(LagForSnapshot));
         }
         var most = 1 + _world.Random.Below(8);
-        for (var i = 0; i < most && Applied < Math.Min(Log.Count, ReadMax) && _core is not null; i++)
+        for (var i = 0; i < most && Applied < Math.Min(readable, ReadMax) && _core is not null; i++)
         {
             if (_world.Percent() < 20 || !Log.IsTold(Id, Applied)) return;
             var (index, batch) = Log[Applied++];
