@@ -42,7 +42,8 @@ public sealed class WalArchiveTests : IDisposable
         File.Delete(_archive["down"]);
         await ArchiveAllAsync(trio);
         Assert.All(left.Append("00000003.history"), name => Assert.True(File.Exists(_archive[name]), $"{name} is not archived"));
-        Assert.True(bytes.AsSpan().SequenceEqual(File.ReadAllBytes(_archive[left[1]])), "the standby's segment differs");
+        var archived = await File.ReadAllBytesAsync(_archive[left[1]], Test);
+        Assert.True(bytes.AsSpan().SequenceEqual(archived), "the standby's segment differs");
         Assert.Equal((0, ""), (trio[B].Report!.Archive!.GapBefore, trio[B].ArchiveProblem));
     }
 
