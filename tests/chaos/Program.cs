@@ -8,7 +8,7 @@ const string usage = """
     Usage: Drcm.Chaos [--minutes M] [--hosts 3|5] [--seed N] [--fast] [--json] [--break NAME]
            Drcm.Chaos two-nodes [--only PART]... [--fast] [--write FILE]
            Drcm.Chaos database [--moves N] [--mount-seconds S]
-           Drcm.Chaos postgres [--minutes M] [--seed N]
+           Drcm.Chaos postgres [--minutes M] [--seed N] [--only KIND]...
 
     Real daemons on hosts in network namespaces, random faults on them, and an observer who looks at every host each 5 ms. Needs root.
 

@@ -5,7 +5,7 @@ internal static class CopiedDatabase
 {
     public const string Data = "/var/copied/data";
 
-    private const string AsOwner = $"setpriv --reuid={PostgresProgram.Account} --regid={PostgresProgram.Account} --init-groups";
+    public const string AsOwner = $"setpriv --reuid={PostgresProgram.Account} --regid={PostgresProgram.Account} --init-groups";
 
     /// <summary>Prints what the processes of PostgreSQL do, and the end of its logs.</summary>
     public const string Look = """

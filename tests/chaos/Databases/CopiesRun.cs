@@ -10,17 +10,14 @@ namespace Drcm.Chaos.Databases;
 /// the time. Needs what <see cref="TestNetwork"/> and <see cref="PostgresProgram"/> need.</summary>
 public sealed class CopiesRun : IAsyncDisposable
 {
-    private const string Database = "shop";
-
-    /// <summary>Room for a copy, its successor and WAL, and small enough to be filled.</summary>
-    private const int SpoolMiB = 1024;
+    internal const string Database = "shop";
 
     /// <summary>What a node with a standby has in its section.</summary>
     private const string Backup = "node_backup_groups = node1:shop";
 
     private const int HttpPort = 53898;
 
-    private static readonly IPAddress Address = TestNetwork.FloatingAddress(1);
+    internal static readonly IPAddress Address = TestNetwork.FloatingAddress(1);
 
     private readonly ClusterOfHosts _cluster;
     private readonly RowWriter _writer;
@@ -30,7 +27,7 @@ public sealed class CopiesRun : IAsyncDisposable
     private CopiesRun(ClusterOfHosts cluster)
     {
         _cluster = cluster;
-        _writer = new RowWriter(cluster.Network, Address, first: 1, step: cluster.Daemons.Length + 1);
+        _writer = new RowWriter(cluster.Network, Address);
     }
 
     /// <param name="cuts">How often the power of the primary is cut.</param>
@@ -43,73 +40,32 @@ public sealed class CopiesRun : IAsyncDisposable
         return await run.RunOnAsync(cuts, moves, cancellationToken);
     }
 
-    /// <summary>Random faults, one after the other. After each, all copies have to return.</summary>
-    /// <param name="progress">Receives a line for each fault.</param>
-    /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the logs.</exception>
-    public static async Task<CopiesReport> RunAsync(TimeSpan time, Random random, Action<string> progress, CancellationToken cancellationToken)
-    {
-        await using var cluster = await StartAsync(cancellationToken, SpoolMiB, mayEnd: true);
-        await using var run = new CopiesRun(cluster);
-        return await run.RunOnAsync(time, random, progress, cancellationToken);
-    }
-
     /// <summary>The primary continues alone until its host is lost for good. Then an operator lets the older copy continue, and the lost host returns
     /// after all.</summary>
     /// <returns>Rows that were acknowledged before the primary was alone, and that are missing.</returns>
     /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the logs.</exception>
     public static async Task<IReadOnlyList<int>> GiveUpAsync(CancellationToken cancellationToken)
     {
-        await using var cluster = await StartAsync(cancellationToken, lastNode: "witness = 1");
+        await using var cluster = await StartAsync(Configuration("available", "witness = 1"), CopiedDatabase.Site, cancellationToken);
         await using var run = new CopiesRun(cluster);
         return await run.GiveUpOnAsync(cancellationToken);
     }
 
     public ValueTask DisposeAsync() => _writer.DisposeAsync();
 
+    internal static Task<ClusterOfHosts> StartAsync(CancellationToken cancellationToken) =>
+        StartAsync(Configuration("available"), CopiedDatabase.Site, cancellationToken);
+
     internal static async Task<ClusterOfHosts> StartAsync(
-        CancellationToken cancellationToken, int spoolMiB = 0, string lastNode = Backup, bool mayEnd = false)
+        string configuration, string site, CancellationToken cancellationToken, int spoolMiB = 0, bool mayEnd = false)
     {
-        var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story, Configuration("available", lastNode), _ => { }, cancellationToken, site: CopiedDatabase.Site, spoolMiB: spoolMiB, mayEnd: mayEnd);
+        var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, configuration, _ => { }, cancellationToken, site: site, spoolMiB: spoolMiB, mayEnd: mayEnd);
         return await cluster.ReadyAsync(async () =>
         {
             await cluster.UntilAllAsync("all nodes are up", s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == StateMachine.Cluster.NodeStatus.Up), cancellationToken);
             var begun = await cluster.DaemonOf("node1").Control.InitPostgresAsync(Database, cancellationToken);
             if (begun.Outcome != CommandOutcome.Committed) throw new InvalidOperationException(string.Join('\n', begun.Lines));
         });
-    }
-
-    private async Task<CopiesReport> RunOnAsync(TimeSpan time, Random random, Action<string> progress, CancellationToken cancellationToken)
-    {
-        var faults = new CopyFaults(_cluster, Database, sync => Configuration(sync, Backup));
-        var hosts = _cluster.Daemons.Select(d => d.Host).ToArray();
-        // Each clings to its host, so a row that a former primary acknowledges is noticed, because its successor lacks it.
-        var clinging = hosts.Select((h, i) => new RowWriter(_cluster.Network, h.Address, i + 2, hosts.Length + 1)).ToArray();
-        try
-        {
-            await UntilAsync("the first row", () => Task.FromResult(_writer.Newest is not null), cancellationToken);
-            var begun = _cluster.Network.Now;
-            while (_cluster.Network.Now - begun < time)
-            {
-                await UntilAsync("all copies are back", () => AreAllBackAsync(faults, cancellationToken), cancellationToken);
-                var (fault, daemon) = (CopyFaults.All[random.Next(CopyFaults.All.Length)], _cluster.Daemons[random.Next(hosts.Length)]);
-                var (newest, since) = (_writer.Newest!, _cluster.Network.Now);
-                await faults.InjectAsync(fault, daemon, cancellationToken);
-                await Task.Delay(TimeSpan.FromSeconds(1 + (4 * random.NextDouble())), cancellationToken);
-                await faults.HealAsync(daemon, cancellationToken);
-                await UntilAsync($"the next row after {fault} on {daemon.Name}", () => IsWrittenToAsync(faults, cancellationToken), cancellationToken);
-                progress($"{since.TotalSeconds,5:0} s  {fault,-18} {daemon.Name}{(newest.Host == daemon.Name ? " (primary)" : "")}, now {_writer.Newest!.Host}");
-            }
-            await UntilAsync("all copies are back", () => AreAllBackAsync(faults, cancellationToken), cancellationToken);
-            foreach (var writer in clinging.Prepend(_writer)) await writer.EndAsync();
-            var there = await _writer.ReadAsync(cancellationToken);
-            int[] acknowledged = [.. clinging.Prepend(_writer).SelectMany(w => w.Written).Select(r => r.Number)];
-            return new CopiesReport([], [], acknowledged.Length, [.. acknowledged.Where(n => !there.Contains(n))]);
-        }
-        finally
-        {
-            foreach (var writer in clinging) await writer.DisposeAsync();
-        }
     }
 
     private async Task<IReadOnlyList<int>> GiveUpOnAsync(CancellationToken cancellationToken)
@@ -148,20 +104,6 @@ public sealed class CopiesRun : IAsyncDisposable
 
     private static async Task<DatabaseLine?> LineOfAsync(HostDaemon daemon, CancellationToken cancellationToken) =>
         (await ClusterOfHosts.TryStatusAsync(daemon, cancellationToken))?.Databases.SingleOrDefault();
-
-    /// <summary>With <c>sync=always</c>, commits may wait for a standby whose daemon has to be started again.</summary>
-    private async Task<bool> IsWrittenToAsync(CopyFaults faults, CancellationToken cancellationToken)
-    {
-        await faults.KeepRunningAsync(cancellationToken);
-        return _writer.Newest!.At > _cluster.Network.Now - TimeSpan.FromSeconds(1);
-    }
-
-    private async Task<bool> AreAllBackAsync(CopyFaults faults, CancellationToken cancellationToken)
-    {
-        await faults.KeepRunningAsync(cancellationToken);
-        var status = await Operator.AttendAsync(_cluster.Daemons[0], cancellationToken);
-        return status?.Databases is [{ Primary: not null } line] && line.Successors.Length == _cluster.Daemons.Length - 1;
-    }
 
     private async Task<CopiesReport> RunOnAsync(int cuts, int moves, CancellationToken cancellationToken)
     {
@@ -226,17 +168,17 @@ public sealed class CopiesRun : IAsyncDisposable
     }
 
     private Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken) =>
-        Wait.UntilAsync(what, _ => condition(), cancellationToken, () => TellAsync(cancellationToken));
+        Wait.UntilAsync(what, _ => condition(), cancellationToken, () => TellAsync(_cluster, cancellationToken));
 
-    private async Task<string> TellAsync(CancellationToken cancellationToken)
+    internal static async Task<string> TellAsync(ClusterOfHosts cluster, CancellationToken cancellationToken)
     {
-        var text = await _cluster.TellAsync("", cancellationToken);
-        foreach (var daemon in _cluster.Daemons.Where(d => d.Host.IsOn))
+        var text = await cluster.TellAsync("", cancellationToken);
+        foreach (var daemon in cluster.Daemons.Where(d => d.Host.IsOn))
             text += $"== PostgreSQL on {daemon.Name}\n{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
         return text;
     }
 
-    private static string Configuration(string sync, string lastNode) => $"""
+    internal static string Configuration(string sync, string lastNode = Backup) => $"""
         [CM_SERVER]
         http_port = {HttpPort}
         keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}

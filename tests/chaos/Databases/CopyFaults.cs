@@ -19,6 +19,8 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
     /// <summary>The names of all faults.</summary>
     public static ImmutableArray<string> All { get; } = ["power", "cable", "frozen host", "frozen PostgreSQL", "killed PostgreSQL", "killed daemon", "full disk", "move", "sync"];
 
+    public string Slot => $"postgres:{database}@node1";
+
     public Task InjectAsync(string fault, HostDaemon daemon, CancellationToken cancellationToken) => fault switch
     {
         "power" => daemon.PowerOffAsync(cancellationToken),
@@ -65,7 +67,7 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
         var control = cluster.Daemons[0].Control;
         var line = (await control.StatusAsync(cancellationToken)).Databases.Single();
         await control.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: $"postgres:{database}@node1", Node: line.Successors[0]), cancellationToken);
+            new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: Slot, Node: line.Successors[0]), cancellationToken);
     }
 
     private async Task ConfigureAsync(CancellationToken cancellationToken)
