@@ -18,9 +18,8 @@ internal static class Administrator
 
     /// <summary>By pg_basebackup, or as a snapshot of the disk has it.</summary>
     private const string Backup = """
-        rm -rf "$PGDATA.part"
+        trap 'rm -rf "$PGDATA.part"; signal CONT' EXIT
         if [ "$1" = snapshot ]; then
-            trap 'signal CONT' EXIT
             signal STOP
             cp -a "$PGDATA" "$PGDATA.part"
             signal CONT

@@ -7,8 +7,8 @@ namespace Drcm.Chaos.Databases;
 /// have to return.</summary>
 internal sealed class FaultsRun : IAsyncDisposable
 {
-    /// <summary>Room for a copy, its successor, a backup and WAL, and small enough to be filled.</summary>
-    private const int SpoolMiB = 1024;
+    /// <summary>Room for a copy, its successor, two backups and their WAL, and small enough to be filled.</summary>
+    private const int SpoolMiB = 2048;
 
     /// <summary>The longest hang: twice the default of <c>hang_timeout</c>.</summary>
     private const int HangSeconds = 14;
