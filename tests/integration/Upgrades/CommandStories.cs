@@ -87,7 +87,12 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         {
             var run = await _cluster.RunAsync(1, [.. words.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. words.EndsWith(' ') ? [file] : Array.Empty<string>()], Test, drcm);
             var isKnown = since <= level;
-            if (run.Exit != (isKnown ? exit : 2) || !(isKnown || run.Errors.Contains(remedy, StringComparison.Ordinal))) wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Output}\n{run.Errors}");
+            // This command applies its own rules to the state, so it refuses that of a later level.
+            if (isKnown && drcmd == TestPrograms.Daemon && words.StartsWith("simulate", StringComparison.Ordinal))
+            {
+                if (run.Exit != 1 || !run.Errors.Contains("; use drcm ", StringComparison.Ordinal)) wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Errors}");
+            }
+            else if (run.Exit != (isKnown ? exit : 2) || !(isKnown || run.Errors.Contains(remedy, StringComparison.Ordinal))) wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Output}\n{run.Errors}");
         }
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
     }

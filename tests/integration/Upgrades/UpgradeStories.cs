@@ -54,9 +54,9 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         await AtHomeAsync();
     }
 
-    /// <summary>Both releases have the same feature level, so a node can go back after the last upgrade.</summary>
+    /// <summary>A node can go back until the last one is upgraded.</summary>
     [Fact]
-    public async Task Upgrade_FromTheThirdRelease_EitherReleaseLeadsTheOtherAndANodeCanGoBack()
+    public async Task Upgrade_FromTheThirdRelease_EitherReleaseLeadsTheOtherUntilNewFeaturesCome()
     {
         var old = await releases.DaemonAsync(EarlierReleases.Third);
         await LeadInTurnAsync(old);
@@ -64,7 +64,10 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         foreach (var node in All.Where(n => n != Upgraded)) await ReplaceAsync(node, program: null);
         foreach (var node in All) await _cluster.UntilAsync(node, "all features are there", s => s.Cluster.FeatureLevel == FeatureLevel.Newest, Test);
 
-        await ReplaceAsync(Upgraded, old);
+        Assert.Equal(0, await _cluster.TerminateAsync(Upgraded, Test));
+        Start(Upgraded, old);
+        Assert.NotEqual(0, await _cluster.ExitAsync(Upgraded, Test));
+        Assert.Contains("install the release that the other nodes run", _cluster.SaidBy(Upgraded), StringComparison.Ordinal);
     }
 
     /// <summary>Starts a cluster of the old release, and lets each release lead the other. In the end, only <see cref="Upgraded"/> has this release.</summary>
