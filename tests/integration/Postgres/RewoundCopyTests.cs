@@ -78,6 +78,9 @@ public sealed class RewoundCopyTests
     {
         await DivergeAsync(trio);
         await trio[Primary].Database.AskAsync(TakeAllSlots);
+        // The first checkpoint flushes all WAL. On a busy host, the whole rewind could fit between it and the next write.
+        await trio[Primary].Database.AskAsync("checkpoint");
+        await trio[Primary].Database.AskAsync(Write);
         trio.Boot(Former);
         var files = trio[Former].Database.Files;
         return (await WriteUntilAsync(trio, r => CopyName.HasSlot(r.Copy) && !File.Exists(files.BackupLabel))).Copy;
