@@ -99,7 +99,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     public async Task SecureAsync(int needed = 1)
     {
         var standbys = new List<string>();
-        // A report says nothing of the stream while a busy server is late with its answer.
+        // While a busy server is late with its answer, its report does not show the stream.
         foreach (var node in Names.Where(n => n != State.Last.Node)) standbys.Add((await UntilAsync(node, r => r.Receipt == WalReceipt.Streaming)).Copy);
         State = State with { List = SyncList.Of(standbys, needed), ListAt = Next() };
         await UntilAsync(State.Last.Node, r => r.Entry == State.ListAt && r.IsInForce && r.Flushed.Length == State.List.Copies.Count);

@@ -25,7 +25,7 @@ internal sealed record WorldRules
     /// <summary>Returns the first state of a generation, from the state before and the one that the node has made. Only broken variants change the latter.</summary>
     public Func<ClusterState, ClusterState, ClusterState> FirstState { get; init; } = (_, first) => first;
 
-    /// <summary>Rule 9 of a replicated database. Off: every timeline counts, whoever has begun it.</summary>
+    /// <summary>Rule 9 of a replicated database. Off: a timeline also counts if somebody has begun it by hand.</summary>
     public bool ChecksOrigin { get; init; } = true;
 
     /// <summary>O16. Off: the resources of a killed or frozen daemon keep running.</summary>

@@ -2,7 +2,7 @@ using Drcm.StateMachine.Databases;
 
 namespace Drcm.Simulation.Databases;
 
-/// <summary>A PostgreSQL server with its WAL, without drcmd. It knows nothing of the log.</summary>
+/// <summary>A PostgreSQL server with its WAL, without drcmd. It does not read the log.</summary>
 internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
 {
     private readonly Dictionary<string, int> _confirmed = new(StringComparer.Ordinal);
@@ -80,7 +80,7 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     /// <summary>A connection of the copy has broken, and this primary still counts it.</summary>
     public void KeepConnection(string copy) => _confirmed[Former(copy)] = ConfirmedBy(copy);
 
-    /// <summary>What is not flushed is lost.</summary>
+    /// <summary>WAL that is not flushed is lost.</summary>
     public void Stop()
     {
         (Role, Tail, _old, InForceSince) = (CopyRole.Down, "", SyncList.Nobody, 0);
