@@ -18,6 +18,7 @@ internal sealed class CopyDriver : IAsyncDisposable
 
     private readonly CopySite _site;
     private readonly LocalSession _workSession;
+    private readonly WorkState _state;
     private readonly CopyWork _work;
     private readonly CopyCare _care;
     private readonly ServerWatch _watch;
@@ -40,7 +41,8 @@ internal sealed class CopyDriver : IAsyncDisposable
         _watch = new ServerWatch(site);
         _server = new DatabaseServer(site.Files);
         _care = new CopyCare(site, _hold);
-        _work = new CopyWork(site, _workSession, _hold, _care) { Progressed = () => Progressed?.Invoke() };
+        _state = new WorkState(() => Progressed?.Invoke());
+        _work = new CopyWork(site, _workSession, _hold, _care, _state);
     }
 
     /// <summary>Called when the next report will tell something new.</summary>
@@ -56,7 +58,7 @@ internal sealed class CopyDriver : IAsyncDisposable
 
     /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
     public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
-        : WalRoom.WhyFull(_site.Files) ?? (_failure.Length > 0 ? _failure : _work.Trouble);
+        : WalRoom.WhyFull(_site.Files) ?? (_failure.Length > 0 ? _failure : _state.Trouble);
 
     /// <summary>Why backups are at risk; empty: nothing is known, or this is no primary.</summary>
     public string ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : "";
@@ -75,7 +77,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
-    public double Copied => _work.Copied;
+    public double Copied => _state.Copied;
 
     /// <summary>Replaces the order before. The same order again changes nothing.</summary>
     public void Take(CopyOrder order)
@@ -108,7 +110,7 @@ internal sealed class CopyDriver : IAsyncDisposable
         // round, a promotion could look like a stopped primary.
         var before = _site.Memory.Memory;
         // The name comes after the progress: what is said of a former copy must not count for its successor, nor the reverse.
-        var progress = _work.Progress;
+        var progress = _state.Progress;
         var copy = _site.Memory.Memory.Name;
         var answer = await _watch.LookAsync(_server.Running is { } server && server.IsOwn(_site.Files) ? server : null, progress, cancellationToken);
         var look = answer?.Look;
@@ -136,7 +138,7 @@ internal sealed class CopyDriver : IAsyncDisposable
             Archive = _care.Archive.Mark,
             Replayed = look?.Replayed ?? 0,
             DelayMs = look is { IsPrimary: false } ? DelayOf(look) : null,
-            Copied = progress.IsReturning ? (int)(100 * _work.Copied) : null,
+            Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
         };
     }
 

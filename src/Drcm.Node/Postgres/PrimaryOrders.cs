@@ -1,0 +1,75 @@
+using System.Diagnostics;
+using Drcm.StateMachine.Databases;
+
+namespace Drcm.Node.Postgres;
+
+/// <summary>Carries out the orders for a primary: to become one, to serve, and to hand over.</summary>
+internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare care, OwnServer own, WorkState state)
+{
+    /// <summary>Enough for the next primary to start.</summary>
+    private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>After a promotion has failed, the other copies answer first.</summary>
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(2);
+
+    private readonly FormerServer _former = new(site);
+
+    /// <summary>Is not cancelled, because PostgreSQL does not stop a promotion either.</summary>
+    public async Task PromoteAsync(Promote order)
+    {
+        if (site.Memory.Memory.Used == order.Entry) return;
+        if (own.Server.Running is not { IsPrimary: false } || own.Origin.HasRunByHand) _ = await own.ReachSilenceAsync(order, CancellationToken.None);
+        if (order.History is [.., var promoted] && promoted.Copy != site.Memory.Memory.Name) return;
+        own.MayBePrimary = true;
+        state.Progress = state.Progress with { IsPromoting = true };
+        var log = new ServerLog(site.Files);
+        try
+        {
+            site.Memory.Use(order.Entry);
+            site.Memory.Follow(order.Loss);
+            var session = await local.GetAsync(CancellationToken.None);
+            await care.Archive.PromoteAsync(order, session, () => new StandbyPromotion(own.Server, own.Settings, own.Limits).RunAsync(session, order.List, CancellationToken.None));
+            if (order.History is [.., var last] && own.Origin.HasBegunEarly(last.From)) await own.StopAtOnceAsync();
+            own.HasRunByHand = false;
+        }
+        catch (DatabaseException e)
+        {
+            state.Trouble = state.FailedPromotion = $"its promotion has failed: {log.Reason() ?? e.Message}";
+            site.Notice($"{site.Database}: {state.FailedPromotion}");
+            state.Pause = (Stopwatch.GetTimestamp(), FailurePause);
+            throw;
+        }
+        finally
+        {
+            state.Progress = state.Progress with { IsPromoting = false };
+        }
+    }
+
+    public async Task HandOverAsync(HandOver order, CancellationToken cancellationToken)
+    {
+        await new PrimaryHandover(await local.GetAsync(cancellationToken), own.Running.Id, order.To).PrepareAsync(cancellationToken);
+        // The takeover begins meanwhile.
+        state.Progress = state.Progress with { IsHandedOver = true };
+        await own.StopAtOnceAsync();
+        care.Archive.NoteStop();
+        own.MayBePrimary = false;
+        state.Pause = (Stopwatch.GetTimestamp(), HandOverPause);
+    }
+
+    public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
+    {
+        if (!own.Running.IsPrimary) throw new DatabaseException(state.FailedPromotion.Length > 0 ? state.FailedPromotion : "PostgreSQL is no primary");
+        (own.MayBePrimary, state.Pause, state.FailedPromotion, state.Trouble) = (false, null, "", "");
+        // A daemon that was killed during the promotion has not put the file back.
+        if (own.Origin.HasRunByHand) own.Server.StartsAsStandby();
+        var session = await local.GetAsync(cancellationToken);
+        await care.LetNodesInAsync(session, cancellationToken);
+        var since = await new ListProof(site.Files, own.Settings)
+            .EnforceAsync(own.Running, session, order.List, cancellationToken);
+        _former.Forget();
+        state.Progress = state.Progress with { List = order.List, InForceSince = since };
+        // Before the first checkpoint of a new primary, others cannot be rewound.
+        var look = await CopyLook.TakeAsync(session, null, cancellationToken);
+        if (look.Known.Timeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
+    }
+}

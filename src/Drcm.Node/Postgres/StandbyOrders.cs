@@ -1,0 +1,115 @@
+using System.Diagnostics;
+using Drcm.StateMachine.Databases;
+
+namespace Drcm.Node.Postgres;
+
+/// <summary>Carries out the orders for a standby: to follow a primary, and to fall silent.</summary>
+internal sealed class StandbyOrders(CopySite site, LocalSession local, MaintenanceHold hold, OwnServer own, WorkState state, DataRemoval removal)
+{
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly FormerServer _former = new(site);
+
+    public async Task FollowAsync(Follow order, CancellationToken cancellationToken)
+    {
+        var primary = site.Addresses(order.Primary);
+        var way = Return();
+        if (own.Server.Running is null) hold.RefuseStart();
+        if (way.IsDamaged || (way.IsNew && IsGivenUp(order)))
+        {
+            state.Progress = state.Progress with { IsReturning = true };
+            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+        }
+        else if (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken))
+        {
+            if (site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+            state.Progress = state.Progress with { IsReturning = true };
+            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+        }
+        else if (own.Rewound.IsSet)
+        {
+            state.Progress = state.Progress with { IsReturning = true };
+            // Its first start was interrupted. The WAL that it needs may be in the history of no later promotion.
+            await (own.Rewound.IsFor(order.Entry) ? own.StopAtOnceAsync() : way.ReplaceAsync(primary, IsGivenUp(order), cancellationToken));
+        }
+        else if (!way.IsNew)
+        {
+            var end = await own.ReachSilenceAsync(order, cancellationToken);
+            await CompareAsync(order, end, cancellationToken);
+            if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
+            {
+                state.Progress = state.Progress with { IsReturning = true };
+                await (IsGivenUp(order) || own.HasRunByHand
+                    ? way.ReplaceAsync(primary, isKept: true, cancellationToken)
+                    : way.RunAsync(primary, order.History, end, cancellationToken));
+            }
+        }
+        site.Memory.Follow(order.Loss);
+        own.HasRunByHand = false;
+        if (own.Server.Running is null) await new StandbyStream(site, own.Settings).StartAsync(primary, own.Server, cancellationToken);
+        hold.MayStart = false;
+        own.Rewound.Remove();
+        await StreamAsync(order, cancellationToken);
+        _former.Forget();
+        state.Trouble = "";
+        await removal.RunAsync(way.Complete, cancellationToken);
+    }
+
+    /// <summary>The server stays silent until the primary has answered.</summary>
+    private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
+    {
+        var server = own.Running;
+        while (await own.Origin.WhyNotComparedAsync(site.Addresses(order.Primary), end, cancellationToken) is { } why)
+        {
+            state.Trouble = $"the primary cannot be reached: {why}";
+            await Task.Delay(CompareInterval, cancellationToken);
+            if (own.Running != server) throw new DatabaseException(state.Trouble);
+        }
+    }
+
+    private CopyReturn Return() => new(site, own.Server, hold, part => state.Copied = part) { Removal = removal.Ended };
+
+    /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
+    private bool IsGivenUp(CopyOrder order) => site.Memory.Memory is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);
+
+    /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have changed.</summary>
+    public async Task StreamAsync(Follow order, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var primary = site.Addresses(order.Primary);
+            var stream = new StandbyStream(site, own.Settings);
+            if (site.LacksSlot) state.Progress = state.Progress with { Followed = null };
+            if (state.Progress.Followed != primary)
+            {
+                await stream.ConnectAsync(primary, local, cancellationToken);
+                state.Progress = state.Progress with { Followed = primary, IsReturning = false };
+            }
+            if (await stream.ReachAsync(primary, local, text => state.Trouble = text, cancellationToken)) break;
+            site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
+            state.Progress = state.Progress with { Followed = null, IsReturning = true };
+            await Return().ReplaceAsync(primary, isKept: false, cancellationToken);
+            await stream.StartAsync(primary, own.Server, cancellationToken);
+        }
+    }
+
+    public async Task FallSilentAsync(FallSilent order, CancellationToken cancellationToken)
+    {
+        if (own.Server.Running is null) hold.RefuseStart();
+        if (Return() is { IsForeign: true } && site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+        if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true })
+            throw new DatabaseException("the copy is not complete yet; it needs a primary");
+        // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
+        // This copy is asked for only if that one fails.
+        // The entry that begins the takeover repeats the order, and must not end the pause.
+        if (state.Pause is { } pause && pause.Time - Stopwatch.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest) await Task.Delay(rest, cancellationToken);
+        var end = await own.ReachSilenceAsync(order, cancellationToken);
+        if (IsGivenUp(order))
+        {
+            throw new DatabaseException(site.Memory.Memory.IsStray
+                ? "this copy has left the history of the database; it needs a primary to copy from"
+                : "an operator has given up the rows of this copy; it needs a primary to copy from");
+        }
+        state.Progress = state.Progress with { Silent = end };
+    }
+}
