@@ -40,7 +40,7 @@ internal sealed record CopySite(
     /// <summary>Commits wait for more than one standby, so each needs a slot (<see cref="CopySlots"/>).</summary>
     public Func<bool> HasSlots { get; init; } = () => false;
 
-    /// <summary>The copy has to connect anew, through a slot.</summary>
+    /// <summary>The copy has to reconnect, through a slot.</summary>
     public bool LacksSlot => HasSlots() && !CopyName.HasSlot(Memory.Memory.Name);
 
     private void Tell(OwnFolder folder)

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Takeovers;
 
-/// <summary>An operator gives up rows that only lost copies have, so that another copy can continue (rule 7).</summary>
+/// <summary>An operator accepts the loss of rows that only lost copies have, so that another copy can continue (rule 7).</summary>
 internal static class AcceptedLoss
 {
     /// <summary>Decides about the wish of an operator.</summary>
@@ -29,7 +29,7 @@ internal static class AcceptedLoss
         if (!view.Up.All(n => view.Of(n) is { Role: CopyRole.Standby }) || Best(view) is not { Report.IsStray: false } best) return null;
         return new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, database.Last.At, best.Node, best.Report.Copy),
-            $"an operator recovered the cluster without {database.Last.Node}, which gives up the rows of {database.FullName} that only {database.Last.Node} has: {best.Node} continues with its copy");
+            $"an operator recovered the cluster without {database.Last.Node}, so the rows of {database.FullName} that only {database.Last.Node} has are lost: {best.Node} continues with its copy");
     }
 
     private static string Lacks(DatabaseState database, DatabaseView view, NodeId node)
