@@ -50,7 +50,8 @@ internal static class Handovers
     {
         if (topology.Unit.Databases is not [var first, ..] || plan.State.Databases.GetValueOrDefault(first.Nickname) is not { } database || database.Seat != slot.Owner) return false;
         if (cause.Code is not (CauseCode.Shutdown or CauseCode.Inactive or CauseCode.Witness or CauseCode.Unlisted or CauseCode.Retired)) return false;
-        // The slots of a new configuration do not run yet.
+        // The slots of a new configuration do not run yet. They begin where the primary is, if that node may still have it.
+        if (slot.IsRetired && placement.Board.Primaries.WhyLeave(topology) is null) return false;
         var running = slot.IsRetired ? new Running(topology.Unit, topology.Unit.Members, slot.Owner!.Value) : Running.With(plan.State, topology, slot);
         if (placement.Refuge(running) is { } target) return Order(plan, placement.Board, topology.Unit, cause with { Target = target }, Words.List(running.Names));
         if (cause.Code == CauseCode.Shutdown && database.Successors == database.List) return false;
