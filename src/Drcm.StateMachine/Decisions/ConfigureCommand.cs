@@ -46,6 +46,7 @@ internal static class ConfigureCommand
         return (isMoving ? WhyNotMove(current, definition, editedOn) : DefinitionChanges.WhyNotWhileRunning(current, definition, state.Level))
             ?? MaintenanceCommands.WhyNotUnlisted(state, Topology.Of(definition))
             ?? WhyNotEndDatabase(state, current, definition)
+            ?? WhyNotOrphanDatabase(state, Topology.Of(definition))
             ?? WhyNotUnmount(state, Topology.Of(current), Topology.Of(definition))
             ?? Originals.WhyNotUnlisted(state, definition);
     }
@@ -62,6 +63,11 @@ internal static class ConfigureCommand
          where next.Id == row.Id || next.Identity == row.Identity
          select $"the row '{next.Id.Nickname}, {next.Cluster}' would stop {row.Id}, which runs as '{row.Id.Nickname}, {row.Cluster}' on {state.Databases[row.Id.Nickname].Last.Node}; "
              + "correct it, or first apply a file without that row, then add the new one and run drcm postgres init").FirstOrDefault();
+
+    /// <summary>A row that no node lists would stop all servers, and their copies would count for nothing afterwards.</summary>
+    private static string? WhyNotOrphanDatabase(ClusterState state, Topology to) => state.Databases.Values
+        .Where(d => new ResourceId(ResourceKind.Postgres, d.Name) is var id && to.Resources.ContainsKey(id) && !to.SlotsOf(id).Any())
+        .Select(d => $"no node is the home of {d.FullName}, which runs on {d.Last.Node}; correct the keys of its [CM_NODE], or remove its row to end it").FirstOrDefault();
 
     /// <summary>A file system is not unmounted below a resource that stays, unless the file says that this resource does without it.</summary>
     private static string? WhyNotUnmount(ClusterState state, Topology from, Topology to)
