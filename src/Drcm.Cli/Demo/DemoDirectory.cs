@@ -74,7 +74,9 @@ internal sealed class DemoDirectory(string path)
     {
         try
         {
+#pragma warning disable RS0030 // A folder of a demonstration.
             Directory.Delete(Path, recursive: true);
+#pragma warning restore RS0030
         }
         catch (DirectoryNotFoundException)
         {
@@ -96,7 +98,9 @@ internal sealed class DemoDirectory(string path)
                 var named = $"{path}/{NamespaceFile}";
                 if (File.Exists(named) && File.ReadAllText(named) != OwnNamespace()) continue;
                 DemoProcesses.KillAll(path, node: null);
+#pragma warning disable RS0030 // A folder of a demonstration.
                 Directory.Delete(path, recursive: true);
+#pragma warning restore RS0030
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {

@@ -88,7 +88,9 @@ public sealed partial class ClusterLog
         if (Directory.Exists(directory))
         {
             // This directory is left from an attempt that failed or was interrupted. It never counted.
+#pragma warning disable RS0030 // A log of this node in its spool.
             Directory.Delete(directory, recursive: true);
+#pragma warning restore RS0030
         }
 
         LogDirectory.Prepare(_options.Directory, beginning.Generation.Directory);

@@ -98,7 +98,9 @@ public sealed partial class ClusterLog
         var aside = Path.Combine(Path.GetFullPath(_options.Directory), AsideDirectory);
         if (Directory.Exists(aside))
         {
+#pragma warning disable RS0030 // A log of this node in its spool.
             Directory.Delete(aside, recursive: true);
+#pragma warning restore RS0030
         }
 
         Directory.Move(RaftDirectory, aside);
