@@ -29,6 +29,11 @@ internal sealed record MountEntry(string Id, string Device, string Point, string
         return mounts.LastOrDefault(m => m.Point == point);
     }
 
+    /// <summary>The mount points at and below a directory.</summary>
+    /// <param name="directory">Without symbolic links.</param>
+    public static IEnumerable<string> Within(string directory) =>
+        All().Select(m => m.Point).Where(p => p == directory || p.StartsWith(directory + '/', StringComparison.Ordinal));
+
     public bool IsNetwork => Type is "nfs" or "nfs4" or "cifs" or "smb3";
 
     /// <summary>Whether an access to the file system may wait for another host or program.</summary>

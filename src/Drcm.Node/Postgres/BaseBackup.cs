@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Drcm.Node.Mounts;
 using Drcm.StateMachine.Control;
 
 namespace Drcm.Node.Postgres;
@@ -79,8 +80,17 @@ internal sealed partial class BaseBackup(CopySite site)
             throw new DatabaseException(
                 $"the primary has tablespaces in {places}, which drcm does not copy; move their tables to pg_default and drop them");
         }
-        if (WhyNoRoom(_files, long.Parse(size!, CultureInfo.InvariantCulture)) is { } why) throw new DatabaseException(why);
+        if ((WhyNotExchangeable(_files) ?? WhyNoRoom(_files, long.Parse(size!, CultureInfo.InvariantCulture))) is { } why) throw new DatabaseException(why);
     }
+
+    /// <summary>A mount would move with the former data, and cover the new ones at the next boot.</summary>
+    /// <returns>Null: the data directory can be exchanged.</returns>
+    public static string? WhyNotExchangeable(DatabaseFiles files) => MountEntry.Within(files.Data).FirstOrDefault() switch
+    {
+        null => null,
+        var point when point == files.Data => $"{point} is a mount point, so a new copy cannot replace it; mount the disk above it",
+        var point => $"{point} is a mount point, which a new copy would lose; mount the disk elsewhere, and put a link in its place",
+    };
 
     /// <summary>Why the disk has no room for a copy of that size, besides the present data; null: it has.</summary>
     public static string? WhyNoRoom(DatabaseFiles files, long bytes)

@@ -22,7 +22,7 @@ internal readonly record struct ControlFile(ulong System, int State)
         () =>
         {
             Span<byte> bytes = stackalloc byte[StatePlace + sizeof(int)];
-            using var file = File.OpenRead(Path.Combine(files.Data, "global/pg_control"));
+            using var file = files.Owner.Read(() => File.OpenRead(Path.Combine(files.Data, "global/pg_control")));
             file.ReadExactly(bytes);
             return new ControlFile(BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[StatePlace..]));
         },

@@ -44,17 +44,18 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     public static async Task<string> ReadSettingAsync(
         string programs, string settings, string name, CancellationToken cancellationToken, Account? reader = null)
     {
+        reader ??= FileOwner.Of(settings);
         ImmutableArray<string> words =
-            [.. As(reader ?? FileOwner.Of(settings)), Path.Combine(programs, "postgres"), "-C", name, "-D", Path.GetDirectoryName(settings)!];
+            [.. As(reader), Path.Combine(programs, "postgres"), "-C", name, "-D", Path.GetDirectoryName(settings)!];
         var result = await Runner.RunAsync(Call(words, ReadPatience), cancellationToken);
         // Warnings come first.
         if (result.Succeeded) return result.Output.TrimEnd().Split('\n')[^1];
         // A broken line elsewhere in the file must not keep a running server from being looked after.
-        return Scan(settings, name) ?? throw new DatabaseException($"{settings}: {result.Summary}");
+        return Scan(reader, settings, name) ?? throw new DatabaseException($"{settings}: {result.Summary}");
     }
 
     /// <summary>The last value in the file itself, or PostgreSQL's default; null: there is none.</summary>
-    private static string? Scan(string settings, string name) => BestEffort.Read(() => File.ReadAllLines(settings), [])
+    private static string? Scan(Account reader, string settings, string name) => reader.TextOf(settings).Split('\n')
         .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries)).Where(parts => parts.Length == 2 && parts[0] == name)
         .Select(parts => parts[1].Split('#')[0].Trim().Trim('\'')).LastOrDefault() ?? name switch
         {

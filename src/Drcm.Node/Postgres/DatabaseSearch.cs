@@ -15,6 +15,9 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
     /// <summary>Directories of Debian, of the packages of PostgreSQL for Red Hat, and of Red Hat.</summary>
     private static readonly string[] Places = ["/usr/lib/postgresql/{0}/bin", "/usr/pgsql-{0}/bin", "/usr/bin"];
 
+    /// <summary>PostgreSQL has a new one each year.</summary>
+    private const int VersionsMax = 50;
+
     /// <param name="cluster">As the row of cm.cfg has it.</param>
     /// <exception cref="DatabaseException">There is no such cluster, or this node cannot run it.</exception>
     public async Task<DatabaseFiles> FindAsync(string cluster, CancellationToken cancellationToken)
@@ -42,7 +45,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
 
     private static DatabaseFiles OfDirectory(string data, string settings, string log)
     {
-        var version = BestEffort.Read(() => File.ReadAllText(Path.Combine(data, "PG_VERSION")).Trim(), "");
+        var version = FileFacts.Of(Path.Combine(data, "PG_VERSION")) is null ? "" : FileOwner.Of(data).TextOf(Path.Combine(data, "PG_VERSION")).Trim();
         if (!int.TryParse(version, out var major))
         {
             throw new DatabaseException(version.Length > 0
@@ -58,12 +61,14 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         return new DatabaseFiles(FileFacts.RealPath(data), settings, ProgramsOf(major), major, FileOwner.Of(data), log);
     }
 
-    /// <summary>The version for a data directory that is still empty: the one in its path, as in the packages of PostgreSQL, or the one of
-    /// the distribution.</summary>
+    /// <summary>The version for a data directory that is still empty: the one in its path, as in the packages of PostgreSQL, or the newest
+    /// one that is installed.</summary>
     /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
     public static async Task<int> VersionForAsync(string directory, CancellationToken cancellationToken)
     {
         if (directory.Split('/').Select(p => int.TryParse(p, out var v) ? v : 0).FirstOrDefault(v => v >= OldestVersion) is > 0 and var named) return named;
+        var installed = Enumerable.Range(OldestVersion, VersionsMax).LastOrDefault(v => Places[..^1].Any(p => HasPrograms(p, v)));
+        if (installed > 0) return installed;
         // postgres (PostgreSQL) 15.18
         var words = (await DatabasePrograms.RunHereAsync(["postgres", "-V"], TimeSpan.FromSeconds(10), cancellationToken)).Split(' ', '.');
         return words.Select(w => int.TryParse(w, out var v) ? v : 0).FirstOrDefault(v => v > 0);
@@ -71,7 +76,8 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
 
     /// <exception cref="DatabaseException">That version is not installed.</exception>
     public static string ProgramsOf(int version) =>
-        Places.Select(p => string.Format(CultureInfo.InvariantCulture, p, version))
-            .FirstOrDefault(p => File.Exists(Path.Combine(p, "postgres")))
+        Places.Where(p => HasPrograms(p, version)).Select(p => string.Format(CultureInfo.InvariantCulture, p, version)).FirstOrDefault()
         ?? throw new DatabaseException($"the programs of PostgreSQL {version} are missing; install its server package");
+
+    private static bool HasPrograms(string place, int version) => File.Exists(Path.Combine(string.Format(CultureInfo.InvariantCulture, place, version), "postgres"));
 }

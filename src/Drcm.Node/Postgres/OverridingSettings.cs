@@ -10,9 +10,12 @@ internal static class OverridingSettings
     private const string Comment = "# drcm decides this: ";
 
     /// <summary>Left by a restore, and ignored by a primary. But drcm starts each server as a standby, which would stop at the target, or take WAL
-    /// from an archive in the middle of a takeover (rule 4).</summary>
+    /// from an archive in the middle of a takeover (rule 4), or clean up an archive that backups need.</summary>
     public static ImmutableArray<string> OfRestores { get; } =
-        ["recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid", "restore_command"];
+    [
+        "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid", "restore_command", "archive_cleanup_command",
+        "recovery_end_command",
+    ];
 
     public static ImmutableArray<string> Names { get; } =
     [

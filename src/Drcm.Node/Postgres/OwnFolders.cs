@@ -1,3 +1,4 @@
+using Drcm.Node.Mounts;
 using Drcm.Node.Scripts.Native;
 using Drcm.Node.Storage;
 
@@ -61,6 +62,7 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
 
     private void Delete(string path)
     {
+        if (MountEntry.Within(FileFacts.RealPath(path)).FirstOrDefault() is { } point) throw new IOException($"the disk at {point} is the site's");
         owner.Do(() =>
         {
             foreach (var entry in new DirectoryInfo(path).GetFileSystemInfos())

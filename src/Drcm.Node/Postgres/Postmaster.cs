@@ -23,7 +23,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <returns>Null: no server runs on this data.</returns>
     public static Postmaster? Of(DatabaseFiles files)
     {
-        var lines = BestEffort.Read(() => File.ReadAllLines(FileOf(files)), []);
+        var lines = files.Owner.TextOf(FileOf(files)).Split('\n');
         return lines.Length > SocketLine && int.TryParse(lines[0], out var id) && int.TryParse(lines[PortLine], out var port)
             && IsAtWork(id, files)
             ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary) { IsReady = lines.ElementAtOrDefault(StateLine)?.Trim() is "ready" or "standby" }
@@ -48,8 +48,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     /// <summary>Whether the postmaster has ended, but still has its number.</summary>
     public static bool IsUnreaped(DatabaseFiles files) =>
-        BestEffort.Read(() => File.ReadLines(FileOf(files)).FirstOrDefault(), null) is { } line
-        && int.TryParse(line, out var id) && ProcessStat.Of(id) is { IsAlive: false };
+        int.TryParse(files.Owner.TextOf(FileOf(files)).Split('\n')[0], out var id) && ProcessStat.Of(id) is { IsAlive: false };
 
     /// <summary>All processes of the server, also those whose postmaster has died.</summary>
     public static IEnumerable<int> Processes(DatabaseFiles files) =>

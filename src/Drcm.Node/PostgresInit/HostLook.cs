@@ -48,10 +48,7 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs)
             return $"its port is {files.Port}, and that of {needs.Node} is {needs.Port}; clients use one port, so set the same one in {files.Settings}";
         if (needs.Libraries.FirstOrDefault(l => !HasLibrary(files, l)) is { } library)
             return $"it lacks {library}, which {needs.Node} has in shared_preload_libraries; install the package that contains it";
-        if (host.IsStandby) return null;
-        if (BestEffort.Read(() => File.ReadAllLines("/proc/self/mounts"), []).Any(m => m.Split(' ') is [_, var place, ..] && place == files.Data))
-            return $"{files.Data} is a mount point, so a new copy cannot replace it; mount the disk above it";
-        return BaseBackup.WhyNoRoom(files, needs.Bytes);
+        return host.IsStandby ? null : BaseBackup.WhyNotExchangeable(files) ?? BaseBackup.WhyNoRoom(files, needs.Bytes);
     }
 
     /// <summary>PostgreSQL would refuse to start as a standby, after everything has been copied.</summary>

@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Membership;
 using Drcm.Integration.Tests.Scripts;
 using Drcm.Node.Postgres;
 using Xunit;
@@ -50,6 +51,21 @@ public sealed class OwnFoldersTests : IDisposable
         Folders.Remove(_ => true);
 
         Assert.True(Directory.Exists(own) && Directory.Exists(_directory["mine"]));
+    }
+
+    [Fact]
+    [Calm]
+    public async Task Remove_DiskIsMountedInside_LeavesItsFiles()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
+        var own = Folders.Make(_directory["main kept"]);
+        await using var disk = await SmallDisk.MountAsync(Path.Combine(own, "pg_wal"), 1, TestContext.Current.CancellationToken);
+        _directory.Write("main kept/pg_wal/segment", "");
+
+        Folders.Remove(_ => true);
+
+        Assert.True(File.Exists(_directory["main kept/pg_wal/segment"]));
+        Assert.StartsWith($"{own}/pg_wal is a mount point", BaseBackup.WhyNotExchangeable(new DatabaseFiles(own, "", "", 0, FileOwner.Of(own), "")), StringComparison.Ordinal);
     }
 
     [Fact]

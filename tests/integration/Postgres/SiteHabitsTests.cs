@@ -49,7 +49,7 @@ public sealed class SiteHabitsTests
     {
         await using var database = await TestDatabase.MakeAsync();
         var (files, real, wal) = (database.Files, database.Beside("disk/bob's data"), database.Beside("wal"));
-        await File.AppendAllTextAsync(files.Settings, "include_dir 'conf.d'\nrestore_command = 'sleep 0.3; exit 1'\n", Test);
+        await File.AppendAllTextAsync(files.Settings, "include_dir 'conf.d'\nrestore_command = 'sleep 0.3; exit 1'\narchive_cleanup_command = 'true'\n", Test);
         await File.AppendAllTextAsync(Path.Combine(files.Data, "postgresql.auto.conf"), "recovery_target_name = 'before'\nsynchronous_standby_names = 'barman'\n", Test);
         Directory.CreateDirectory(Path.Combine(files.Data, "conf.d"));
         await File.WriteAllTextAsync(Path.Combine(files.Data, "conf.d/site.conf"), "default_transaction_isolation = serializable\nstatement_timeout = 1\n", Test);
@@ -65,6 +65,7 @@ public sealed class SiteHabitsTests
         await ServeAsync(await new DatabaseSearch().FindAsync(files.Data, Test), database.Beside("copy"));
 
         Assert.Equal("1", await database.AskAsync("select i from t"));
+        Assert.Equal("", await database.AskAsync("show archive_cleanup_command"));
         Assert.Equal(wal, new FileInfo(files.Wal).LinkTarget);
         Assert.All(folders, folder => Assert.True(Directory.Exists(folder), $"{folder} is gone"));
     }
