@@ -97,6 +97,8 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.Replicator.LeaseMoved(leaseEnd);
     }
 
+    void INodeEffects.Discarded(ClusterDefinition definition) => _parts.Databases.Discard(definition.Resources.OfType<PostgresDefinition>());
+
     void INodeEffects.GiveOrder(GuardOrder order) => _parts.Guard.Give(order);
 
     void INodeEffects.Applied(LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events)

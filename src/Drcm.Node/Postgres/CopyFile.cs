@@ -14,6 +14,12 @@ internal sealed record CopyMemory(string Name, LogIndex Used, WalEnd Known, stri
     /// <summary>In the place of <see cref="Loss"/>.</summary>
     public const string Stray = "stray";
 
+    /// <summary>drcm has asked the server to become a primary, and has not put <c>standby.signal</c> back since.</summary>
+    public bool IsPromoting { get; init; }
+
+    /// <summary>Somebody has run the data as a primary, so rows that only this copy has may have been acknowledged.</summary>
+    public bool HasRunByHand { get; init; }
+
     /// <summary>The data belong to the history that counts since rows were given up.</summary>
     public bool Follows(Promotion? loss) => Name == loss?.Copy || (!IsStray && (loss is null || Loss == KeyOf(loss)));
 
@@ -28,6 +34,9 @@ internal sealed record CopyMemory(string Name, LogIndex Used, WalEnd Known, stri
 /// <param name="node">The names of its copies begin with it.</param>
 internal sealed class CopyFile(string path, NodeId node)
 {
+    private const string Promoting = "promoting";
+    private const string ByHand = "by-hand";
+
     private readonly Lock _lock = new();
     private CopyMemory? _memory;
 
@@ -51,7 +60,14 @@ internal sealed class CopyFile(string path, NodeId node)
 
     /// <summary>Stores that the copy has used the promotion.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void Use(LogIndex promotion) => Change(memory => memory with { Used = promotion });
+    public void Use(LogIndex promotion) => Change(memory => memory with { Used = promotion, IsPromoting = true });
+
+    /// <summary>The server would start as a standby again.</summary>
+    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    public void EndPromotion() => Change(memory => memory with { IsPromoting = false });
+
+    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    public void SetRunByHand(bool hasRun) => Change(memory => memory with { HasRunByHand = hasRun });
 
     /// <summary>Stores the end of a record that this copy has on its disk.</summary>
     /// <param name="copy">Name of the copy then.</param>
@@ -104,9 +120,10 @@ internal sealed class CopyFile(string path, NodeId node)
 
     private CopyMemory Store(CopyMemory memory)
     {
+        var marks = (memory.IsPromoting ? $" {Promoting}" : "") + (memory.HasRunByHand ? $" {ByHand}" : "");
         var text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{memory.Name} {memory.Used.Value} {memory.Known.Timeline} {memory.Known.Position} {memory.Loss}\n");
+            $"{memory.Name} {memory.Used.Value} {memory.Known.Timeline} {memory.Known.Position} {memory.Loss}{marks}\n");
         DurableFile.Replace(path, Encoding.UTF8.GetBytes(text));
         return _memory = memory;
     }
@@ -117,8 +134,8 @@ internal sealed class CopyFile(string path, NodeId node)
         return new CopyMemory($"{begin}{Guid.NewGuid():N}"[..(begin.Length + 8)], LogIndex.None, default);
     }
 
-    private CopyMemory Parse(string text) => text.TrimEnd('\n').Split(' ') is [var name, var used, var timeline, var position, var loss]
+    private CopyMemory Parse(string text) => text.TrimEnd('\n').Split(' ') is [var name, var used, var timeline, var position, var loss, .. var marks]
         && long.TryParse(used, out var entry) && int.TryParse(timeline, out var number) && long.TryParse(position, out var end)
-        ? new CopyMemory(name, new LogIndex(entry), new WalEnd(number, end), loss)
+        ? new CopyMemory(name, new LogIndex(entry), new WalEnd(number, end), loss) { IsPromoting = marks.Contains(Promoting), HasRunByHand = marks.Contains(ByHand) }
         : throw new IOException($"{path} is damaged; remove it, and the node gets a new copy of the data");
 }

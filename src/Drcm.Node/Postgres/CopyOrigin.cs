@@ -12,10 +12,14 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         from pg_control_system()
         """;
 
-    private bool _isCompared;
+    /// <summary>Since the start of the daemon and of the server, the data were compared with the primary, or copied from it.</summary>
+    public bool IsCompared { get; set; }
 
-    /// <summary>Somebody has run the data as a primary. Only drcm puts the file back, which each promotion removes.</summary>
-    public bool HasRunByHand => File.Exists(site.Files.OwnSettings) && !File.Exists(site.Files.StandbySignal) && !IsUnstarted;
+    /// <summary>The data have run as a primary. Only drcm puts the file back, which each promotion removes.</summary>
+    public bool LacksSignal => File.Exists(site.Files.OwnSettings) && !File.Exists(site.Files.StandbySignal) && !IsUnstarted;
+
+    /// <summary>That was not drcm's promotion.</summary>
+    public bool HasRunByHand => LacksSignal && !site.Memory.Memory.IsPromoting;
 
     private bool IsUnstarted => File.Exists(site.Files.BackupLabel) || new RewindMark(site.Files).IsSet;
 
@@ -47,7 +51,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
     {
         try
         {
-            if (!_isCompared) await CompareAsync(primary, end, cancellationToken);
+            if (!IsCompared) await CompareAsync(primary, end, cancellationToken);
             return null;
         }
         catch (DatabaseException e)
@@ -70,11 +74,8 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
                 throw new DatabaseException($"the server at {primary.Host} does not have the history of this copy");
             SetAside(isOfSame ? $"has another timeline {end.Timeline} than the primary" : "is another database than the primary");
         }
-        _isCompared = true;
+        IsCompared = true;
     }
-
-    /// <summary>Somebody else has stopped the server.</summary>
-    public void CompareAgain() => _isCompared = false;
 
     /// <summary>After a promotion: whether the replay has ended before the WAL that the copy had reported.</summary>
     /// <returns>True: the copy counts for nothing from now on.</returns>

@@ -34,7 +34,7 @@ internal sealed class CopyWork
             // A daemon that was killed during a planned move has left the server closed.
             DatabaseServer.LetClientsIn(server.Id);
         }
-        else _own.Origin.CompareAgain();
+        else _own.Origin.IsCompared = false;
         await new ForeignServer(_site, _own.Server, _hold).EndAsync(order, cancellationToken);
         await (order switch
         {

@@ -19,6 +19,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     private readonly List<Task> _ending = [];
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClusterState _state = ClusterState.Empty;
+    private bool _isDiscarded;
 
     /// <summary>Never completes, but is faulted by a mistake in the program.</summary>
     public Task Failed => _failed.Task;
@@ -37,6 +38,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     {
         lock (_lock)
         {
+            if (_isDiscarded) return;
             // Entries before the node's own introduction are history (O9): their promotions are over.
             if (state.Nodes.TryGetValue(self, out var node) ? node.Incarnation != incarnation : !_state.Nodes.ContainsKey(self)) return;
             if (ReferenceEquals(state.Definition, _state.Definition) && ReferenceEquals(state.Databases, _state.Databases)
@@ -56,6 +58,35 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
             foreach (var copy in _copies.Values) copy.BeginAnew();
         }
         Follow(state);
+    }
+
+    /// <summary>The cluster was recovered without this host: no server of drcm may serve clients here. The data stay. Returns at once.</summary>
+    public void Discard(IEnumerable<PostgresDefinition> rows)
+    {
+        lock (_lock)
+        {
+            _isDiscarded = true;
+            foreach (var row in rows)
+            {
+                _copies.Remove(row.Id, out var copy);
+                _ending.Add(Task.Run(() => EndAsync(row, copy)));
+            }
+        }
+    }
+
+    /// <param name="copy">Null: this daemon has given the server no order, but an earlier one may have.</param>
+    private static async Task EndAsync(PostgresDefinition row, OwnCopy? copy)
+    {
+        if (copy is not null) await copy.DisposeAsync();
+        try
+        {
+            var files = await new DatabaseSearch().FindAsync(row.Cluster, CancellationToken.None);
+            if (Postmaster.Of(files)?.IsOwn(files) == true) await new DatabaseServer(files).StopAtOnceAsync();
+        }
+        catch (DatabaseException)
+        {
+            // This host has no such database.
+        }
     }
 
     /// <summary>The server of the copy has changed: it is looked at now.</summary>

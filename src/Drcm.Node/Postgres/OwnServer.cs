@@ -15,13 +15,6 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
 
     public RewindMark Rewound { get; } = new(site.Files);
 
-    /// <summary>Set before a promotion, because the server may have become a primary although an answer is
-    /// missing.</summary>
-    public bool MayBePrimary { get; set; }
-
-    /// <summary>Somebody has run the data as a primary, so rows that only this copy has may have been acknowledged.</summary>
-    public bool HasRunByHand { get; set; }
-
     public Postmaster Running => Server.Running ?? throw new DatabaseException("PostgreSQL does not run");
 
     public async Task StopAtOnceAsync()
@@ -34,13 +27,13 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
     /// restart.</summary>
     public async Task<WalEnd> ReachSilenceAsync(CopyOrder order, CancellationToken cancellationToken)
     {
-        if (Origin.HasRunByHand && !MayBePrimary)
+        if (Origin.HasRunByHand)
         {
             hold.RefuseChange();
-            HasRunByHand = true;
+            site.Memory.SetRunByHand(true);
         }
-        if (MayBePrimary || Origin.HasRunByHand || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
-        MayBePrimary = false;
+        // The server may have become a primary although an answer is missing.
+        if (site.Memory.Memory.IsPromoting || Origin.LacksSignal || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
         if (Server.Running is null)
         {
             hold.RefuseStart();
@@ -49,6 +42,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
         }
         Settings.Write("", SyncList.Closed);
         if (Server.Running is null) await Server.StartAsync(cancellationToken);
+        site.Memory.EndPromotion();
         hold.MayStart = false;
         var end = await new StandbySilence(site.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
         Rewound.Remove();

@@ -18,9 +18,8 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
     public async Task PromoteAsync(Promote order)
     {
         if (site.Memory.Memory.Used == order.Entry) return;
-        if (own.Server.Running is not { IsPrimary: false } || own.Origin.HasRunByHand) _ = await own.ReachSilenceAsync(order, CancellationToken.None);
+        if (own.Server.Running is not { IsPrimary: false } || own.Origin.LacksSignal) _ = await own.ReachSilenceAsync(order, CancellationToken.None);
         if (order.History is [.., var promoted] && promoted.Copy != site.Memory.Memory.Name) return;
-        own.MayBePrimary = true;
         state.Progress = state.Progress with { IsPromoting = true };
         var log = new ServerLog(site.Files);
         try
@@ -30,7 +29,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
             var session = await local.GetAsync(CancellationToken.None);
             await care.Archive.PromoteAsync(order, session, () => new StandbyPromotion(own.Server, own.Settings, own.Limits).RunAsync(session, order.List, CancellationToken.None));
             if (order.History is [.., var last] && own.Origin.HasBegunEarly(last.From)) await own.StopAtOnceAsync();
-            own.HasRunByHand = false;
+            site.Memory.SetRunByHand(false);
         }
         catch (DatabaseException e)
         {
@@ -52,22 +51,22 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         state.Progress = state.Progress with { IsHandedOver = true };
         await own.StopAtOnceAsync();
         care.Archive.NoteStop();
-        own.MayBePrimary = false;
         state.Pause = (Stopwatch.GetTimestamp(), HandOverPause);
     }
 
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
     {
         if (!own.Running.IsPrimary) throw new DatabaseException(state.FailedPromotion.Length > 0 ? state.FailedPromotion : "PostgreSQL is no primary");
-        (own.MayBePrimary, state.Pause, state.FailedPromotion, state.Trouble) = (false, null, "", "");
+        (state.Pause, state.FailedPromotion, state.Trouble) = (null, "", "");
         // A daemon that was killed during the promotion has not put the file back.
-        if (own.Origin.HasRunByHand) own.Server.StartsAsStandby();
+        if (own.Origin.LacksSignal) own.Server.StartsAsStandby();
         var session = await local.GetAsync(cancellationToken);
         await care.LetNodesInAsync(session, cancellationToken);
         var since = await new ListProof(site.Files, own.Settings)
             .EnforceAsync(own.Running, session, order.List, cancellationToken);
         _former.Forget();
         state.Progress = state.Progress with { List = order.List, InForceSince = since };
+        site.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
         var look = await CopyLook.TakeAsync(session, null, cancellationToken);
         if (look.Known.Timeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);

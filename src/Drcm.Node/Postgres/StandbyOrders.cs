@@ -39,13 +39,14 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
             {
                 state.Progress = state.Progress with { IsReturning = true };
-                await (IsGivenUp(order) || own.HasRunByHand
+                await (IsGivenUp(order) || site.Memory.Memory.HasRunByHand
                     ? way.ReplaceAsync(primary, isKept: true, cancellationToken)
                     : way.RunAsync(primary, order.History, end, cancellationToken));
             }
         }
         site.Memory.Follow(order.Loss);
-        own.HasRunByHand = false;
+        site.Memory.SetRunByHand(false);
+        own.Origin.IsCompared |= state.Progress.IsReturning;
         if (own.Server.Running is null) await new StandbyStream(site, own.Settings).StartAsync(primary, own.Server, cancellationToken);
         hold.MayStart = false;
         own.Rewound.Remove();
@@ -88,7 +89,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             if (await stream.ReachAsync(primary, local, text => state.Trouble = text, cancellationToken)) break;
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
             state.Progress = state.Progress with { Followed = null, IsReturning = true };
-            await Return().ReplaceAsync(primary, isKept: false, cancellationToken);
+            await Return().ReplaceAsync(primary, isKept: !own.Origin.IsCompared, cancellationToken);
+            own.Origin.IsCompared = true;
             await stream.StartAsync(primary, own.Server, cancellationToken);
         }
     }
@@ -97,6 +99,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     {
         if (own.Server.Running is null) hold.RefuseStart();
         if (Return() is { IsForeign: true } && site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+        // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
+        if (Return().IsNew && site.Memory.Memory.Known != default) site.Memory.ReplaceRestored();
         if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true })
             throw new DatabaseException("the copy is not complete yet; it needs a primary");
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.

@@ -55,7 +55,7 @@ internal static class DatabaseRecords
         {
             Promotions = [.. database.Promotions.Add(promotion).TakeLast(DatabaseState.PromotionsMax)],
             IsLossAccepted = false,
-            Loss = database.IsLossAccepted && e.Copy != database.Last.Copy ? promotion : database.Loss,
+            Loss = database.IsLossAccepted && (e.Copy != database.Last.Copy || (state.Level >= FeatureLevel.Fourth && database.IsLaterPrimaryGivenUp)) ? promotion : database.Loss,
             TakeoverAt = LogIndex.None,
             List = e.List,
             ListAt = context.Index,

@@ -11,6 +11,10 @@ internal static class Pairs
     /// <summary>True if the configuration defines a pair.</summary>
     public static bool IsWanted(ClusterState state) => state.Definition is { IsPair: true };
 
+    /// <summary>An operator has given up the rows of the other node since this generation began. That node may have a generation with the same number,
+    /// which must not count if it returns.</summary>
+    public static bool HasNewLoss(ClusterState state) => state.Databases.Values.Any(d => d.IsLossAccepted && d.TakeoverAt > state.VotersAt);
+
     /// <summary>Floating addresses that the node owns, in their normal spelling.</summary>
     public static IEnumerable<string> AddressesHeldBy(ClusterState state, NodeId node) => state.Definition is not { } definition ? [] : definition.Resources.OfType<IpAddressDefinition>()
         .Where(r => state.Slots.Values.Any(s => s.Owner == node && s.Id.Resource == r.Id))

@@ -48,6 +48,7 @@ public static class FeatureTable
         new(FeatureLevel.Third, "copies of DRBD resources in the state"),
         new(FeatureLevel.Third, "a file system on drbd:RESOURCE", d => d.Resources.Any(r => r is FilesystemDefinition { Drbd: not null })),
         .. KindLayout.All.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
+        new(FeatureLevel.Fourth, "copies that are replaced when the last primary continues after an accepted loss"),
         .. Keys(KeyTable.Server, ClusterKeys.All, d => [d]),
         .. Keys(KeyTable.Node, NodeKeys.All, d => d.Nodes),
         .. Keys(KeyTable.Options, OptionKeys.All, d => d.Resources),

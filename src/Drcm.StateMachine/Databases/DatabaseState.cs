@@ -29,6 +29,9 @@ public sealed record DatabaseState(string Name)
     /// <summary>An operator has given up rows, and the takeover that follows may lose them.</summary>
     public bool IsLossAccepted { get; init; }
 
+    /// <summary>The last primary itself was chosen with that loss: the rows are those of a primary that this log does not know.</summary>
+    public bool IsLaterPrimaryGivenUp => IsLossAccepted && Successors.Copies.Contains(Last.Copy);
+
     /// <summary>The newest promotion that has lost rows on purpose; null: there was none. Copies with another history are replaced, because
     /// both histories can have the same timeline numbers (rule 7).</summary>
     public Promotion? Loss { get; init; }

@@ -45,6 +45,18 @@ internal static class ReplicatedDatabases
         }
     }
 
+    /// <summary>Rule 8: the recovered log may lack the promotion of a lost node. So rows are given up even if the last primary that it names is left.</summary>
+    public static void AfterRecovery(Plan plan, NodeId[] lost)
+    {
+        var definition = plan.State.Definition!;
+        foreach (var slot in Topology.Of(definition).Databases)
+        {
+            if (plan.State.Databases.GetValueOrDefault(slot.Id.Resource.Nickname) is { } database
+                && AcceptedLoss.BesideLastPrimary(database, [.. lost.Where(n => n == database.Last.Node || slot.Lists(definition, n))]) is { } accepted)
+                plan.Emit(accepted.Event, accepted.Reason);
+        }
+    }
+
     /// <summary>What a node knows about each database. One that an operator has stopped is left out.</summary>
     public static ImmutableArray<DatabaseOutlook> Look(ClusterState state, LeaderView view)
     {

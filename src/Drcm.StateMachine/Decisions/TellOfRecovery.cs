@@ -13,5 +13,6 @@ internal static class TellOfRecovery
         plan.Emit(
             new ClusterRecovered(recovery.Generation.Owner, [.. lost], Words.Clip(recovery.By)),
             $"{recovery.Generation.Owner} continues without {Words.List([.. lost])} in generation {recovery.Generation}, confirmed by {recovery.By}: their spools are refused from here on");
+        ReplicatedDatabases.AfterRecovery(plan, lost);
     }
 }

@@ -45,6 +45,9 @@ public interface INodeEffects : IReconcilerEffects
     /// <param name="promises">Content of the promise file from then on.</param>
     void TakeOver(PromiseTable promises);
 
+    /// <summary>The cluster was recovered without this host. Stop the servers of its databases, which need no lease, and give them no further order.</summary>
+    void Discarded(ClusterDefinition definition);
+
     /// <summary>The end of the lease has changed. Programs that outlive the daemon need it, because they may act only until then. Null: there is no lease.</summary>
     void LeaseMoved(TimeSpan? leaseEnd);
 

@@ -30,6 +30,7 @@ public partial class NodeCore
     private readonly Leaving _leaving;
     private NodeReport? _reported;
     private TimeSpan? _lastStep;
+    private bool _isDiscarded;
 
     public NodeCore(NodeCoreOptions options, TimeSpan now, INodeEffects effects)
         : this(options, now, effects, new LeaseCore(options, now))
@@ -130,13 +131,22 @@ public partial class NodeCore
         if (_pair.BeginSample(now) is { } sample) _effects.Sample(sample);
         _fencing.FencePeer(now, State, peer, isStaying: !_leaving.HasBegun && _trouble.What.Length == 0 && !_generations.IsBeginning);
         if (_pair.Source == LeaseSource.Pair && ObstacleAt(now) == SoloObstacle.None) GoAlone(_pair.HasWatched);
+        else if (_pair.Source == LeaseSource.Solo && HasNewLoss && !_generations.MustWait(now) && _lease.View is { TakesPart: true, Promises.IsFlushed: true })
+            _generations.Begin($"an operator has given up the rows of {peer}", (state, generation) => Pairs.Begin(state, generation));
     }
+
+    private protected virtual bool HasNewLoss => Pairs.HasNewLoss(State);
 
     private void GoAlone(bool hasWatched) => _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
 
     /// <summary>T5: the other node has the newer history. Exclusive resources are released first.</summary>
     private void GiveWay()
     {
+        if (_lease.View.Histories.IsDiscarded && !_isDiscarded)
+        {
+            _isDiscarded = true;
+            _effects.Discarded(State.Definition ?? _options.Definition);
+        }
         if (_lease.View.Histories.Newer is not { } newer || _generations.IsUnderWay) return;
         _held.EndInherited();
         if (!_reconciler.HoldsExclusive && !_reconciler.IsActing) _generations.TakeOver(newer);

@@ -18,7 +18,9 @@ internal static class AcceptedLoss
             return (null, $"{best.Node} has newer rows of {database.FullName} than {node}; name {best.Node}");
         return (new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, database.Last.At, node, view.Of(node)!.Copy),
-            $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: {node} continues with its copy, which {Lacks(database, view, node)}"), "");
+            database.IsInDoubt
+                ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged alone: {node} continues with its copy"
+                : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: {node} continues with its copy, which {Lacks(database, view, node)}"), "");
     }
 
     /// <summary>An operator who recovers the cluster without the last primary has given up its rows. The newest of the other copies continues.</summary>
@@ -30,6 +32,18 @@ internal static class AcceptedLoss
         return new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, database.Last.At, best.Node, best.Report.Copy),
             $"an operator recovered the cluster without {database.Last.Node}, so the rows of {database.FullName} that only {database.Last.Node} has are lost: {best.Node} continues with its copy");
+    }
+
+    /// <summary>The last primary continues after a recovery, although a lost node may have replaced it in entries that are lost too.</summary>
+    /// <param name="lost">The lost nodes that had a copy.</param>
+    /// <returns>Null: there are none, or <see cref="AfterRecovery"/> applies.</returns>
+    public static ReasonedEvent? BesideLastPrimary(DatabaseState database, ImmutableArray<NodeId> lost)
+    {
+        var last = database.Last;
+        if (database.IsLossAccepted || lost.IsEmpty || lost.Contains(last.Node)) return null;
+        return new ReasonedEvent(
+            new DatabaseLossAccepted(database.Name, last.At, last.Node, last.Copy),
+            $"an operator recovered the cluster without {Words.List(lost)}: {last.Node} continues with its copy of {database.FullName}; if a lost node was the primary after it, those rows are given up");
     }
 
     private static string Lacks(DatabaseState database, DatabaseView view, NodeId node)
@@ -56,7 +70,7 @@ internal static class AcceptedLoss
     private static string? WhyNeedless(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> heardBy)
     {
         var (name, last) = (database.FullName, database.Last);
-        if (!database.IsInDoubt && view.Up.Contains(last.Node) && (view.Of(last.Node) is not { } report || report.Copy == last.Copy))
+        if (!database.IsInDoubt && view.Up.Contains(last.Node) && !view.WithoutCopy.Contains(last.Node) && (view.Of(last.Node) is not { } report || report.Copy == last.Copy))
             return $"{last.Node} is up, and has every acknowledged row of {name}: nothing has to be lost";
         // A node that is up with other data acknowledges nothing.
         if (!heardBy.IsEmpty && !view.Up.Contains(last.Node))

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Takeovers;
 
-/// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then the order of the nodes.</summary>
+/// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then the node whose last failure is oldest, then the order of the nodes.</summary>
 internal static class ChoosePrimary
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
@@ -12,7 +12,7 @@ internal static class ChoosePrimary
         if (Best(database, view, answers) is not { } chosen || Awaited(database, view, answers, chosen).Length > 0) return null;
         var (node, report) = chosen;
         var list = ListOf(database, view, answers, chosen);
-        var rows = (database.IsLossAccepted && report.Copy != database.Last.Copy) || (!view.Lost.IsEmpty && database.Successors.IsNobody) ? "the newest rows that are left" : "every acknowledged row";
+        var rows = (database.IsLossAccepted && report.Copy != database.Last.Copy) || database.IsLaterPrimaryGivenUp || (!view.Lost.IsEmpty && database.Successors.IsNobody) ? "the newest rows that are left" : "every acknowledged row";
         return new ReasonedEvent(
             new DatabasePromoted(database.Name, database.TakeoverAt, node, report.Copy, report.End, list),
             (database.Move is { } vain && vain.Node != node ? $"{vain.Node} did not take over, because {PlannedTarget.WhyPassedOver(database, view, answers, vain)}: " : "")
@@ -34,7 +34,7 @@ internal static class ChoosePrimary
         [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];
 
     private static HeardCopy? Best(DatabaseState database, DatabaseView view, HeardCopy[] answers) => answers.Where(view.IsAble)
-        .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End)
+        .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End).ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
         .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
 
     /// <summary>Nodes that get time to answer before a planned move is given up for the chosen copy.</summary>

@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Guarding;
@@ -68,6 +69,8 @@ internal sealed class VirtualPeer(VirtualTime time, NodeCoreOptions options, Act
     public void Answer(long commandId, CommandOutcome outcome, LogIndex index, string text, RefusalCode? refusal = null) { }
 
     public void Leave() { }
+
+    public void Discarded(ClusterDefinition definition) { }
 
     public void SaveRunTable(RunTable table) { }
 

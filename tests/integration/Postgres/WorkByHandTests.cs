@@ -1,6 +1,7 @@
 using Drcm.Node.Native;
 using Drcm.Node.Postgres;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Databases;
 using Xunit;
 
@@ -57,6 +58,55 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming && r.Copy != name);
         await trio[C].Database.UntilAsync(Rows, "1");
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
+    }
+
+    /// <summary>The log has promoted this copy, so it is not stray. A rewind would leave its newest rows only as WAL.</summary>
+    [Fact]
+    public async Task Follow_LastPrimaryRanByHandAndTheDaemonRestarts_IsReplacedAndKept()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio.CutAsync(A);
+        File.Delete(trio[A].Database.Files.StandbySignal);
+        File.Delete(Postmaster.FileOf(trio[A].Database.Files));
+        var silent = await trio.StopAsync(B);
+        await trio.UntilAsync(C, r => r.IsSilent && r.Entry == silent.Entry);
+        await trio[A].Database.StartPlainAsync();
+        await trio[A].Database.AskAsync("create table t as select 2 as i");
+        trio.Boot(A);
+        await trio.UntilAsync(A, r => r.IsSilent);
+        await trio[A].StopAsync();
+
+        trio.PromoteTo(B, silent.End, SyncList.Nobody);
+        trio.Boot(A);
+
+        await trio.UntilAsync(A, r => r.Receipt == WalReceipt.Streaming);
+        Assert.Single(trio[A].Database.Siblings(KeptData.Replaced));
+    }
+
+    /// <summary>With its former name, the log would take it for the copy that has every row.</summary>
+    [Fact]
+    public async Task Takeover_BackupWasRestoredOnThePrimary_IsAnotherCopy()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var name = trio[A].Memory.Memory.Name;
+        await trio.CutAsync(A);
+        await File.WriteAllTextAsync(trio[A].Database.Files.BackupLabel, "LABEL: nightly\n", Test);
+
+        trio.Boot(A);
+
+        Assert.False((await trio.UntilAsync(A, r => r.Copy != name)).IsSilent);
+    }
+
+    [Fact]
+    public async Task Discard_HostWasLeftBehindByARecovery_StopsItsPrimary()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        var copies = new OwnCopies(A, new Incarnation(1));
+
+        copies.Discard([new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = primary.Files.Data }]);
+        await copies.DisposeAsync();
+
+        Assert.Empty(Postmaster.Processes(primary.Files));
     }
 
     [Fact]

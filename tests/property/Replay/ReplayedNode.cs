@@ -145,6 +145,10 @@ internal sealed class ReplayedNode : INodeEffects
     {
     }
 
+    void INodeEffects.Discarded(ClusterDefinition definition)
+    {
+    }
+
     void INodeEffects.Leave()
     {
     }

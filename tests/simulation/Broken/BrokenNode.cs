@@ -11,15 +11,17 @@ namespace Drcm.Simulation.Broken;
 /// <summary>A node whose decisions and cores break the rules that are off.</summary>
 internal sealed class BrokenNode : NodeCore
 {
-    private readonly DecisionRules _decisions;
+    private readonly WorldRules _rules;
 
     private BrokenNode(NodeCoreOptions options, TimeSpan now, INodeEffects effects, WorldRules rules, LeaseCore lease)
-        : base(options, now, effects, lease, rules.Reconciler.Core(options), new BrokenPair(options, lease, rules.Solo)) => _decisions = rules.Decisions;
+        : base(options, now, effects, lease, rules.Reconciler.Core(options), new BrokenPair(options, lease, rules.Solo)) => _rules = rules;
 
     public static NodeCore Of(NodeCoreOptions options, TimeSpan now, INodeEffects effects, WorldRules rules) =>
         rules == WorldRules.All ? new NodeCore(options, now, effects) : new BrokenNode(options, now, effects, rules, rules.Protocol.Core(options, now));
 
-    private protected override Applied Apply(LogIndex index, EventBatch batch) => _decisions.Apply(State, index, batch);
+    private protected override bool HasNewLoss => _rules.RenewsGenerationAfterLoss && base.HasNewLoss;
 
-    private protected override Decision Decide(Command command) => _decisions.Decide(State, command);
+    private protected override Applied Apply(LogIndex index, EventBatch batch) => _rules.Decisions.Apply(State, index, batch);
+
+    private protected override Decision Decide(Command command) => _rules.Decisions.Decide(State, command);
 }

@@ -92,6 +92,9 @@ internal static class ClusterBreaks
         ["any-timeline-counts"] = new(OldDatabaseRules.AnyTimelineCounts) { Story = "promoted-by-hand" },
         ["alone-without-doubt"] = new(OldDatabaseRules.AloneWithoutDoubt) { Story = "database-both-alone" },
         ["recovery-keeps-successors"] = new(OldDatabaseRules.RecoveryKeepsSuccessors) { Story = "recovered-with-an-old-log" },
+        ["recovery-trusts-last-primary"] = new(OldDatabaseRules.RecoveryTrustsLastPrimary) { Story = "recovered-on-a-former-primary" },
+        ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes) { Story = "the-lost-primary-returns" },
+        ["loss-keeps-generation"] = new(OldDatabaseRules.LossKeepsGeneration) { Story = "pair-the-host-that-was-given-up-returns" },
     };
 
     /// <summary>Runs the variant's own story, or random stories from its known seed on, until there is a violation.</summary>

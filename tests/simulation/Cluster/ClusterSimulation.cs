@@ -9,7 +9,6 @@ internal sealed class ClusterSimulation(ClusterOptions options)
     private readonly Lock _sync = new();
     private readonly SortedDictionary<string, TimeSpan> _notCovered = new(StringComparer.Ordinal);
     private readonly List<ClusterRun> _failed = [];
-    private readonly SortedSet<ulong> _uncoveredLosses = [];
     private int _runs;
     private TimeSpan _virtual;
     private TimeSpan _settledMax;
@@ -41,7 +40,6 @@ internal sealed class ClusterSimulation(ClusterOptions options)
         }
         if (run.World.Database is { Rows: var rows, Operator.HasGivenUp: var hasGivenUp })
             _databases = (_databases.Rows + rows.Count, _databases.Promotions + rows.Promotions, _databases.Losses + rows.Losses, _databases.GivenUp + (hasGivenUp ? 1 : 0));
-        if (run.World.Database?.Rows.HasUncoveredLoss == true) _uncoveredLosses.Add(run.Story.Seed);
         if (run.Violation.Length > 0) _failed.Add(run);
     }
 
@@ -63,8 +61,6 @@ internal sealed class ClusterSimulation(ClusterOptions options)
         }
         foreach (var run in _failed.Take(options.KeepsGoing ? 20 : 1)) Tell(run);
         foreach (var (reason, longest) in _notCovered) Console.WriteLine($"cluster: not covered, and seen for {longest.TotalMilliseconds:0} ms at most: {reason}");
-        if (_uncoveredLosses.Count > 0)
-            Console.WriteLine($"cluster: not covered, and seen with seeds {string.Join(", ", _uncoveredLosses)}: rows are lost unannounced, because a recovered log lacks a promotion");
         if (options.HasDatabase)
             Console.WriteLine($"cluster: {_databases.Rows} acknowledged rows, {_databases.Promotions} promotions, {_databases.Losses} announced losses, {_databases.GivenUp} databases without a copy that can continue");
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,

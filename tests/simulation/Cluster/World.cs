@@ -199,7 +199,6 @@ internal sealed class World
     {
         var before = Database is not null && LosesMajority ? owner.StateOnDisk : owner.Log.State;
         var log = new WorldLog(this, owner.Log, owner, generation, Rules.FirstState(before, first(before)));
-        if (LosesMajority) Database?.Rows.Recover(owner.Log.State, log.State);
         Say($"{owner.Id} begins generation {generation}");
         if (Log != owner.Log && owner.StartedAt > Log.OpenedAt && !owner.IsConfirmed)
             Fail($"{owner.Id} began after {Log.Generation}, and goes on alone with what was before that");

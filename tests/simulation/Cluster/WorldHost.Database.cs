@@ -3,6 +3,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Simulation.Cluster;
@@ -13,6 +14,7 @@ internal sealed partial class WorldHost
     /// <summary>Actions on the role of the primary. They run inside the daemon.</summary>
     private readonly List<ActionRequest> _roleActions = [];
     private bool _hasFollowed;
+    private bool _isDiscarded;
     private int _serverEnds;
 
     /// <summary>Null: the daemon drives no copy.</summary>
@@ -23,7 +25,7 @@ internal sealed partial class WorldHost
 
     private void FollowDatabase(ClusterState state, bool isAnotherHistory = false)
     {
-        if (_world.Database is not { } database) return;
+        if (_world.Database is not { } database || _isDiscarded) return;
         if (isAnotherHistory) _hasFollowed = false;
         if (isAnotherHistory) Copy?.IsAnotherHistory = true;
         // Entries before the node's own introduction are history (O9).
@@ -41,6 +43,13 @@ internal sealed partial class WorldHost
             Copy = null;
             TellCopy();
         }
+    }
+
+    void INodeEffects.Discarded(ClusterDefinition definition)
+    {
+        if (_world.Database is not { } database || !_world.Rules.StopsDiscardedCopies) return;
+        (Copy, _isDiscarded) = (null, true);
+        database.Of(Id).Stop();
     }
 
     private void DriveDatabase()
@@ -82,7 +91,7 @@ internal sealed partial class WorldHost
     /// <summary>PostgreSQL continues to run without the daemon.</summary>
     private void EndDatabaseWork()
     {
-        (Copy, _hasFollowed) = (null, false);
+        (Copy, _hasFollowed, _isDiscarded) = (null, false, false);
         _roleActions.Clear();
     }
 

@@ -28,6 +28,12 @@ internal sealed record WorldRules
     /// <summary>Rule 9 of a replicated database. Off: a timeline also counts if somebody has begun it by hand.</summary>
     public bool ChecksOrigin { get; init; } = true;
 
+    /// <summary>A host that a recovery has left behind stops its database. Off: only what needs a lease.</summary>
+    public bool StopsDiscardedCopies { get; init; } = true;
+
+    /// <summary>Rule 8 of databases. Off: an accepted loss begins no generation.</summary>
+    public bool RenewsGenerationAfterLoss { get; init; } = true;
+
     /// <summary>O16. Off: the resources of a killed or frozen daemon keep running.</summary>
     public bool HasGuard { get; init; } = true;
 

@@ -19,6 +19,12 @@ internal sealed record CopyMemory(string Name)
     /// <summary>The data have a history of their own (rule 9).</summary>
     public bool IsStray { get; init; }
 
+    /// <summary>drcmd has asked the server to become a primary, and has not put standby.signal back since.</summary>
+    public bool IsPromoting { get; init; }
+
+    /// <summary>Somebody has run the data as a primary.</summary>
+    public bool HasRunByHand { get; init; }
+
     public bool Follows(Promotion? loss) => Name == loss?.Copy || (!IsStray && (loss is null || Loss == loss));
 
     /// <summary>The data belong to the history since that loss.</summary>

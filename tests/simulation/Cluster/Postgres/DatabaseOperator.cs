@@ -20,6 +20,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
 
     private TimeSpan _lookAt;
     private TimeSpan? _waitsSince;
+    private NodeId? _lost;
 
     /// <summary>Data or a spool were destroyed, so the newest rows may be on no copy that counts.</summary>
     public bool HasDestroyed { get; set; }
@@ -49,7 +50,9 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
     {
         if (host.Log.Leader is not { } leader || DatabaseCluster.RecordIn(host.Log.State) is not { } record) return;
         var lost = world.IsPair ? world.Hosts.Values.First(h => h != host) : world.Hosts[record.Last.Node];
-        if (lost.IsOn) return;
+        // Nobody declares both hosts of a pair lost for good.
+        if (lost.IsOn || (world.IsPair && _lost is { } earlier && earlier != lost.Id)) return;
+        _lost = lost.Id;
         world.Hosts[leader].Submit(new AcceptRowLoss(record.Name, host.Id));
         HasDestroyed = true;
     }

@@ -27,4 +27,21 @@ internal static class OldDatabaseRules
                 : decided,
         },
     };
+
+    /// <summary>A lost host that returns after a recovery may still have a primary, or get one from its old log.</summary>
+    public static WorldRules DiscardedHostServes { get; } = WorldRules.All with { StopsDiscardedCopies = false };
+
+    /// <summary>A node that continues alone keeps its generation after an accepted loss, so the history of the other node may count.</summary>
+    public static WorldRules LossKeepsGeneration { get; } = WorldRules.All with { RenewsGenerationAfterLoss = false };
+
+    /// <summary>A recovery accepts a loss only if its log names a lost node as the last primary.</summary>
+    public static WorldRules RecoveryTrustsLastPrimary { get; } = WorldRules.All with
+    {
+        Decisions = DecisionRules.All with
+        {
+            Decide = (state, command) => state.Recovery is { IsTold: false } && command is Observe
+                ? Decider.Decide(state with { Databases = state.Databases.Clear() }, command)
+                : Decider.Decide(state, command),
+        },
+    };
 }

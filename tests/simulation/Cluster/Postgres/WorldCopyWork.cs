@@ -11,8 +11,6 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
     private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(1);
 
     private readonly WorldOrigin _origin = new(world, data, database.Timelines);
-    private bool _mayBePrimary;
-    private bool _hasRunByHand;
 
     /// <summary>drcmd has stopped the server itself, so it may start it in maintenance.</summary>
     private bool _mayStart;
@@ -65,7 +63,7 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
         if (_origin.WhyNotCompared(primary, IsMaintained) is { } why) return why;
         if (IsGivenUp(order)) return Replace(order, primary);
         if (Lineage.Contains(order.History, data.Server.End)) return Stream(order, primary);
-        return _hasRunByHand || !order.History.Any(p => p.From.Timeline == data.Server.End.Timeline) ? Replace(order, primary) : Rewind(order, primary);
+        return data.Memory.HasRunByHand || !order.History.Any(p => p.From.Timeline == data.Server.End.Timeline) ? Replace(order, primary) : Rewind(order, primary);
     }
 
     private string Rewind(Follow order, WorldData primary)
@@ -97,10 +95,10 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
 
     private string Stream(Follow order, WorldData primary)
     {
-        data.Memory = data.Memory.Following(order.Loss);
+        data.Memory = data.Memory.Following(order.Loss) with { HasRunByHand = false };
         if (!data.IsRunning) data.Start();
         data.Connect(primary);
-        (_hasRunByHand, _mayStart, IsReturning, IsDone) = (false, false, false, true);
+        (_mayStart, IsReturning, IsDone) = (false, false, true);
         return "";
     }
 
@@ -119,19 +117,19 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
     private string ReachSilence(CopyOrder order)
     {
         if (data.Server.Role == CopyRole.Promoting) return "PostgreSQL is being promoted";
-        if (_origin.HasRunByHand && !_mayBePrimary)
+        if (_origin.HasRunByHand)
         {
             if (IsMaintained) return Held;
-            _hasRunByHand = true;
+            data.Memory = data.Memory with { HasRunByHand = true };
         }
-        if (_mayBePrimary || _origin.HasRunByHand || data.Server.Role == CopyRole.Primary) StopAtOnce();
-        _mayBePrimary = false;
+        if (data.Memory.IsPromoting || _origin.LacksSignal || data.Server.Role == CopyRole.Primary) StopAtOnce();
         if (RefusesStart) return Held;
         if (!data.IsRunning)
         {
             _origin.CheckStopped(order);
             data.Start();
         }
+        data.Memory = data.Memory with { IsPromoting = false };
         data.Disconnect();
         (_mayStart, _hasEndedReceiver) = (false, true);
         _origin.CheckSilent(order);
@@ -148,14 +146,14 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
         if (IsPromoting)
         {
             if (data.Server.Role == CopyRole.Promoting) return "";
-            if (data.Server.Role == CopyRole.Primary) (data.HasSignal, _hasRunByHand) = (true, false);
+            if (data.Server.Role == CopyRole.Primary) (data.HasSignal, data.Memory) = (true, data.Memory with { HasRunByHand = false });
             (IsPromoting, IsDone) = (false, true);
             return "";
         }
-        if ((data.Server.Role != CopyRole.Standby || _origin.HasRunByHand) && ReachSilence(order) is { Length: > 0 } why) return why;
+        if ((data.Server.Role != CopyRole.Standby || _origin.LacksSignal) && ReachSilence(order) is { Length: > 0 } why) return why;
         if (order.History[^1].Copy != data.Memory.Name) return "";
-        (_mayBePrimary, IsPromoting) = (true, true);
-        data.Memory = data.Memory.Following(order.Loss) with { Used = order.Entry };
+        IsPromoting = true;
+        data.Memory = data.Memory.Following(order.Loss) with { Used = order.Entry, IsPromoting = true };
         data.BeginPromotion(order);
         return "";
     }
@@ -163,9 +161,10 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
     private string Serve(Serve order)
     {
         if (data.Server.Role != CopyRole.Primary) return "PostgreSQL is no primary";
-        (_mayBePrimary, _pausedUntil, data.HasSignal) = (false, TimeSpan.Zero, true);
+        (_pausedUntil, data.HasSignal) = (TimeSpan.Zero, true);
         data.Server.Use(order.List);
         IsDone = data.Server.Enforces(order.List);
+        if (IsDone) data.Memory = data.Memory with { IsPromoting = false };
         return "";
     }
 
@@ -173,7 +172,7 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
     {
         if (data.Server.Role != CopyRole.Primary || data.Server.ConfirmedBy(order.To) < data.Server.Wal.Length) return "";
         StopAtOnce();
-        (_mayBePrimary, _pausedUntil, IsDone) = (false, world.Now + HandOverPause, true);
+        (_pausedUntil, IsDone) = (world.Now + HandOverPause, true);
         return "";
     }
 

@@ -6,7 +6,9 @@ namespace Drcm.Simulation.Cluster.Postgres;
 /// <summary>Rule 9, as <c>CopyOrigin</c> of the daemon checks it: whether the data belong to the history of the log.</summary>
 internal sealed class WorldOrigin(World world, WorldData data, Timelines timelines)
 {
-    public bool HasRunByHand => world.Rules.ChecksOrigin && data.HasSettings && !data.HasSignal;
+    public bool LacksSignal => world.Rules.ChecksOrigin && data.HasSettings && !data.HasSignal;
+
+    public bool HasRunByHand => LacksSignal && !data.Memory.IsPromoting;
 
     /// <summary>The history was compared with that of the primary since daemon and server have started.</summary>
     public bool IsCompared { get; set; }
