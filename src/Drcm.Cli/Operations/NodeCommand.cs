@@ -13,11 +13,11 @@ internal static class NodeCommand
 
     private static Command Standby()
     {
-        var (node, end) = (Name(), new EndOptions());
-        var command = new Command("standby", "move the node's resources to other nodes and start none there until it is activated; it still votes") { node };
+        var (node, end, gap) = (Name(), new EndOptions(), OperatorAction.AcceptGap());
+        var command = new Command("standby", "move the node's resources to other nodes and start none there until it is activated; it still votes") { node, gap };
         end.AddTo(command);
         return command.Moving(parsed => end.Limit(
-            parsed, Of(ControlProtocol.NodeStandby, parsed.GetRequiredValue(node))));
+            parsed, Of(ControlProtocol.NodeStandby, parsed.GetRequiredValue(node)) with { AcceptsGap = parsed.GetValue(gap) }));
     }
 
     private static Command Activate()

@@ -39,8 +39,8 @@ internal static class ResourceCommand
             Description = "the node that has to run it; default: cancel an earlier move",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var end = new EndOptions();
-        var command = new Command("move", "move a resource: its owner stops it, then NODE starts it. It stays there until that node dies or the move is cancelled") { resource, node };
+        var (end, gap) = (new EndOptions(), OperatorAction.AcceptGap());
+        var command = new Command("move", "move a resource: its owner stops it, then NODE starts it. It stays there until that node dies or the move is cancelled") { resource, node, gap };
         end.AddTo(command);
         return command.Moving(async (parsed, client, cancellationToken) => end.Limit(
             parsed,
@@ -48,7 +48,8 @@ internal static class ResourceCommand
                 ControlProtocol.Version,
                 ControlProtocol.ResourceMove,
                 Node: parsed.GetValue(node),
-                Resource: await SlotAsync(client, parsed.GetRequiredValue(resource), cancellationToken))));
+                Resource: await SlotAsync(client, parsed.GetRequiredValue(resource), cancellationToken),
+                AcceptsGap: parsed.GetValue(gap))));
     }
 
     private static Command Clear()

@@ -38,7 +38,10 @@ internal static class DatabaseTable
     };
 
     public static Cell TakesOver(DatabaseLine line, CopyLine copy) =>
-        copy.Node == line.Primary ? "-" : line.Successors.Contains(copy.Node) ? new Cell("yes", Tone.Good) : new Cell("no", Tone.Bad);
+        copy.Node == line.Primary ? "-"
+        : !line.Successors.Contains(copy.Node) ? new Cell("no", Tone.Bad)
+        : copy.Note.Length > 0 ? new Cell("yes, but", Tone.Warn)
+        : new Cell("yes", Tone.Good);
 
     private static string Ago(TimeSpan time) => time switch
     {

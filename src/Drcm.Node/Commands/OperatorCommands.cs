@@ -24,9 +24,10 @@ internal static class OperatorCommands
     {
         ControlProtocol.ConfigApply => ReadConfiguration(request.File, request.Node),
         ControlProtocol.ConfirmDown => OfNode(request, node => new ConfirmFenced(node, By(actor, request.Reason))),
-        ControlProtocol.NodeStandby => OfNode(request, node => new SetStandby(node)),
+        ControlProtocol.NodeStandby => OfNode(request, node => new SetStandby(node) { AcceptsGap = request.AcceptsGap }),
         ControlProtocol.NodeActivate => OfNode(request, node => new Activate(node)),
-        ControlProtocol.ResourceMove => OfSlot(request, slot => new RequestMove(slot, request.Node is { } node ? new NodeId(node) : null)),
+        ControlProtocol.ResourceMove => OfSlot(
+            request, slot => new RequestMove(slot, request.Node is { } node ? new NodeId(node) : null) { AcceptsGap = request.AcceptsGap }),
         ControlProtocol.ResourceClear => OfSlotOrGroup(request, (slot, group) => new ClearFailures(slot) { Group = group }),
         ControlProtocol.ResourceStop => OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, SwitchKind.Stop) { Group = group }),
         ControlProtocol.ResourceStart => OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, SwitchKind.Start) { Group = group }),

@@ -136,6 +136,7 @@ internal sealed class CopyDriver : IAsyncDisposable
             IsHasty = isPrimary && _care.IsHasty,
             HasGivenUp = HasGivenUp,
             Archive = _care.Archive.Mark,
+            IsArchiveBehind = isPrimary && _care.Archive.IsBehind,
             Replayed = look?.Replayed ?? 0,
             DelayMs = look is { IsPrimary: false } ? DelayOf(look) : null,
             Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,

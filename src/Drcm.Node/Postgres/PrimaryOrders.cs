@@ -65,6 +65,8 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         var since = await new ListProof(site.Files, own.Settings)
             .EnforceAsync(own.Running, session, order.List, cancellationToken);
         _former.Forget();
+        // Failback waits for the proof of the list, and takes that report as complete.
+        await care.Archive.LookAsync(session, cancellationToken);
         state.Progress = state.Progress with { List = order.List, InForceSince = since };
         site.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.

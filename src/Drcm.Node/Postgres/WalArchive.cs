@@ -40,11 +40,19 @@ internal sealed class WalArchive(CopySite site)
     /// <summary>A primary: why backups are at risk, with the remedy; empty: they are not.</summary>
     public string Trouble { get; private set; } = "";
 
+    /// <summary>See <see cref="CopyReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL until a move is done.</summary>
+    public bool IsBehind { get; private set; }
+
+    /// <summary>A primary finds out <see cref="IsBehind"/>, and changes nothing.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task LookAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        IsBehind = await session.AskAsync(Question, cancellationToken) is [[_, { } kept]] && BestEffort.Read(() => IsTooLong(kept), false);
+
     /// <summary>A standby remembers how far the archive is.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public async Task FollowAsync(CopyOrder order, CancellationToken cancellationToken)
     {
-        Trouble = "";
+        (Trouble, IsBehind) = ("", false);
         if (IsWithin(_stoppedAt, LastMarkTime) || await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
         _file.Store(mark);
         _ = _queue.RemoveBefore(mark.Waiting);
@@ -68,7 +76,7 @@ internal sealed class WalArchive(CopySite site)
     {
         if (order.History is not [.., var own] || await session.AskAsync(Question, cancellationToken) is not [[var refused, { } kept]])
         {
-            Trouble = "";
+            (Trouble, IsBehind) = ("", false);
             return;
         }
         var heard = await site.HeardMarks().WaitAsync(cancellationToken);
@@ -93,7 +101,8 @@ internal sealed class WalArchive(CopySite site)
         if (refused is not null && !_queue.Waits(refused)) refused = null;
         if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore)) mark = mark with { GapBefore = 0 };
         Store(mark with { Unsure = refused is null ? UnsureMax : 0 }, timeline);
-        Trouble = TroubleOf(Mark!, timeline, refused, long.Parse(kept, CultureInfo.InvariantCulture));
+        IsBehind = IsTooLong(kept);
+        Trouble = TroubleOf(Mark!, timeline, refused);
     }
 
     /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
@@ -154,13 +163,15 @@ internal sealed class WalArchive(CopySite site)
     }
 
     /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
-    private string TroubleOf(ArchiveMark mark, int timeline, string? refused, long keptBytes) =>
+    private string TroubleOf(ArchiveMark mark, int timeline, string? refused) =>
         refused is not null && (mark.GapBefore > 0 || mark.Waiting < new WalEnd(timeline, 1) || _queue.FileOf(refused) is null)
             ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
-        : mark.GapBefore > 0 ? "the archive may lack WAL of a former primary, so older backups cannot be rolled forward; take a new backup"
-        : _queue.Waiting().Length > Math.Max(UsualFiles, keptBytes / 2 / _queue.SegmentBytes)
-            ? "over half of wal_keep_size waits for the archive, so a takeover may leave a gap in it; see PostgreSQL's log"
+        : mark.GapBefore > 0 ? DatabaseRemarks.ArchiveGap
+        : IsBehind ? DatabaseRemarks.ArchiveBehind
         : "";
+
+    private bool IsTooLong(string keptBytes) =>
+        _queue.Waiting().Length > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.SegmentBytes);
 
     private void Store(ArchiveMark mark, int timeline)
     {

@@ -195,6 +195,7 @@ public static class ControlProtocol
 /// <param name="Sync">sync_*: the parameters of the request.</param>
 /// <param name="Push">sync_report: result of a push.</param>
 /// <param name="Disk">disk_init: what <paramref name="Node"/> shall do.</param>
+/// <param name="AcceptsGap">resource_move, node_standby: also if that may leave a gap in the WAL archive of a database.</param>
 public sealed record ControlRequest(
     int Protocol,
     string Command,
@@ -213,7 +214,8 @@ public sealed record ControlRequest(
     ImmutableArray<string>? Words = null,
     SyncRequest? Sync = null,
     PushedReport? Push = null,
-    DiskOrder? Disk = null);
+    DiskOrder? Disk = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool AcceptsGap = false);
 
 
 /// <summary>One line of an answer. Exactly one of the parts is set; the last line has <see cref="Done"/> or <see cref="Error"/>.</summary>

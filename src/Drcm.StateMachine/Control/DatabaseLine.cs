@@ -87,6 +87,8 @@ public sealed record CopyLine(
     {
         if (state.Nodes[node] is { Status: NodeStatus.Up } known && known.Unfit.TryGetValue(seen.Slot.Resource.ToString(), out var problem))
             return problem.Why;
-        return node == seen.Primary ? "" : seen.WhyNotSuccessor(node) ?? "";
+        if (node == seen.Primary) return "";
+        var unlike = state.Nodes[node].Unfit.GetValueOrDefault(DatabaseRemarks.Settings(seen.Slot.Resource.Nickname));
+        return seen.WhyNotSuccessor(node) ?? (unlike is null ? "" : $"differs from the primary: {unlike.Why}");
     }
 }

@@ -57,6 +57,9 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>The newest one that the node knows; null: none.</summary>
     public ArchiveMark? Archive { get; init; }
 
+    /// <summary>A primary: so much WAL waits for the archive that standbys may no longer have all of it.</summary>
+    public bool IsArchiveBehind { get; init; }
+
     /// <summary>End of the WAL that queries see; 0: PostgreSQL does not show it.</summary>
     public long Replayed { get; init; }
 
@@ -79,7 +82,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
         && (IsSilent, IsUnable, Receipt, IsInForce, InForceSince)
             == (other.IsSilent, other.IsUnable, other.Receipt, other.IsInForce, other.InForceSince)
         && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
-        && (IsHasty, HasGivenUp, Archive) == (other.IsHasty, other.HasGivenUp, other.Archive)
+        && (IsHasty, HasGivenUp, Archive, IsArchiveBehind) == (other.IsHasty, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 
     public override int GetHashCode() => End.GetHashCode();

@@ -3,6 +3,10 @@ namespace Drcm.StateMachine.Databases;
 /// <summary>Names for what a node finds wrong around a copy that works. They are reported like everything else that it cannot serve.</summary>
 public static class DatabaseRemarks
 {
+    public const string ArchiveGap = "the archive may lack WAL of a former primary, so older backups cannot be rolled forward; take a new backup";
+
+    public const string ArchiveBehind = "over half of wal_keep_size waits for the archive, so a takeover may leave a gap in it; see PostgreSQL's log";
+
     private const string OfArchive = "archive";
     private const string OfSettings = "settings";
 

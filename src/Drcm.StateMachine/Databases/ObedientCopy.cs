@@ -30,6 +30,7 @@ public static class ObedientCopy
             IsSilent = order is FallSilent && own.Copied is null,
             Receipt = own.Copied is not null ? WalReceipt.Lost : order is Follow ? WalReceipt.Streaming : WalReceipt.Waiting,
             IsInForce = order is Serve,
+            IsArchiveBehind = own.IsArchiveBehind && order is Serve,
             Flushed = order is Serve serve ? [.. serve.List.Copies] : [],
         };
         return order is Serve or Follow ? own with { End = Newest(own.End, database!.Last.From) } : own;

@@ -26,19 +26,29 @@ public sealed record Configure(string Definition, string File = "") : Command
 /// <summary>Asks which events follow from the leader's view. Sent when the view has changed or time has passed; asking twice does no harm.</summary>
 public sealed record Observe(LeaderView View) : Command;
 
-public sealed record SetStandby(NodeId Node) : WishCommand;
+/// <summary>A wish that may move the primary of a database.</summary>
+public abstract record MovingCommand : WishCommand
+{
+    private protected MovingCommand()
+    {
+    }
+
+    /// <summary>Newest report of each reachable node, including the leader. They show which standby of a database can take over.</summary>
+    public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } = ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
+
+    /// <summary>The operator accepts a gap in a WAL archive (<see cref="MoveRisks"/>).</summary>
+    public bool AcceptsGap { get; init; }
+
+    internal override WishCommand By(ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> reports) =>
+        base.By(state, reports) is MovingCommand move ? move with { Reports = reports } : this;
+}
+
+public sealed record SetStandby(NodeId Node) : MovingCommand;
 
 public sealed record Activate(NodeId Node) : Command;
 
 /// <param name="Target">Null: the placement rules decide again (clears an earlier request).</param>
-public sealed record RequestMove(SlotId Slot, NodeId? Target) : WishCommand
-{
-    /// <summary>Newest report of each reachable node, including the leader. They show which standby of a database can take over.</summary>
-    public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } = ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
-
-    internal override WishCommand By(ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> reports) =>
-        base.By(state, reports) is RequestMove move ? move with { Reports = reports } : this;
-}
+public sealed record RequestMove(SlotId Slot, NodeId? Target) : MovingCommand;
 
 public sealed record ClearFailures(SlotId Slot) : Command
 {

@@ -15,6 +15,9 @@ internal sealed record Homecoming(
     /// <summary>The home node died again and again, and has not been up for long enough.</summary>
     public bool IsHomeUnstable { get; init; }
 
+    /// <summary>The database whose WAL archive has to catch up first; null: there is none.</summary>
+    public string? Archive { get; init; }
+
     public static Homecoming Of(ClusterState state, LeaderView view, Board board, Running running)
     {
         var (home, owner) = (running.Home, running.Owner);
@@ -30,6 +33,8 @@ internal sealed record Homecoming(
         if (Decisions.Apart.AtHome(state, state.Slots[running.Slots[0].Id]) is { } other) return new Homecoming(null, Apart: other);
         var copies = running.Slots.Select(s => AwaitedCopy(state, state.Slots[s.Id]));
         if (copies.FirstOrDefault(c => c is not null) is { } copy) return new Homecoming(null, Copy: copy);
+        if (board.Primaries.WithArchiveBehind(running.Unit, home) is { } behind) return new Homecoming(Cause: null) { Archive = behind.FullName };
+        if (board.Primaries.IsArchiveUnknown(running.Unit, home)) return new Homecoming(Cause: null);
         var policy = running.Slots[0].Resource.Failback;
         var name = running.Names is [var one] ? one : running.Slots[0].Id.ToString();
         return new Homecoming(policy.Kind == FailbackKind.Delayed
@@ -46,6 +51,7 @@ internal sealed record Homecoming(
         : Check is not null ? $" until {Check} is good on {running.Home}"
         : IsHomeUnstable ? $" until {running.Home}, which {Deaths.Often}, {Deaths.Quiet}"
         : Copy is not null ? $" until {running.Home} has a complete copy of {Copy}"
+        : Archive is not null ? $" until the WAL archive of {Archive} has caught up"
         : "";
 
     /// <summary>A node that returns with an old copy of its data must not serve it: changes made on the other node

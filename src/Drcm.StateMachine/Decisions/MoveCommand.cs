@@ -28,8 +28,16 @@ internal static class MoveCommand
         else if (IsRequested(requested, target, command.End?.Until))
             plan.Refuse(RefusalCode.Unchanged, $"the move of {name} to {target} is requested already");
         else if (Refused(command, state, all, requested, target, name) is { } refusal) plan.Refuse(refusal);
-        else Request(plan, all[0], requested, target, command.End?.Until, name);
+        else if (RisksOf(state, command, slot) is var risks && risks.Refused(command.AcceptsGap) is { } risky) plan.Refuse(risky);
+        else
+        {
+            Request(plan, all[0], requested, target, command.End?.Until, name);
+            risks.Warn(plan);
+        }
     }
+
+    private static MoveRisks RisksOf(ClusterState state, RequestMove command, SlotState slot) => MoveRisks.Of(
+        state, new Board(state, LeaderView.Blind with { Reports = command.Reports }), Topology.Of(state.Definition!).Slots[slot.Id].Unit, command.Target);
 
     private static bool IsRequested(ImmutableArray<SlotState> requested, NodeId target, DateTimeOffset? until) =>
         !requested.IsEmpty && requested.All(r => r.MoveTarget == target && r.MoveNote?.Until == until);

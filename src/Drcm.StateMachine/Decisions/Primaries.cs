@@ -61,6 +61,19 @@ internal sealed class Primaries(ClusterState state, LeaderView view)
     /// <summary>The primary of a database of the unit is about to leave its node.</summary>
     public bool IsMoving(Unit unit) => !AreNone && unit.Databases.Any(d => Of(d)?.Move is not null);
 
+    /// <summary>A database of the unit that would leave a gap in its WAL archive by a move; null: there is none.</summary>
+    /// <param name="target">Null: any other node.</param>
+    public DatabaseState? WithArchiveBehind(Unit unit, NodeId? target) =>
+        ToMove(unit, target).FirstOrDefault(d => ReportOf(d.Last.Node, d.Name) is { IsArchiveBehind: true });
+
+    /// <summary>A primary of the unit has not reported on its WAL archive yet. That comes with the proof of its list.</summary>
+    public bool IsArchiveUnknown(Unit unit, NodeId target) =>
+        !view.Reports.IsEmpty && ToMove(unit, target).Any(d => d.Move is null && ReportOf(d.Last.Node, d.Name) is not { IsInForce: true });
+
+    /// <summary>The databases of the unit whose primary serves on another node than the target.</summary>
+    public IEnumerable<DatabaseState> ToMove(Unit unit, NodeId? target) =>
+        unit.Databases.Select(Of).OfType<DatabaseState>().Where(d => !d.IsTakenOver && d.Last.Node != target);
+
     /// <summary>The newest report of a node about its copy; null: none is known.</summary>
     public CopyReport? ReportOf(NodeId node, string database) => state.Nodes.TryGetValue(node, out var known)
         ? CurrentReports.Of(view, known)?.Report.Databases.FirstOrDefault(d => d.Database == database) : null;

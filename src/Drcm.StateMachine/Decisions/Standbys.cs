@@ -10,13 +10,16 @@ internal static class Standbys
     {
         if (Find(plan, command.Node) is not { } node) return;
         var until = command.End?.Until;
+        var risks = MoveRisks.OfStandby(plan.State, LeaderView.Blind with { Reports = command.Reports }, node.Id);
         if (node.Standby == StandbyKind.Operator && node.StandbyNote?.Until == until)
             plan.Refuse(RefusalCode.Unchanged, $"{node.Id} stands by already");
+        else if (risks.Select(r => r.Refused(command.AcceptsGap)).FirstOrDefault(r => r is not null) is { } risky) plan.Refuse(risky);
         else
         {
             plan.EmitTold(new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
                 $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
                 + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id)));
+            foreach (var risk in risks) risk.Warn(plan);
         }
     }
 

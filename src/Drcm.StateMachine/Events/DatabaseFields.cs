@@ -51,6 +51,7 @@ internal static class DatabaseFields
         IsHasty = f.HasMore(r?.IsHasty == true) && f.Flag(r?.IsHasty),
         HasGivenUp = f.HasMore(r?.HasGivenUp == true) && f.Flag(r?.HasGivenUp),
         Archive = f.HasValue(r?.Archive is not null) ? f.Part(r?.Archive, Archive) : null,
+        IsArchiveBehind = f.HasMore(r?.IsArchiveBehind == true) && f.Flag(r?.IsArchiveBehind),
     };
 
     private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) => new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))

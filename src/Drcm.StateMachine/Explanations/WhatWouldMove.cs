@@ -96,6 +96,7 @@ internal sealed class WhatWouldMove(
         { Check: { } check } => $"{check} is good on {home}",
         { Apart: { } other } => $"{other} leaves {home}",
         { Copy: { } row } => $"{home} has a complete copy of {row}",
+        { Archive: { } database } => $"the WAL archive of {database} has caught up",
         _ => null,
     };
 

@@ -123,6 +123,20 @@ public sealed class WalArchiveTests : IDisposable
         await trio.UntilAsync(C, r => r.Archive is { GapBefore: 0 } && trio[C].ArchiveProblem.Length == 0);
     }
 
+    [Fact]
+    public async Task Report_MoreWaitsThanStandbysKeep_SaysSoUntilItIsArchived()
+    {
+        await using var trio = await StartAsync("wal_keep_size = 0");
+        _archive.Write("down", "");
+
+        for (var file = 0; file < 5; file++) await FillAsync(trio);
+
+        await trio.UntilAsync(A, r => r.IsArchiveBehind);
+        File.Delete(_archive["down"]);
+        await ArchiveAllAsync(trio);
+        await trio.UntilAsync(A, r => r is { Role: CopyRole.Primary, IsArchiveBehind: false });
+    }
+
     /// <summary>Completes a segment, and waits until the standbys that run have replayed it.</summary>
     /// <returns>Its name.</returns>
     private static async Task<string> FillAsync(DatabaseTrio trio)

@@ -20,6 +20,7 @@ internal static class Commands
             {
                 End = new WishEnd(new DateTimeOffset(run.Cluster.Now.Date, TimeSpan.Zero) + TimeSpan.Parse(clock, CultureInfo.InvariantCulture)),
             },
+        [.. var wish, "--accept-gap"] when Parse(run, wish) is MovingCommand command => command with { AcceptsGap = true },
         ["standby", var node] => new SetStandby(new(node)),
         ["activate", var node] => new Activate(new(node)),
         ["move", var slot] => new RequestMove(run.Slot(slot), null),
