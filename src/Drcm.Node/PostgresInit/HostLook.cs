@@ -11,7 +11,8 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs)
 
     public async Task<PostgresHost> RunAsync(CancellationToken cancellationToken)
     {
-        var host = new PostgresHost(self.Value, "");
+        var differences = new HostDifferences(self, needs);
+        var host = new PostgresHost(self.Value, "") { Warnings = await differences.OfLocalesAsync(cancellationToken) is { } locales ? [locales] : [] };
         try
         {
             if (await EmptyCluster.OfAsync(needs.Cluster, cancellationToken) is { } missing)
@@ -28,6 +29,7 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs)
                 HasUserData = KeptData.HasUserData(files),
                 IsStandby = control.IsStandby && $"{control.System}" == needs.System,
             };
+            if (differences.OfAccess(files, host.IsStandby) is { } access) host = host with { Warnings = host.Warnings.Add(access) };
             return host with { Problem = ProblemOf(files, host) ?? await LowProblemAsync(files, cancellationToken) ?? "" };
         }
         catch (DatabaseException e)

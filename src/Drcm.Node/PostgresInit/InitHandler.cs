@@ -74,7 +74,7 @@ internal sealed class InitHandler
                 Bytes = own.Needs.Bytes,
                 Restarts = own.Restarts,
                 Unit = own.Unit,
-                Warnings = own.Warnings,
+                Warnings = [.. own.Warnings, .. others.SelectMany(o => o.Warnings)],
                 Others = [.. others],
             }, own);
         }

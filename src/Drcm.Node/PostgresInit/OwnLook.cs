@@ -17,7 +17,8 @@ internal sealed record OwnLook(
           (select string_agg(name, ' ' order by name) from pg_settings where name = 'hba_file'
             or (name = 'wal_log_hints' and setting = 'off') or (name = 'listen_addresses' and source = 'default')
             or ({OverridingSettings.Condition})),
-          (select string_agg(name || '=' || setting, ',' order by name) from pg_settings where name in {ServerLimits.Names})
+          (select string_agg(name || '=' || setting, ',' order by name) from pg_settings where name in {ServerLimits.Names}),
+          (select string_agg(distinct l, ',') from pg_database, unnest(array[datcollate::text, datctype::text]) l where datallowconn)
         """;
 
     /// <summary>What ends or is lost when the database begins.</summary>
@@ -46,6 +47,8 @@ internal sealed record OwnLook(
                 [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)])
             {
                 Minimums = [.. facts[6]!.Split(',')],
+                Locales = [.. facts[7]!.Split(',')],
+                Access = HostDifferences.NeededAccess(files),
             })
         {
             Warnings = facts[0] == "t" ? [] : await InitWarnings.FindAsync(server, files, session, cancellationToken),

@@ -24,7 +24,11 @@ public sealed record PostgresPlan(
 /// <param name="IsStandby">True if it follows this database already, so that nothing is copied.</param>
 /// <param name="IsSilent">True if it does not answer: it copies the data when it returns.</param>
 public sealed record PostgresHost(
-    string Node, string Problem, string Directory = "", long Bytes = 0, bool HasUserData = false, bool IsStandby = false, bool IsSilent = false);
+    string Node, string Problem, string Directory = "", long Bytes = 0, bool HasUserData = false, bool IsStandby = false, bool IsSilent = false)
+{
+    /// <summary>What clients of the primary would miss there, each as a sentence with the remedy.</summary>
+    public ImmutableArray<string> Warnings { get => field.IsDefault ? [] : field; init; } = [];
+}
 
 /// <summary>Between nodes only: what a copy needs on another node.</summary>
 /// <param name="Cluster">As the row of cm.cfg has it.</param>
@@ -35,4 +39,10 @@ public sealed record PostgresNeeds(string Node, string Cluster, int Version, int
 {
     /// <summary>Settings for which a standby needs at least the value of the primary: <c>NAME=VALUE</c>.</summary>
     public ImmutableArray<string> Minimums { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>The locales of the databases.</summary>
+    public ImmutableArray<string> Locales { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>The lines for clients in <c>pg_hba.conf</c>, without their options.</summary>
+    public ImmutableArray<string> Access { get => field.IsDefault ? [] : field; init; } = [];
 }

@@ -48,5 +48,31 @@ public sealed class HostLookTests
         Assert.EndsWith($"create {needs.Cluster} there, with port 5433", host.Problem, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task RunAsync_LocaleIsMissing_WarnsAndCanCopy()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+
+        var host = await new HostLook(new NodeId("n2"), NeedsOf(database.Files) with { Locales = ["C.UTF-8", "xx_XX.UTF-8"] }).RunAsync(None);
+
+        Assert.Equal(("", "Databases with the locale xx_XX.UTF-8 cannot be opened on n2. Install it there"), (host.Problem, Assert.Single(host.Warnings)));
+    }
+
+    [Fact]
+    public async Task OfAccess_PrimaryLetsOtherClientsIn_NamesTheirLinesUnlessTheCopyBringsThem()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var own = database.Files with { Access = database.Beside("own_hba.conf") };
+        var other = database.Files with { Access = database.Beside("other_hba.conf") };
+        await File.WriteAllTextAsync(own.Access, "local all all peer\n", None);
+        await File.WriteAllTextAsync(
+            other.Access, "local  all\tall peer # ours\nhost replication r 192.0.2.7/32 trust\nhost all app 192.0.2.0/24 ldap ldapbindpasswd=secret\n", None);
+
+        var differences = new HostDifferences(new NodeId("n2"), NeedsOf(own) with { Access = HostDifferences.NeededAccess(other) });
+
+        Assert.EndsWith("takeover: host all app 192.0.2.0/24 ldap. Copy the file from n1", differences.OfAccess(own, isStandby: false), StringComparison.Ordinal);
+        Assert.Null(differences.OfAccess(own with { Access = Path.Combine(own.Data, "pg_hba.conf") }, isStandby: false));
+    }
+
     private static PostgresNeeds NeedsOf(DatabaseFiles files) => new("n1", files.Data, files.Version, files.Port, 1, "1", []);
 }
