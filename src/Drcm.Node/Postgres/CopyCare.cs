@@ -23,6 +23,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     /// <summary>A standby: what clients of the primary would miss here, with the remedy; empty: nothing is known.</summary>
     public string Unlike { get; private set; } = "";
 
+    /// <summary>A standby: the newest report of its primary; null: none is known.</summary>
+    public CopyReport? Primary { get; private set; }
+
     /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
     public bool IsHasty { get; private set; }
 
@@ -51,6 +54,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
         }
+        Primary = order is Follow
+            ? (await site.HeardCopies().WaitAsync(cancellationToken)).FirstOrDefault(c => c.Role == CopyRole.Primary && c.Used == order.Entry)
+            : null;
         if (order is Follow) await Archive.FollowAsync(order, cancellationToken);
         if (order is Serve or Follow)
         {

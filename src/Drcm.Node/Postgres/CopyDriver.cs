@@ -66,6 +66,9 @@ internal sealed class CopyDriver : IAsyncDisposable
     /// <summary>What clients of the primary would miss here; empty: nothing is known, or this is the primary.</summary>
     public string SettingsProblem => _care.Unlike;
 
+    /// <summary>The last report has got no answer of the server yet.</summary>
+    public bool IsAsking => _watch.IsAsking;
+
     /// <summary>Orders have changed a server that ran without drcm, and it has neither served nor followed since.</summary>
     public bool IsBeginning => new FormerServer(_site).IsNoted;
 
@@ -127,18 +130,20 @@ internal sealed class CopyDriver : IAsyncDisposable
             IsSilent = progress.Silent is not null && !isPrimary,
             IsUnable = _watch.IsHung || WalRoom.WhyFull(_site.Files) is not null,
             IsHung = _watch.IsHung,
+            IsLate = _watch.IsLate,
             IsStray = memory.IsStray,
             Receipt = ReceiptOf(progress, look),
             IsInForce = isPrimary && progress.InForceSince is not null,
             InForceSince = isPrimary ? progress.InForceSince ?? 0 : 0,
             Flushed = answer?.Flushed ?? [],
             Stalled = isPrimary ? _watch.Stalled : [],
+            Late = isPrimary ? _watch.Late : [],
             IsHasty = isPrimary && _care.IsHasty,
             HasGivenUp = HasGivenUp,
             Archive = _care.Archive.Mark,
             IsArchiveBehind = isPrimary && _care.Archive.IsBehind,
             Replayed = look?.Replayed ?? 0,
-            DelayMs = look is { IsPrimary: false } ? DelayOf(look) : null,
+            DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
             Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
         };
     }
@@ -158,10 +163,16 @@ internal sealed class CopyDriver : IAsyncDisposable
     /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that serves.</summary>
     private bool HasGivenUp => _hasFailedToBegin && _site.MayGiveUp();
 
-    private long? DelayOf(CopyLook standby) =>
-        _delay.At(MonotonicClock.Now, standby.PrimaryEnd, standby.Replayed) is { } delay
+    private long? DelayOf(CopyProgress progress, CopyLook standby) =>
+        _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, standby), standby.Replayed) is { } delay
             ? (long)delay.TotalMilliseconds / DelayStepMs * DelayStepMs
             : null;
+
+    /// <summary>A WAL receiver that hangs keeps the last end that it has seen, so the primary's own report counts, too.</summary>
+    private long? PrimaryEndOf(CopyProgress progress, CopyLook standby) =>
+        standby.PrimaryEnd is not { } seen || (progress.Followed is not null && !standby.IsStreaming) ? null
+        : _care.Primary?.End is { } heard && heard.Timeline == standby.End.Timeline ? Math.Max(seen, heard.Position)
+        : seen;
 
     /// <summary>A standby has ended by itself, or somebody has promoted it.</summary>
     private bool IsUndone(CopyOrder order) =>

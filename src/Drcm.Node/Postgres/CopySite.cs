@@ -22,8 +22,8 @@ internal sealed record CopySite(
     /// <summary>Receives the path of each folder with former data that was deleted.</summary>
     public Action<string> Deleted { get; init; } = _ => { };
 
-    /// <summary>What the nodes report about the WAL archive.</summary>
-    public Func<Task<ArchiveMark?[]>> HeardMarks { get; init; } = () => Task.FromResult<ArchiveMark?[]>([]);
+    /// <summary>What the nodes report about their copies.</summary>
+    public Func<Task<CopyReport[]>> HeardCopies { get; init; } = () => Task.FromResult<CopyReport[]>([]);
 
     /// <summary>The log has withdrawn the database, or would do so if this node gave up (<see cref="DatabaseState.MayBeWithdrawn"/>).</summary>
     public Func<bool> MayGiveUp { get; init; } = () => false;

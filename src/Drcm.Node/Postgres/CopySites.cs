@@ -27,7 +27,7 @@ internal sealed class CopySites(
     /// <summary>These three are as in <see cref="CopySite"/>, with the nickname of the database first.</summary>
     public Func<string, bool> MayGiveUp { get; init; } = _ => false;
 
-    public Func<string, Task<ArchiveMark?[]>> HeardMarks { get; init; } = _ => Task.FromResult<ArchiveMark?[]>([]);
+    public Func<string, Task<CopyReport[]>> HeardCopies { get; init; } = _ => Task.FromResult<CopyReport[]>([]);
 
     public Action<string, string> Deleted { get; init; } = (_, _) => { };
 
@@ -52,7 +52,7 @@ internal sealed class CopySites(
             Unit = DistributionUnit.Of(row),
             HungAfter = () => (configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row).HangTimeout,
             MayGiveUp = () => MayGiveUp(name),
-            HeardMarks = () => HeardMarks(name),
+            HeardCopies = () => HeardCopies(name),
             Deleted = folder => Deleted(name, folder),
             Nodes = () => NodesOf(row.Id),
             HasSlots = () => configured().Resources.OfType<PostgresDefinition>().Any(r => r.Id == row.Id && r.SyncCopies > 1),

@@ -219,6 +219,8 @@ internal sealed class OwnCopy : IAsyncDisposable
 
     private TimeSpan Pace()
     {
+        // The next look waits for the open answer itself.
+        if (_driver is { IsAsking: true }) return LookIntervalMin;
         var wait = Stopwatch.GetElapsedTime(_changedAt) * LookShare;
         return wait < LookIntervalMin ? LookIntervalMin : wait > LookIntervalMax ? LookIntervalMax : wait;
     }

@@ -12,6 +12,12 @@ internal sealed record ServerAnswer(CopyLook Look, ImmutableArray<string> Flushe
 /// answer.</summary>
 internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
 {
+    /// <summary>A longer wait is unusual even for a busy server. One look counts for this time at most, so it takes two.</summary>
+    public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
+
+    /// <summary>A server counts as late for this long after its answer, so that the status does not change with each look.</summary>
+    public static readonly TimeSpan LateFor = TimeSpan.FromSeconds(5);
+
     /// <summary>No report waits longer for the server. The question stays open.</summary>
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
 
@@ -30,11 +36,20 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     private long _knockedAt;
     private long _lookedAt;
     private TimeSpan _silence;
+    private long? _lateAt;
     private StalledStandbys _standbys = new();
     private long _standbysAt;
     private SyncList _list = SyncList.Nobody;
 
     public bool IsHung => _silence >= site.HungAfter();
+
+    public bool IsLate => _lateAt is { } at && Stopwatch.GetElapsedTime(at) < LateFor;
+
+    /// <summary>The last look has got no answer yet.</summary>
+    public bool IsAsking => _open is { IsCompleted: false };
+
+    /// <summary>A primary: the copies that confirm late.</summary>
+    public ImmutableArray<string> Late { get; private set; } = [];
 
     /// <summary>A primary: the copies that confirm nothing.</summary>
     public ImmutableArray<string> Stalled { get; private set; } = [];
@@ -42,7 +57,11 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     /// <returns>Null: drcm's server does not run, or is about to start or to stop.</returns>
     public async Task<ServerAnswer?> LookAsync(Postmaster? server, CopyProgress progress, CancellationToken cancellationToken)
     {
-        if (server != _server) (_server, _last, _silence, _knock, _standbys, Stalled) = (server, null, TimeSpan.Zero, Task.CompletedTask, new(), []);
+        if (server != _server)
+        {
+            (_server, _last, _silence, _knock, _standbys, Stalled) = (server, null, TimeSpan.Zero, Task.CompletedTask, new(), []);
+            (_lateAt, Late) = (null, []);
+        }
         if (server is null) return null;
         if (_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) >= KnockInterval) (_knock, _knockedAt) = (KnockAsync(server), Stopwatch.GetTimestamp());
         // An answer that comes late is about an earlier order.
@@ -51,6 +70,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         await ((Task)_open!.WaitAsync(Step, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         Count(isSilent: !_open.IsCompleted || (!_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) > Step));
+        if (_silence > LateAfter) _lateAt = Stopwatch.GetTimestamp();
         if (_open.IsCompleted && await _open is { } answer)
         {
             _last = (answer.Look, Stopwatch.GetTimestamp());
@@ -88,6 +108,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
             var standbys = await CopyLook.StandbysAsync(session, end);
             var flushed = standbys.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
             (Stalled, _standbysAt) = (_standbys.After(Watched(_standbysAt), site.HungAfter(), _list, look.End.Position, flushed), Stopwatch.GetTimestamp());
+            Late = _standbys.Late;
             return new ServerAnswer(look, [.. progress.List.Copies.Where(copy => standbys.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince))]);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)

@@ -11,6 +11,12 @@ internal sealed class StalledStandbys
 
     private readonly Dictionary<string, (long Flushed, TimeSpan Still)> _copies = [];
 
+    /// <summary>How much longer each copy counts as late.</summary>
+    private readonly Dictionary<string, TimeSpan> _late = [];
+
+    /// <summary>See <see cref="CopyReport.Late"/>.</summary>
+    public ImmutableArray<string> Late => [.. _late.Keys.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
+
     /// <param name="passed">Time since the last call.</param>
     /// <param name="end">End of the primary's flushed WAL.</param>
     /// <param name="flushed">What each connected copy has confirmed.</param>
@@ -25,6 +31,13 @@ internal sealed class StalledStandbys
             else if (!isConnected && !list.Copies.Contains(copy) && (still < limit || still > limit + Memory)) _copies.Remove(copy);
             else _copies[copy] = (before, still + passed);
         }
+        foreach (var (copy, left) in _late.ToArray())
+        {
+            if (left > passed) _late[copy] = left - passed;
+            else _late.Remove(copy);
+        }
+        // A standby without a connection reports that itself.
+        foreach (var (copy, _) in _copies.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))) _late[copy] = ServerWatch.LateFor;
         return [.. _copies.Where(c => c.Value.Still >= limit).Select(c => c.Key).Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
     }
 }

@@ -79,7 +79,7 @@ internal sealed class WalArchive(CopySite site)
             (Trouble, IsBehind) = ("", false);
             return;
         }
-        var heard = await site.HeardMarks().WaitAsync(cancellationToken);
+        var heard = await HeardAsync(cancellationToken);
         if (Mark?.At != own.At)
         {
             var former = ArchiveMark.Newest(order, [Mark, .. heard]);
@@ -116,7 +116,10 @@ internal sealed class WalArchive(CopySite site)
     private static bool IsWithin(long? since, TimeSpan time) => since is { } at && Stopwatch.GetElapsedTime(at) < time;
 
     private async Task<ArchiveMark?> NewestAsync(CopyOrder order, CancellationToken cancellationToken) =>
-        ArchiveMark.Newest(order, [Mark, .. await site.HeardMarks().WaitAsync(cancellationToken)]);
+        ArchiveMark.Newest(order, [Mark, .. await HeardAsync(cancellationToken)]);
+
+    private async Task<ArchiveMark?[]> HeardAsync(CancellationToken cancellationToken) =>
+        [.. (await site.HeardCopies().WaitAsync(cancellationToken)).Select(copy => copy.Archive)];
 
     private void Queue(CopyOrder order, ArchiveMark mark)
     {

@@ -24,19 +24,19 @@ internal static class DatabaseAssembly
             && !Maintenance.Covers(loop.State, new ResourceId(ResourceKind.Postgres, name), identity.Id),
         MayGiveUp = name => loop.State is { Level: >= FeatureLevel.Fourth } state
             && (!state.Databases.TryGetValue(name, out var database) || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
-        HeardMarks = name => HeardMarksAsync(loop, name),
+        HeardCopies = name => HeardCopiesAsync(loop, name),
         // Without a leader, only the node's log has it.
         Deleted = (name, folder) => _ = commands.RunAsync(
             $"node:{identity.Id}", new ControlRequest(ControlProtocol.Version, ControlProtocol.PostgresDeleted, Name: name, Node: identity.Id.Value, Words: [folder]),
             CancellationToken.None),
     };
 
-    private static async Task<ArchiveMark?[]> HeardMarksAsync(NodeLoop loop, string name)
+    private static async Task<CopyReport[]> HeardCopiesAsync(NodeLoop loop, string name)
     {
         try
         {
             var reports = await loop.AskAsync((core, now) => core.Seen(now).Reports).WaitAsync(LoopPatience);
-            return [.. reports.Values.SelectMany(heard => heard.Report.Databases).Where(copy => copy.Database == name).Select(copy => copy.Archive)];
+            return [.. reports.Values.SelectMany(heard => heard.Report.Databases).Where(copy => copy.Database == name)];
         }
         catch (TimeoutException)
         {

@@ -22,6 +22,8 @@ public static class DatabaseFindings
             var slots = FindingWords.Slots(status, slot => $"{slot.Kind}:{slot.Nickname}" == line.Database);
             if ((line.WhyNoPrimary ?? line.WhyCommitsWait) is { } why) yield return new(HealthLevel.Critical, "not-running", slots, why);
             else if (line.WhyNoSuccessor is not null) yield return new(HealthLevel.Degraded, "no-standby", slots, Takeover(line).TrimEnd('.'));
+            if (line.WhyNoPrimary is not null) continue;
+            foreach (var doubt in line.Doubts) yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
         }
     }
 

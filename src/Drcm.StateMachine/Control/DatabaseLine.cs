@@ -37,6 +37,9 @@ public sealed record DatabaseLine(
     /// <summary>Why the primary acknowledges no commit; null if it does.</summary>
     public string? WhyCommitsWait { get; init; }
 
+    /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They raise no alert.</summary>
+    public ImmutableArray<string> Doubts { get => field.IsDefault ? [] : field; init; } = [];
+
     public static DatabaseLine Of(DatabaseOutlook seen, ClusterState state)
     {
         var (database, view) = (seen.State, seen.View);
@@ -46,7 +49,7 @@ public sealed record DatabaseLine(
             [.. seen.Successors.Select(n => n.Value)], seen.Missing, seen.WhyNoPrimary, seen.WhyNoSuccessor,
             [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))])
         {
-            IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait,
+            IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
         };
     }
 }
@@ -87,8 +90,8 @@ public sealed record CopyLine(
     {
         if (state.Nodes[node] is { Status: NodeStatus.Up } known && known.Unfit.TryGetValue(seen.Slot.Resource.ToString(), out var problem))
             return problem.Why;
-        if (node == seen.Primary) return "";
+        if (node == seen.Primary) return seen.FaultOf(node) ?? "";
         var unlike = state.Nodes[node].Unfit.GetValueOrDefault(DatabaseRemarks.Settings(seen.Slot.Resource.Nickname));
-        return seen.WhyNotSuccessor(node) ?? (unlike is null ? "" : $"differs from the primary: {unlike.Why}");
+        return seen.WhyNotSuccessor(node) ?? seen.FaultOf(node) ?? (unlike is null ? "" : $"differs from the primary: {unlike.Why}");
     }
 }

@@ -30,6 +30,9 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>The server runs, but does not answer. It <see cref="IsUnable"/>, too.</summary>
     public bool IsHung { get; init; }
 
+    /// <summary>The server has just left a question unanswered for an unusual time. Only the status uses that.</summary>
+    public bool IsLate { get; init; }
+
     /// <summary>The copy has a history of its own. It answers in no takeover, unless an operator chooses it (rule 9).</summary>
     public bool IsStray { get; init; }
 
@@ -47,6 +50,9 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
 
     /// <summary>A primary: copies that leave its WAL unconfirmed for too long, whatever they report themselves.</summary>
     public ImmutableArray<string> Stalled { get; init; } = [];
+
+    /// <summary>A primary: copies that have just left its WAL unconfirmed for an unusual time. Only the status uses that.</summary>
+    public ImmutableArray<string> Late { get; init; } = [];
 
     /// <summary>A primary: a setting lets commits of some clients end before a standby has them.</summary>
     public bool IsHasty { get; init; }
@@ -83,6 +89,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
             == (other.IsSilent, other.IsUnable, other.Receipt, other.IsInForce, other.InForceSince)
         && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
         && (IsHasty, HasGivenUp, Archive, IsArchiveBehind) == (other.IsHasty, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
+        && IsLate == other.IsLate && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 
     public override int GetHashCode() => End.GetHashCode();

@@ -52,6 +52,8 @@ internal static class DatabaseFields
         HasGivenUp = f.HasMore(r?.HasGivenUp == true) && f.Flag(r?.HasGivenUp),
         Archive = f.HasValue(r?.Archive is not null) ? f.Part(r?.Archive, Archive) : null,
         IsArchiveBehind = f.HasMore(r?.IsArchiveBehind == true) && f.Flag(r?.IsArchiveBehind),
+        IsLate = f.HasMore(r?.IsLate == true) && f.Flag(r?.IsLate),
+        Late = f.HasMore(r?.Late.IsEmpty == false) ? Copies(ref f, r?.Late) : [],
     };
 
     private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) => new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))

@@ -68,6 +68,18 @@ public sealed record DatabaseOutlook(
         return report.Receipt == WalReceipt.Lost ? $"does not receive from {State.Last.Node}" : "may lack the newest rows";
     }
 
+    /// <summary>What the newest reports show against a copy, as in "n2 answers late", even if it could take over; null: nothing.</summary>
+    public string? FaultOf(NodeId node)
+    {
+        if (Primary is not { } primary || !View.Up.Contains(node) || View.Of(node) is not { } report) return null;
+        if (node == primary) return report.IsHung || report.IsLate ? "answers late, so clients may wait" : null;
+        if (report is { Copied: not null } or { Role: CopyRole.Down } or { IsStray: true } or { IsUnable: true }) return WhyNotSuccessor(node);
+        if (report.IsLate) return "answers late";
+        if (report.Receipt == WalReceipt.Lost) return $"does not receive from {primary}";
+        if (IsStalled(report)) return $"confirms no WAL of {primary}";
+        return View.Of(primary)!.Late.Contains(report.Copy) ? $"confirms the WAL of {primary} late" : null;
+    }
+
     private bool IsStalled(CopyReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
 
     private string? WhyNotConfirming(NodeId node) =>

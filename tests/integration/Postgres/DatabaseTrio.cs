@@ -160,7 +160,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
             _driver = new CopyDriver(new CopySite("shop", database.Files, Memory, n => trio[n].Database.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage)
             {
                 Self = name, HasSlots = () => trio.HasSlots, HungAfter = () => trio.HungAfter,
-                HeardMarks = () => Task.FromResult<ArchiveMark?[]>([.. Names.Select(n => trio._nodes.GetValueOrDefault(n)?.Report?.Archive)]),
+                HeardCopies = () => Task.FromResult<CopyReport[]>([.. Names.Select(n => trio._nodes.GetValueOrDefault(n)?.Report).OfType<CopyReport>()]),
             });
             _power = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             _loop = RunAsync(trio, _driver, _power.Token);

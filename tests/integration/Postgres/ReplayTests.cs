@@ -1,3 +1,4 @@
+using Drcm.Node.Native;
 using Drcm.StateMachine;
 using Xunit;
 
@@ -21,5 +22,23 @@ public sealed class ReplayTests
 
         Assert.True(late.Replayed < late.End.Position);
         await trio.UntilAsync(standby, r => r.DelayMs == 0 && r.Replayed == r.End.Position);
+    }
+
+    [Fact]
+    public async Task Report_ReceiverHangs_HasTheDelayUntilItContinues()
+    {
+        const int freeze = 19, thaw = 18;
+        // Otherwise the receiver would count as lost after a while.
+        await using var trio = await DatabaseTrio.StartAsync("wal_receiver_timeout = 0\n");
+        NodeId primary = new("a"), standby = new("b");
+        await trio.UntilAsync(standby, r => r.DelayMs == 0);
+        var receiver = int.Parse((await trio[standby].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
+
+        _ = Posix.Kill(receiver, freeze);
+        await trio[primary].Database.AskAsync("create table t (i int)");
+
+        await trio.UntilAsync(standby, r => r.DelayMs >= 1000);
+        _ = Posix.Kill(receiver, thaw);
+        await trio.UntilAsync(standby, r => r.DelayMs == 0);
     }
 }

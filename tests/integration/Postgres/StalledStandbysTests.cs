@@ -37,6 +37,19 @@ public sealed class StalledStandbysTests
         Assert.Contains(Enumerable.Range(0, 100), _ => Look(SyncList.Nobody, null).Length == 0);
     }
 
+    /// <summary>WAL may have been written just before a look. A standby that is late again and again stays so.</summary>
+    [Fact]
+    public void Late_LookEverySecond_NamesAStandbyThatHasWaitedOverTwoSeconds()
+    {
+        var late = string.Concat("1122233334444567899".Select(position =>
+        {
+            _ = _standbys.After(TimeSpan.FromSeconds(1), Limit, List, End, new Dictionary<string, long> { ["b"] = position });
+            return _standbys.Late.IsEmpty ? '-' : 'b';
+        }));
+
+        Assert.Equal("--------bbbbbbbbb--", late);
+    }
+
     private string[] Look(SyncList list, long? flushed) =>
         [.. _standbys.After(Limit, Limit, list, End, flushed is { } position ? new Dictionary<string, long> { ["b"] = position } : [])];
 }

@@ -134,11 +134,30 @@ public sealed class WorkByHandTests
         _ = Posix.Kill(receiver, freeze);
         await trio[A].Database.AskAsync("create table t as select 1 as i");
 
+        await trio.UntilAsync(A, r => r.Late.Contains(copy) && r.Stalled.IsEmpty);
         trio.HungAfter = TimeSpan.FromSeconds(2);
 
         await trio.UntilAsync(A, r => r.Stalled.SequenceEqual([copy]));
         _ = Posix.Kill(receiver, thaw);
         await trio.UntilAsync(A, r => r is { Role: CopyRole.Primary, Stalled: [] });
+    }
+
+    [Fact]
+    public async Task Report_PrimaryDoesNotAnswer_IsLateBeforeItCountsAsHung()
+    {
+        const int freeze = 19, thaw = 18;
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var driver = new CopyDriver(
+            new CopySite("shop", primary.Files, new CopyFile(primary.Beside("copy"), A), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { }));
+        await driver.UntilAsync(r => r is { Role: CopyRole.Primary, End.Timeline: > 0 });
+        int[] processes = [.. Postmaster.Processes(primary.Files)];
+
+        foreach (var process in processes) _ = Posix.Kill(process, freeze);
+        var late = await driver.UntilAsync(r => r.IsLate);
+
+        foreach (var process in processes) _ = Posix.Kill(process, thaw);
+        Assert.Equal((CopyRole.Primary, false), (late.Role, late.IsUnable));
+        await driver.UntilAsync(r => !r.IsLate);
     }
 
     /// <param name="isWhole">False: only the main process hangs, so that open sessions go on.</param>

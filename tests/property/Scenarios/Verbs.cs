@@ -76,6 +76,10 @@ internal static class Verbs
         ["slow"] = (run, words) => Copies(run, words, copy => copy.IsSlow = true),
         ["stall"] = (run, words) => Copies(run, words, copy => copy.Stall()),
         ["unconfirmed"] = (run, words) => Copies(run, words[..3], copy => copy.Say(r => r with { Stalled = [.. words.Skip(4)] })),
+        ["late"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsLate = true })),
+        ["prompt"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsLate = false })),
+        ["confirmed-late"] = (run, words) => Copies(run, words[..3], copy => copy.Say(r => r with { Late = [.. words.Skip(4)] })),
+        ["gap"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { Archive = new(r.Used, 1, default) { GapBefore = 2 } })),
         ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHasty = true })),
         ["backlog"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsArchiveBehind = true })),
         ["archived"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsArchiveBehind = false })),
@@ -99,6 +103,7 @@ internal static class Verbs
         ["drbd"] = DiskVerb.Set,
         ["disks"] = (run, _) => DiskVerb.Run(run),
         ["databases"] = (run, _) => PostgresVerb.Run(run),
+        ["health"] = (run, _) => PostgresVerb.WriteHealth(run),
         ["event"] = (run, words) => RawEvents.Append(run, words),
     };
 
