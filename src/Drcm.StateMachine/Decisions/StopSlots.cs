@@ -48,6 +48,15 @@ internal static class StopSlots
         return isUsed;
     }
 
+    /// <summary>The withdrawn database that the slot is, or waits for; null: there is none. What runs may have served clients before the database
+    /// began, so it stays.</summary>
+    private static ResourceId? Withdrawn(ClusterState state, SlotTopology topology, SlotState slot)
+    {
+        if (topology.Unit.Databases is not [var first, ..]) return null;
+        ResourceId? needed = slot.Id.Resource.Kind == ResourceKind.Postgres ? slot.Id.Resource : slot.Phase == SlotPhase.Assigned ? first : null;
+        return needed is { } database && !state.Databases.ContainsKey(database.Nickname) ? database : null;
+    }
+
     private static Cause? Why(
         ClusterState state, LeaderView view, Board board, SlotTopology topology, SlotState slot, NodeId owner)
     {
@@ -59,6 +68,7 @@ internal static class StopSlots
         if (Companions.Missing(state, topology, owner) is { } filesystem) return new(CauseCode.FileSystem, owner, Of: filesystem.ToString(), Amount: Companions.IsLeaving(state, filesystem, owner) ? 0 : 1);
         // A new configuration may combine running slots into a group. Then the first members stay where they are, and the later ones follow them.
         if (Assignment.Elsewhere(state, topology, owner) is { } other && topology.Group!.IsBefore(other.Id.Resource, slot.Id.Resource)) return new(CauseCode.Group, owner, other.Owner, topology.Group.Name);
+        if (Withdrawn(state, topology, slot) is { } withdrawn) return new(CauseCode.Primary, owner, Of: withdrawn.ToString());
         // The primary is on a node that takes no slots. It is handed over when they are free.
         if (board.Primaries.WhyLeave(topology) is { } leaving && leaving.Owner != owner)
             return new(CauseCode.Primary, owner, Of: topology.Unit.Databases[0].ToString());
