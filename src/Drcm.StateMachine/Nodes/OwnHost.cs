@@ -40,7 +40,7 @@ public sealed class OwnHost
     /// <param name="known">This node in the log.</param>
     internal ImmutableArray<UnfitReport> Unfit(NodeState? known)
     {
-        var all = _badChecks.AddRange(_unfitCopies).AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
+        var all = _badChecks.AddRange(DatabaseReasons.ToSend(_unfitCopies, known)).AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
         return all.Length <= UnfitReport.CountMax ? all : all[..UnfitReport.CountMax];
     }
 
@@ -97,7 +97,7 @@ public sealed class OwnHost
     public void DatabasesSeen(ImmutableArray<CopyReport> databases, ImmutableArray<UnfitReport> unfit)
     {
         Databases = [.. databases.Take(CopyReport.CountMax)];
-        _unfitCopies = Clipped(unfit);
+        _unfitCopies = unfit;
     }
 
     /// <summary>The DRBD resources of this node. Nothing is known about their copies yet.</summary>
