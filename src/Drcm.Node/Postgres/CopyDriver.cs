@@ -60,6 +60,9 @@ internal sealed class CopyDriver : IAsyncDisposable
     public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
         : WalRoom.WhyFull(_site.Files) ?? (_failure.Length > 0 ? _failure : _state.Trouble);
 
+    /// <summary>What has to be corrected in the settings, also while an order is carried out; empty: nothing is known.</summary>
+    public string Faults => _state.Faults;
+
     /// <summary>Why backups are at risk; empty: nothing is known, or this is no primary.</summary>
     public string ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : "";
 

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.KeepAlive;
 
 namespace Drcm.Node.Postgres;
 
@@ -62,13 +63,19 @@ internal sealed class CopyWork
         }
         await _care.KeepAccessAsync(session, cancellationToken);
         if (order is Follow follow) await _standby.StreamAsync(follow, cancellationToken);
-        _state.Trouble = string.Join("; ", (await _care.RunAsync(order, session, cancellationToken)).Prepend(_state.FailedPromotion).Where(t => t.Length > 0));
+        var faults = await _care.RunAsync(order, session, cancellationToken);
+        (_state.Faults, _state.Trouble) = (Joined(faults), Joined([_state.FailedPromotion, .. faults]));
         await _care.TidyAsync(cancellationToken);
     }
+
+    /// <summary>As many as the log takes whole. The others appear when these are corrected.</summary>
+    private static string Joined(string[] faults) => faults.Where(f => f.Length > 0).Aggregate(
+        "", (all, next) => all.Length == 0 ? next : $"{all}; {next}" is { Length: <= UnfitReport.DatabaseCharsMax } both ? both : all);
 
     /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the database again.</summary>
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
+        _state.Faults = "";
         var isPrimary = _own.Server.Running is { IsPrimary: true };
         await _own.Server.StopAsync(cancellationToken);
         CopySlots.RemoveAll(_site.Files);

@@ -25,6 +25,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     private readonly SemaphoreSlim _news = new(0);
     private readonly CancellationTokenSource _end = new();
     private readonly LastingProblem _problem = new(TimeProvider.System);
+    private readonly LastingProblem _ofCopy = new(TimeProvider.System);
     private readonly LastingProblem _ofArchive = new(TimeProvider.System);
     private readonly LastingProblem _ofSettings = new(TimeProvider.System);
     private readonly Task _running;
@@ -59,10 +60,10 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <summary>Why the copy does not do what the log orders, and what helps; empty: no problem has lasted.</summary>
     public string Problem => _problem.Text;
 
-    /// <summary>That, and what is wrong around the copy.</summary>
+    /// <summary>That or the faults of its settings, and what is wrong around the copy.</summary>
     public IEnumerable<UnfitReport> Unfit => ((UnfitReport[])
     [
-        new(Row.Id.ToString(), Problem), new(DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text), new(DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
+        new(Row.Id.ToString(), _ofCopy.Text), new(DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text), new(DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
     ]).Where(u => u.Why.Length > 0);
 
     /// <summary>The copy serves clients under the newest promotion.</summary>
@@ -213,7 +214,11 @@ internal sealed class OwnCopy : IAsyncDisposable
 
     private void Judge(string problem)
     {
-        bool[] changes = [_problem.See(problem), _ofArchive.See(_driver?.ArchiveProblem ?? ""), _ofSettings.See(_driver?.SettingsProblem ?? "")];
+        _ = _problem.See(problem);
+        bool[] changes =
+        [
+            _ofCopy.See(problem.Length > 0 ? problem : _driver?.Faults ?? ""), _ofArchive.See(_driver?.ArchiveProblem ?? ""), _ofSettings.See(_driver?.SettingsProblem ?? ""),
+        ];
         if (changes.Contains(true)) _tell();
     }
 

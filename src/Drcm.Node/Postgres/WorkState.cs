@@ -20,6 +20,9 @@ internal sealed class WorkState(Action progressed)
     /// <summary>Why an order takes so long, or what has to be corrected, with the remedy; empty: nothing is known.</summary>
     public string Trouble { get; set; } = "";
 
+    /// <summary>What the last look at the settings has found. Unlike <see cref="Trouble"/>, it lasts through the next order.</summary>
+    public string Faults { get; set; } = "";
+
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
     public double Copied { get; set; }
 

@@ -58,6 +58,28 @@ public sealed class OwnCopyTests
         Assert.Equal(shutDown, ControlFile.Of(database.Files).State);
     }
 
+    [Fact]
+    public async Task Unfit_LimitIsTooLowAndOrdersFollow_StaysUntilItIsCorrected()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var site = SiteOf(database);
+        var state = Begun(site);
+        await using var copy = Run(site, state);
+        await Wait.UntilAsync(() => copy.Report is { IsInForce: true }, Test);
+        var settings = await File.ReadAllTextAsync(database.Files.Settings, Test);
+        await File.AppendAllTextAsync(database.Files.Settings, "max_connections = 40\n", Test);
+        await Wait.UntilAsync(() => copy.Unfit.Any(), Test);
+        var hasEnded = false;
+
+        // A takeover restarts the server, with the higher value.
+        copy.Follow(state with { TakeoverAt = new LogIndex(2) }, isMaintained: false);
+        await Wait.UntilAsync(() => (hasEnded |= !copy.Unfit.Any()) || copy.Report is { IsSilent: true }, Test);
+
+        Assert.False(hasEnded);
+        await File.WriteAllTextAsync(database.Files.Settings, settings, Test);
+        await Wait.UntilAsync(() => !copy.Unfit.Any(), Test);
+    }
+
     private static CopySite SiteOf(TestDatabase database) =>
         new("shop", database.Files, new CopyFile(database.Beside("copy"), Self), _ => database.Address, TimeSpan.FromSeconds(3), _ => { }) { Self = Self };
 
