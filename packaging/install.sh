@@ -63,6 +63,7 @@ put 644 "$programs/libe_sqlite3.so" /usr/lib/drcm/libe_sqlite3.so
 put 644 "$root/packaging/service.sh" /usr/lib/drcm/service.sh
 put 644 "$root/packaging/confinement.sh" /usr/lib/drcm/confinement.sh
 put 755 "$root/packaging/renew" /usr/lib/drcm/renew
+put 755 "$root/packaging/stop-postgres" /usr/lib/drcm/stop-postgres
 link ../lib/drcm/drcmd /usr/sbin/drcmd
 link ../lib/drcm/drcm /usr/sbin/drcm_server
 link ../lib/drcm/drcm /usr/bin/drcm
