@@ -1,4 +1,5 @@
 using Drcm.Node.Scripts.Native;
+using Drcm.StateMachine.Configuration;
 
 namespace Drcm.Node.Postgres;
 
@@ -11,9 +12,6 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
 
     /// <summary>Older versions restart to follow another primary.</summary>
     private const int OldestVersion = 13;
-
-    /// <summary>Directories of Debian, of the packages of PostgreSQL for Red Hat, and of Red Hat.</summary>
-    private static readonly string[] Places = ["/usr/lib/postgresql/{0}/bin", "/usr/pgsql-{0}/bin", "/usr/bin"];
 
     /// <summary>PostgreSQL has a new one each year.</summary>
     private const int VersionsMax = 50;
@@ -67,7 +65,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
     public static async Task<int> VersionForAsync(string directory, CancellationToken cancellationToken)
     {
         if (directory.Split('/').Select(p => int.TryParse(p, out var v) ? v : 0).FirstOrDefault(v => v >= OldestVersion) is > 0 and var named) return named;
-        var installed = Enumerable.Range(OldestVersion, VersionsMax).LastOrDefault(v => Places[..^1].Any(p => HasPrograms(p, v)));
+        var installed = Enumerable.Range(OldestVersion, VersionsMax).LastOrDefault(v => PostgresCheck.ProgramPlaces($"{v}").SkipLast(1).Any(HasPrograms));
         if (installed > 0) return installed;
         // postgres (PostgreSQL) 15.18
         var words = (await DatabasePrograms.RunHereAsync(["postgres", "-V"], TimeSpan.FromSeconds(10), cancellationToken)).Split(' ', '.');
@@ -76,8 +74,8 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
 
     /// <exception cref="DatabaseException">That version is not installed.</exception>
     public static string ProgramsOf(int version) =>
-        Places.Where(p => HasPrograms(p, version)).Select(p => string.Format(CultureInfo.InvariantCulture, p, version)).FirstOrDefault()
+        PostgresCheck.ProgramPlaces($"{version}").FirstOrDefault(HasPrograms)
         ?? throw new DatabaseException($"the programs of PostgreSQL {version} are missing; install its server package");
 
-    private static bool HasPrograms(string place, int version) => File.Exists(Path.Combine(string.Format(CultureInfo.InvariantCulture, place, version), "postgres"));
+    private static bool HasPrograms(string place) => File.Exists(Path.Combine(place, "postgres"));
 }

@@ -49,6 +49,7 @@ public static class HostCheck
         .. CheckedHost.Check(definition, here, file.Sources, host),
         .. BootUnits.Check(definition, here, file.Sources, host),
         .. DrbdCheck.Check(definition, here, file.Sources, host),
+        .. here is null ? [] : PostgresCheck.Check(definition, here, file.Sources, host),
         .. Gate(definition, host),
         .. here is null ? [] : Watchdog(file, definition, here, host),
         .. Arbitrators.Check(definition, host),
