@@ -41,7 +41,7 @@ internal sealed class CopySites(
         var name = row.Id.Nickname;
         if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
         {
-            if (Memory(name).WhyMissing(missing.Data, "is empty") is { } why) throw new DatabaseException(why);
+            if (Memory(name).WhyMissing(missing.Name, missing.State) is { } why) throw new DatabaseException(why);
             await missing.CreateAsync(cancellationToken);
         }
         var files = await _search.FindAsync(row.Cluster, cancellationToken);

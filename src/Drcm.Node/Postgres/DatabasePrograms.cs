@@ -55,7 +55,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     }
 
     /// <summary>The last value in the file itself, or PostgreSQL's default; null: there is none.</summary>
-    private static string? Scan(Account reader, string settings, string name) => reader.TextOf(settings).Split('\n')
+    public static string? Scan(Account reader, string settings, string name) => reader.TextOf(settings).Split('\n')
         .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries)).Where(parts => parts.Length == 2 && parts[0] == name)
         .Select(parts => parts[1].Split('#')[0].Trim().Trim('\'')).LastOrDefault() ?? name switch
         {

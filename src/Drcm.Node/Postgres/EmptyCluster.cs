@@ -13,6 +13,12 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
+    /// <summary>What is missing, for messages.</summary>
+    public string Name => Data.Length > 0 ? Data : $"the PostgreSQL cluster {Cluster}";
+
+    /// <summary>Follows <see cref="Name"/>.</summary>
+    public string State => Data.Length > 0 ? "is empty" : "does not exist";
+
     /// <param name="debian">Settings of the clusters of Debian.</param>
     /// <returns>Null: the cluster has data.</returns>
     /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>

@@ -31,6 +31,19 @@ internal static class NodeRole
         end $drcm$
         """;
 
+    /// <summary>Each release has given its role these rights, and a dump keeps them.</summary>
+    private const string IsForeign = """
+        select 1 from pg_roles r where rolname = 'drcm' and not (rolreplication and not rolsuper
+          and exists (select from pg_auth_members where member = r.oid and roleid = 'pg_read_all_stats'::regrole))
+        """;
+
+    /// <returns>Why drcm must not take the role, with the remedy; null: there is none, or drcm has made it.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<string?> WhyNotFreeAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        await session.OneAsync(IsForeign, cancellationToken) is null
+            ? null
+            : "the database has a role drcm of its own, and the nodes would replace its password and get its rights; first run ALTER ROLE drcm RENAME TO another name";
+
     /// <summary>Creates or corrects the role on a primary.</summary>
     /// <exception cref="DatabaseException">The server refuses.</exception>
     public static async Task EnsureAsync(DatabaseSession session, string password, CancellationToken cancellationToken)

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Control;
 namespace Drcm.Node.PostgresInit;
 
 /// <summary>Checks whether this node can copy the data of another one. Changes nothing.</summary>
-internal sealed class HostLook(NodeId self, PostgresNeeds needs)
+/// <param name="debian">Settings of the clusters of Debian.</param>
+internal sealed class HostLook(NodeId self, PostgresNeeds needs, string debian = DatabaseSearch.Debian)
 {
     private const int PortDefault = 5432;
 
@@ -15,12 +16,12 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs)
         var host = new PostgresHost(self.Value, "") { Warnings = await differences.OfLocalesAsync(cancellationToken) is { } locales ? [locales] : [] };
         try
         {
-            if (await EmptyCluster.OfAsync(needs.Cluster, cancellationToken) is { } missing)
+            if (await EmptyCluster.OfAsync(needs.Cluster, cancellationToken, debian) is { } missing)
             {
                 _ = DatabaseSearch.ProgramsOf(missing.Version);
-                return host with { Problem = VersionProblem(missing.Version) ?? NewPortProblem() ?? "" };
+                return host with { Problem = VersionProblem(missing.Version) ?? NewPortProblem() ?? TakenPortProblem(missing) ?? "" };
             }
-            var files = await new DatabaseSearch().FindAsync(needs.Cluster, cancellationToken);
+            var files = await new DatabaseSearch(debian).FindAsync(needs.Cluster, cancellationToken);
             var control = ControlFile.Of(files);
             host = host with
             {
@@ -69,6 +70,11 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs)
     private string? NewPortProblem() => needs.Port == PortDefault
         ? null
         : $"a new PostgreSQL there would have port {PortDefault}, and that of {needs.Node} is {needs.Port}; create {needs.Cluster} there, with port {needs.Port}";
+
+    /// <summary>Debian gives a new cluster the first port that no other one has, also if that is stopped.</summary>
+    private string? TakenPortProblem(EmptyCluster missing) => missing.Data.Length == 0 && DebianClusters.WithPort(needs.Port, debian) is { } other
+        ? $"its cluster {other} has port {needs.Port}, so a new one would get another port; remove it with pg_dropcluster {other.Replace('/', ' ')}, or give it another port"
+        : null;
 
     private string? VersionProblem(int version) => version == needs.Version
         ? null

@@ -38,6 +38,7 @@ internal sealed record OwnLook(
         var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken)).ToBuilder();
         if (facts[0] == "t")
             problems.Add($"PostgreSQL on {self} is a standby; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it");
+        if (await NodeRole.WhyNotFreeAsync(session, cancellationToken) is { } taken) problems.Add(taken);
         if (server.Manager() is { } manager)
             problems.Add($"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, and start PostgreSQL without it");
         return new OwnLook(

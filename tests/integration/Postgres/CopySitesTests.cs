@@ -64,12 +64,26 @@ public sealed class CopySitesTests
         Assert.False(Directory.Exists(database.Files.Data));
     }
 
-    private static Task<CopySite> FindAsync(TestDatabase database, TemporaryDirectory directory, byte key)
+    /// <summary>The node was off while the database left drcm for a major upgrade.</summary>
+    [Fact]
+    public async Task FindAsync_ClusterOfDebianIsMissingWhereACopyWas_NamesIt()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        using var directory = new TemporaryDirectory();
+        var site = await FindAsync(database, directory, 1);
+        site.Memory.Know(site.Memory.Memory.Name, new WalEnd(1, 5));
+
+        var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1, "99/main"));
+
+        Assert.StartsWith("the PostgreSQL cluster 99/main does not exist: ", refused.Message, StringComparison.Ordinal);
+    }
+
+    private static Task<CopySite> FindAsync(TestDatabase database, TemporaryDirectory directory, byte key, string? cluster = null)
     {
         var definition = CmConfigReader.Read($"""
             [CM_SERVER]
             [CM_POSTGRES]
-            a/b, {database.Files.Data}
+            a/b, {cluster ?? database.Files.Data}
             [CM_NODE]
             nodename = n1
             hostname = h1

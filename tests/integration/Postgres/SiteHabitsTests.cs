@@ -61,6 +61,11 @@ public sealed class SiteHabitsTests
         string[] folders = [Directory.CreateDirectory($"{real}.old").FullName, Directory.CreateDirectory($"{real}.new").FullName];
         await database.StartPlainAsync();
         await database.AskAsync("set synchronous_commit = local; create table t as select 1 as i");
+        // A role's function would run as the superuser in drcm's sessions, and the server would never count as a primary.
+        await database.AskAsync("""
+            set synchronous_commit = local; alter database postgres set search_path = public, pg_catalog;
+            create function public.pg_is_in_recovery() returns boolean language sql as 'select true'
+            """);
 
         await ServeAsync(await new DatabaseSearch().FindAsync(files.Data, Test), database.Beside("copy"));
 
@@ -105,10 +110,19 @@ public sealed class SiteHabitsTests
     public async Task FindAsync_WhatInitEnds_IsNamed()
     {
         await using var database = await TestDatabase.MakeAsync();
-        await File.AppendAllTextAsync(database.Files.Settings, "restore_command = 'false'\n", Test);
+        await File.AppendAllTextAsync(database.Files.Settings, """
+            restore_command = 'false'
+            synchronous_standby_names = 'barman'
+            restart_after_crash = on
+            primary_conninfo = 'password=secret'
+            wal_log_hints = on
+
+            """, Test);
         await database.StartPlainAsync();
-        await database.AskAsync("create unlogged table u as select 1 as i; create unlogged table empty (i int); create role app");
-        await database.AskAsync("alter role app set synchronous_commit = off");
+        await database.AskAsync("""
+            set synchronous_commit = local; create unlogged table u as select 1 as i; create unlogged table empty (i int);
+            create role app; alter role app set synchronous_commit = off
+            """);
         await database.AskAsync("select pg_create_physical_replication_slot('barman')");
         await using var session = await database.OpenAsync();
 
@@ -117,7 +131,10 @@ public sealed class SiteHabitsTests
         Assert.Collection(
             warnings,
             w => Assert.Contains("takeover: postgres.public.u. To keep", w, StringComparison.Ordinal),
+            w => Assert.StartsWith("primary_conninfo in ", w, StringComparison.Ordinal),
+            w => Assert.StartsWith("restart_after_crash = 'on' in ", w, StringComparison.Ordinal),
             w => Assert.StartsWith("restore_command = 'false' in ", w, StringComparison.Ordinal),
+            w => Assert.StartsWith("synchronous_standby_names = 'barman' in ", w, StringComparison.Ordinal),
             w => Assert.StartsWith("The replication slot barman stays", w, StringComparison.Ordinal),
             w => Assert.StartsWith("A takeover loses rows of role app, which has synchronous_commit=off", w, StringComparison.Ordinal));
     }

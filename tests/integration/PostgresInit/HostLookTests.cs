@@ -74,5 +74,20 @@ public sealed class HostLookTests
         Assert.Null(differences.OfAccess(own with { Access = Path.Combine(own.Data, "pg_hba.conf") }, isStandby: false));
     }
 
+    /// <summary>After a major upgrade, a standby still has the cluster of the former version.</summary>
+    [Theory]
+    [InlineData(5432, "its cluster 12/main has port 5432, so a new one would get another port; remove it with pg_dropcluster 12 main, or give it another port")]
+    [InlineData(5433, "")]
+    public async Task RunAsync_NoClusterButAnotherOne_IsAProblemIfThatHasThePort(int port, string problem)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        using var debian = new TemporaryDirectory();
+        debian.Make("12/main");
+        debian.Write("12/main/postgresql.conf", $"#port = 5432\nport = {port}\t# (change requires restart)\n");
+        var needs = NeedsOf(database.Files) with { Cluster = $"{database.Files.Version}/main" };
+
+        Assert.Equal(problem, (await new HostLook(new NodeId("n2"), needs, debian.Root).RunAsync(None)).Problem);
+    }
+
     private static PostgresNeeds NeedsOf(DatabaseFiles files) => new("n1", files.Data, files.Version, files.Port, 1, "1", []);
 }

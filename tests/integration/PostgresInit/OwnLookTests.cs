@@ -1,0 +1,47 @@
+using Drcm.Integration.Tests.Postgres;
+using Drcm.Node.Postgres;
+using Drcm.Node.PostgresInit;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration;
+using Xunit;
+
+namespace Drcm.Integration.Tests.PostgresInit;
+
+/// <summary>Roles that keep a database from beginning are named before anything changes.</summary>
+[Calm]
+public sealed class OwnLookTests
+{
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task TakeAsync_SuperuserHasAnotherName_SaysWhichRoleToCreate()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await database.AskAsync("update pg_authid set rolname = 'root_pg' where rolname = current_user");
+
+        var refused = await Assert.ThrowsAsync<DatabaseException>(() => TakeAsync(database));
+
+        Assert.EndsWith($"(CREATE ROLE \"{database.Files.Owner.Name}\" SUPERUSER LOGIN)", refused.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>The role that drcm has made comes back with a restore or a major upgrade.</summary>
+    [Fact]
+    public async Task TakeAsync_RoleDrcmExists_IsAProblemUnlessDrcmHasMadeIt()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await database.AskAsync("create role drcm login replication password 'of an application'");
+
+        Assert.Single((await TakeAsync(database)).Problems, IsAboutTheRole);
+
+        await database.AskAsync("alter role drcm rename to application");
+        await using (var session = await database.OpenAsync()) await NodeRole.EnsureAsync(session, "of a former key", Test);
+        Assert.DoesNotContain((await TakeAsync(database)).Problems, IsAboutTheRole);
+    }
+
+    private static bool IsAboutTheRole(string problem) => problem.Contains("ALTER ROLE drcm RENAME TO", StringComparison.Ordinal);
+
+    private static Task<OwnLook> TakeAsync(TestDatabase database) => OwnLook.TakeAsync(
+        "n1", new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = database.Files.Data }, "192.0.2.1", 3, Test);
+}
