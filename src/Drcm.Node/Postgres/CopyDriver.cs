@@ -72,6 +72,9 @@ internal sealed class CopyDriver : IAsyncDisposable
     /// <summary>The last report has got no answer of the server yet.</summary>
     public bool IsAsking => _watch.IsAsking;
 
+    /// <summary>Why a promotion has failed lately; empty: none has.</summary>
+    public string PromotionProblem => _state.LastFailure.Reason;
+
     /// <summary>Orders have changed a server that ran without drcm, and it has neither served nor followed since.</summary>
     public bool IsBeginning => new FormerServer(_site).IsNoted;
 

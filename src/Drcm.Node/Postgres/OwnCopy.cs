@@ -28,6 +28,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     private readonly LastingProblem _ofCopy = new(TimeProvider.System);
     private readonly LastingProblem _ofArchive = new(TimeProvider.System);
     private readonly LastingProblem _ofSettings = new(TimeProvider.System);
+    private readonly LastingProblem _ofPromotion = new(TimeProvider.System);
     private readonly Task _running;
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
@@ -64,6 +65,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     public IEnumerable<UnfitReport> Unfit => ((UnfitReport[])
     [
         new(Row.Id.ToString(), _ofCopy.Text), new(DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text), new(DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
+        new(DatabaseRemarks.Promotion(Row.Id.Nickname), _ofPromotion.Text),
     ]).Where(u => u.Why.Length > 0);
 
     /// <summary>The copy serves clients under the newest promotion.</summary>
@@ -218,6 +220,7 @@ internal sealed class OwnCopy : IAsyncDisposable
         bool[] changes =
         [
             _ofCopy.See(problem.Length > 0 ? problem : _driver?.Faults ?? ""), _ofArchive.See(_driver?.ArchiveProblem ?? ""), _ofSettings.See(_driver?.SettingsProblem ?? ""),
+            _ofPromotion.See(_driver?.PromotionProblem ?? ""),
         ];
         if (changes.Contains(true)) _tell();
     }

@@ -33,7 +33,8 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         }
         catch (DatabaseException e)
         {
-            state.Trouble = state.FailedPromotion = $"its promotion has failed: {log.Reason() ?? e.Message}";
+            var reason = state.LastFailure.Reason = log.Reason() ?? e.Message;
+            state.Trouble = state.FailedPromotion = $"its promotion has failed: {reason}";
             site.Notice($"{site.Database}: {state.FailedPromotion}");
             state.Pause = (Stopwatch.GetTimestamp(), FailurePause);
             throw;
@@ -57,7 +58,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
     {
         if (!own.Running.IsPrimary) throw new DatabaseException(state.FailedPromotion.Length > 0 ? state.FailedPromotion : "PostgreSQL is no primary");
-        (state.Pause, state.FailedPromotion, state.Trouble) = (null, "", "");
+        (state.Pause, state.FailedPromotion, state.Trouble, state.LastFailure.Reason) = (null, "", "", "");
         // A daemon that was killed during the promotion has not put the file back.
         if (own.Origin.LacksSignal) own.Server.StartsAsStandby();
         var session = await local.GetAsync(cancellationToken);

@@ -31,4 +31,6 @@ internal sealed class WorkState(Action progressed)
 
     /// <summary>Why the newest promotion has failed; empty: the copy has served or followed since.</summary>
     public string FailedPromotion { get; set; } = "";
+
+    public PromotionFailure LastFailure { get; } = new();
 }

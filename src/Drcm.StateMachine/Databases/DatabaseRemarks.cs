@@ -9,6 +9,7 @@ public static class DatabaseRemarks
 
     private const string OfArchive = "archive";
     private const string OfSettings = "settings";
+    private const string OfPromotion = "promotion";
 
     /// <summary>The WAL archive has a gap, or may get one.</summary>
     public static string Archive(string database) => $"{OfArchive}:{database}";
@@ -16,14 +17,18 @@ public static class DatabaseRemarks
     /// <summary>Clients would find another server on this standby than on its primary.</summary>
     public static string Settings(string database) => $"{OfSettings}:{database}";
 
+    /// <summary>A promotion of this copy has failed lately.</summary>
+    public static string Promotion(string database) => $"{OfPromotion}:{database}";
+
     /// <summary>A clause; null: the name is that of something else.</summary>
     public static string? Title(string node, string what) => what.Split(':', 2) switch
     {
         [OfArchive, var database] => $"backups of postgres:{database} are at risk",
         [OfSettings, var database] => $"{node} would not serve postgres:{database} as its primary does",
+        [OfPromotion, var database] => $"{node} has failed to become the primary of postgres:{database}",
         _ => null,
     };
 
     /// <summary>Whether the name is that of a database, or of a remark about it.</summary>
-    public static bool IsOfDatabase(string what) => what.Split(':', 2)[0] is "postgres" or OfArchive or OfSettings;
+    public static bool IsOfDatabase(string what) => what.Split(':', 2)[0] is "postgres" or OfArchive or OfSettings or OfPromotion;
 }
