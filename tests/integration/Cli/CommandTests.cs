@@ -105,7 +105,7 @@ public sealed class CommandTests
     public async Task ClusterRecover_DryRun_TellsWhoIsLostAndWhatStartsAndAsksNobody()
     {
         await using var served = await ServedSocket.StartAsync();
-        served.Source.Recovery = Possible;
+        served.Source.Recovery = Possible with { Starts = Possible.Starts.Add("postgres:shop@n2") };
 
         var result = await DrcmAsync("cluster", "recover", "--dry-run", "--socket", served.Path);
 
@@ -113,6 +113,7 @@ public sealed class CommandTests
         Assert.StartsWith("Missing: n2, not heard since ", result.Output, StringComparison.Ordinal);
         Assert.Contains("\nMissing: n3, which is reachable with a new spool, and joins again by itself\nContinues: n1\n", result.Output, StringComparison.Ordinal);
         Assert.Contains("Runs there from now on: ip:web@n1", result.Output, StringComparison.Ordinal);
+        Assert.Contains("\nLost: rows of postgres:shop that only the missing hosts have, also acknowledged ones.", result.Output, StringComparison.Ordinal);
         Assert.Contains("Keep n2 off the network until its spool is erased (/var/spool/drcm)", result.Output, StringComparison.Ordinal);
         Assert.Empty(served.Source.Commands);
     }

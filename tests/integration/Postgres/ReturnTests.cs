@@ -15,7 +15,7 @@ public sealed class ReturnTests
     private const string Rows = "select string_agg(i::text, ' ' order by i) from t";
 
     [Fact]
-    public async Task Follow_FormerPrimaryWithRowsOfItsOwn_IsRewoundAndKeepsTheirWal()
+    public async Task Follow_FormerPrimaryWithRowsOfItsOwn_IsRewoundAndKeepsTheirWalAndItsFiles()
     {
         await using var old = await TestDatabase.MakePrimaryAsync();
         await using var next = await old.MakeStandbyAsync();
@@ -23,6 +23,17 @@ public sealed class ReturnTests
         var memory = MemoryOf(old);
         var name = memory.Memory.Name;
         await next.AskAsync("checkpoint");
+        string[] own = ["server.crt", "server.key", "conf.d/host.conf"];
+        old.Files.Owner.Do(() =>
+        {
+            Directory.Move(old.Files.Wal, old.Beside("wal"));
+            Directory.CreateSymbolicLink(old.Files.Wal, old.Beside("wal"));
+            foreach (var data in (string[])[old.Files.Data, next.Files.Data])
+            {
+                Directory.CreateDirectory($"{data}/conf.d");
+                foreach (var file in own) File.WriteAllText($"{data}/{file}", data);
+            }
+        });
 
         await FollowAsync(old, next, memory, end);
 
@@ -30,6 +41,8 @@ public sealed class ReturnTests
         Assert.Equal(name, memory.Memory.Name);
         var folder = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(old.Files.Data)!, "data.diverged-*"));
         Assert.NotEmpty(Directory.GetFiles(folder));
+        Assert.All(own, file => Assert.Equal(old.Files.Data, File.ReadAllText($"{old.Files.Data}/{file}")));
+        Assert.Equal(old.Beside("wal"), new FileInfo(old.Files.Wal).LinkTarget);
     }
 
     /// <summary>The history of the database no longer has the place where the primary has left the copy.</summary>
@@ -64,6 +77,22 @@ public sealed class ReturnTests
         driver.Take(new FallSilent(Second));
 
         Assert.NotEqual(name, (await driver.UntilAsync(r => r.IsSilent)).Copy);
+    }
+
+    /// <summary>fc604ebd has made such names. PostgreSQL changes them, so commits waited for a standby that never connected.</summary>
+    [Fact]
+    public async Task Follow_NameOfTheCopyHasAnUmlaut_ConnectsUnderOneThatPostgresKeeps()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var standby = await primary.MakeStandbyAsync();
+        await File.WriteAllTextAsync(standby.Beside("copy"), "zürich_0a1b2c3d 0 0 0 \n", None);
+        await using var driver = new CopyDriver(SiteOf(standby, primary, new CopyFile(standby.Beside("copy"), new NodeId("zürich"))));
+
+        driver.Take(new Follow(First, new NodeId("next")) { History = [new Promotion(First, new NodeId("next"), "copy", new WalEnd(1, long.MaxValue))] });
+
+        var copy = (await driver.UntilAsync(r => r.Copy.StartsWith("z_rich_", StringComparison.Ordinal))).Copy;
+        await primary.UntilAsync($"select state from pg_stat_replication where application_name = '{copy}'", "streaming");
+        Assert.Empty(standby.Siblings(KeptData.Replaced));
     }
 
     /// <summary>Row 1 is on both, row 2 only on the old primary, row 3 only on the new one.</summary>

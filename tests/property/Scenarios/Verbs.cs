@@ -68,6 +68,8 @@ internal static class Verbs
         ["copy"] = (run, words) => Copies(run, words, _ => { }),
         ["full"] = (run, words) => Copies(run, words, copy => copy.Fill(true)),
         ["emptied"] = (run, words) => Copies(run, words, copy => copy.Fill(false)),
+        ["hang"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHung = true, IsUnable = true })),
+        ["answer"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHung = false, IsUnable = false })),
         ["crash"] = (run, words) => Copies(run, words, copy => copy.Crash()),
         ["slot"] = (run, words) => Copies(run, words, copy => copy.TakeSlot()),
         ["behind"] = (run, words) => Copies(run, words, copy => copy.Lag()),
