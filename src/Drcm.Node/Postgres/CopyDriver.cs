@@ -180,9 +180,9 @@ internal sealed class CopyDriver : IAsyncDisposable
         : _care.Primary?.End is { } heard && heard.Timeline == standby.End.Timeline ? Math.Max(seen, heard.Position)
         : seen;
 
-    /// <summary>A standby has ended by itself, or somebody has promoted it.</summary>
-    private bool IsUndone(CopyOrder order) =>
-        order is Follow or FallSilent && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_site.Files));
+    /// <summary>A standby has ended by itself, somebody has promoted it, or somebody has started a stopped server.</summary>
+    private bool IsUndone(CopyOrder order) => order is StayStopped ? !_hold.IsOn && _server.Running is not null
+        : order is Follow or FallSilent && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_site.Files));
 
     private static CopyRole RoleOf(CopyProgress progress, CopyLook? look) => look switch
     {
@@ -225,7 +225,7 @@ internal sealed class CopyDriver : IAsyncDisposable
         if (!ReferenceEquals(_done, order)) await _work.RunAsync(order, cancellationToken);
         _done = order;
         _failure = "";
-        if (order is not StopCopy) await _work.LookAfterAsync(order, cancellationToken);
+        if (order is not (StopCopy or StayStopped)) await _work.LookAfterAsync(order, cancellationToken);
     }
 
     private void Fail(string why)

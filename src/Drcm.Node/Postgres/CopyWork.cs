@@ -44,6 +44,7 @@ internal sealed class CopyWork
             Promote promote => _primary.PromoteAsync(promote),
             Serve serve => _primary.ServeAsync(serve, cancellationToken),
             HandOver handOver => _primary.HandOverAsync(handOver, cancellationToken),
+            StayStopped => StayStoppedAsync(cancellationToken),
             StopCopy => LeaveAsync(cancellationToken),
             _ => throw new ArgumentOutOfRangeException(nameof(order), order, null),
         });
@@ -71,6 +72,13 @@ internal sealed class CopyWork
     /// <summary>As many as the log takes whole. The others appear when these are corrected.</summary>
     private static string Joined(string[] faults) => faults.Where(f => f.Length > 0).Aggregate(
         "", (all, next) => all.Length == 0 ? next : $"{all}; {next}" is { Length: <= UnfitReport.DatabaseCharsMax } both ? both : all);
+
+    private async Task StayStoppedAsync(CancellationToken cancellationToken)
+    {
+        if (_hold.IsOn || _own.Server.Running is null) return;
+        await _own.Server.StopAsync(cancellationToken);
+        _care.Archive.NoteStop();
+    }
 
     /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the database again.</summary>
     private async Task LeaveAsync(CancellationToken cancellationToken)

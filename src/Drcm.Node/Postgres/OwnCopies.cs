@@ -41,6 +41,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
             if (_isDiscarded) return;
             // Entries before the node's own introduction are history (O9): their promotions are over.
             if (state.Nodes.TryGetValue(self, out var node) ? node.Incarnation != incarnation : !_state.Nodes.ContainsKey(self)) return;
+            foreach (var (id, copy) in _copies) copy.IsStopWanted = Stops.EndsServers(state, id);
             if (ReferenceEquals(state.Definition, _state.Definition) && ReferenceEquals(state.Databases, _state.Databases)
                 && state.InMaintenance == _state.InMaintenance && ReferenceEquals(state.Maintained, _state.Maintained)) return;
             _state = state;
@@ -135,6 +136,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         {
             var copy = new OwnCopy(
                 self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname), Maintenance.Covers(_state, row.Id, self), SiteOf, Tell, server => Running?.Invoke(row.Id, server));
+            copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
             _copies.Add(row.Id, copy);
             _ = copy.Ended.ContinueWith(
                 e => _failed.TrySetException(e.Exception!.InnerExceptions), CancellationToken.None,

@@ -33,6 +33,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
     private volatile bool _isStopping;
+    private volatile bool _isStopWanted;
     private volatile bool _isAnotherHistory;
     private volatile TaskCompletionSource _looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CopyDriver? _driver;
@@ -73,7 +74,17 @@ internal sealed class OwnCopy : IAsyncDisposable
         && database.Last.Node == _self && report.Used == database.Last.At;
 
     /// <summary>The log has ordered this primary to hand over, so the end of its server is no failure.</summary>
-    public bool IsHandingOver => _database is { Move: not null } database && database.Last.Node == _self;
+    public bool IsHandingOver => _database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self;
+
+    /// <summary>An operator wants the servers of the database stopped.</summary>
+    public bool IsStopWanted
+    {
+        get => _isStopWanted;
+        set => _isStopWanted = value;
+    }
+
+    /// <summary>The primary stops with its role: after what needs it, and before what it needs. The standbys receive its last WAL.</summary>
+    private bool StopsFirst => IsStopWanted && !HasRole && !_isMaintained && _database?.Last.Node == _self;
 
     /// <param name="database">Its record in the log; null: it has not begun, and its server is left as it is.</param>
     public void Follow(DatabaseState? database, bool isMaintained)
@@ -96,15 +107,24 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <summary>The node has started the role of the primary as a resource, and has not stopped it.</summary>
     public bool HasRole { get; set; } = true;
 
+    /// <summary>Returns when a primary that stops with its role has ended; for any other server, at once.</summary>
+    public async Task UntilPrimaryStoppedAsync(CancellationToken cancellationToken)
+    {
+        LookAgain();
+        while (StopsFirst && _driver?.Server is not null) await NextLook.WaitAsync(cancellationToken);
+    }
+
     /// <summary>Restarts the server of a standby. Returns when it receives WAL again.</summary>
     /// <exception cref="DatabaseException">The log has no order for the copy, or a problem lasts.</exception>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
         if (_database is null || _driver is not { } driver) throw new DatabaseException($"{Row.Id} has not begun; see drcm postgres status");
+        if (IsStopWanted) throw new DatabaseException(WhyStopped);
         var (former, seen) = (driver.Server, Stopwatch.GetTimestamp());
         driver.EndServer();
         while (former == _server || Report is not { Receipt: WalReceipt.Streaming })
         {
+            if (IsStopWanted) throw new DatabaseException(WhyStopped);
             if (driver.Server is not null) seen = Stopwatch.GetTimestamp();
             else if (Problem.Length > 0 && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience) throw new DatabaseException(Problem);
             await NextLook.WaitAsync(cancellationToken);
@@ -195,13 +215,16 @@ internal sealed class OwnCopy : IAsyncDisposable
         if (files is not null && Postmaster.Of(files)?.IsOwn(files) == true) await new DatabaseServer(files).StopAsync(cancellationToken);
     }
 
+    private string WhyStopped => $"{Row.Id} is stopped by an operator; drcm why {ShellWords.Quoted(Row.Id.ToString())} says how to start it";
+
     private bool HasStopped() => _isStopping && (_database is null || _driver is null or { HasStopped: true });
 
     private void Order(CopyDriver driver, CopyReport report)
     {
         if (_isAnotherHistory) driver.Forget();
         _isAnotherHistory = false;
-        if (_database is { } database) driver.Take(CopyOrders.Of(_isStopping ? null : database, _self, report));
+        if (_database is not { } database) return;
+        driver.Take(CopyOrders.Of(_isStopping ? null : StopsFirst ? database with { IsStopped = true } : database, _self, report));
     }
 
     private void See(CopyReport report)

@@ -10,6 +10,9 @@ namespace Drcm.Node.Postgres;
 /// <param name="copies">Null: this program drives no databases.</param>
 internal sealed class PrimaryWork(PostgresDefinition row, OwnCopies? copies) : ResourceWork(row)
 {
+    /// <summary>The part of <c>stop_timeout</c> for the server. The rest is for the answer.</summary>
+    private const double StopShare = 0.8;
+
     public override ProbeResult Look() => copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsHandingOver: true })
         ? new ProbeResult(ProbeState.Active, "")
         : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
@@ -20,13 +23,14 @@ internal sealed class PrimaryWork(PostgresDefinition row, OwnCopies? copies) : R
         return Look();
     }
 
-    /// <summary>A start waits for the promotion. A stop waits for nothing: an old primary acknowledges nothing that the next one
-    /// lacks.</summary>
+    /// <summary>A start waits for the promotion. A stop waits only for a server that an operator stops: an old primary acknowledges
+    /// nothing that the next one lacks.</summary>
     public override async Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
     {
         if (copies?.Of(row.Id) is not { } copy)
             return new WorkStep(action == ScriptAction.Stop ? "" : $"this node has no copy of {row.Id}");
         copy.HasRole = action == ScriptAction.Start;
+        if (action == ScriptAction.Stop) await AwaitEndAsync(copy, cancellationToken);
         while (copy is { HasRole: true, IsPrimary: false })
         {
             if (copy.Problem.Length > 0) return new WorkStep(copy.Problem);
@@ -40,5 +44,13 @@ internal sealed class PrimaryWork(PostgresDefinition row, OwnCopies? copies) : R
             }
         }
         return WorkStep.Done;
+    }
+
+    /// <summary>A long last checkpoint is no failed stop. The server goes on stopping by itself.</summary>
+    private async Task AwaitEndAsync(OwnCopy copy, CancellationToken cancellationToken)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(row.StopTimeout.Time * StopShare);
+        await copy.UntilPrimaryStoppedAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -49,7 +49,7 @@ internal static class DatabaseRecords
         if ((database?.TakeoverAt ?? LogIndex.None) != e.After || database is { IsTakenOver: false })
             return $"no takeover of {e.Database} waits for this promotion";
         database ??= new DatabaseState(e.Database);
-        if (database.Move is { } move && move.Node != e.Node) database = Failed(state, context, database, move.Node);
+        if (database.Move is { } move && move.Node != e.Node && move.Node != database.Last.Node) database = Failed(state, context, database, move.Node);
         var promotion = new Promotion(context.Index, e.Node, e.Copy, e.From);
         return Put(state, database with
         {
@@ -91,6 +91,26 @@ internal static class DatabaseRecords
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
         if (database.Last.At != e.After || !database.MayBeWithdrawn) return $"{e.Database} has had another primary meanwhile";
         return state with { Databases = state.Databases.Remove(e.Database) };
+    }
+
+    /// <summary>S and the list stay as they are, because nothing is acknowledged under another list meanwhile.</summary>
+    public static Outcome Apply(ClusterState state, DatabaseStopped e)
+    {
+        if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
+        return database.IsStopped ? $"{e.Database} is stopped already" : Put(state, database with { IsStopped = true, Move = null });
+    }
+
+    /// <summary>Rule 1. All nodes report anew, because somebody may have changed their data meanwhile.</summary>
+    public static Outcome Apply(ClusterState state, EventContext context, DatabaseStarted e)
+    {
+        if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
+        if (!database.IsStopped) return $"{e.Database} is not stopped";
+        var last = database.Last;
+        var isPreferred = !database.IsTakenOver && state.Nodes.GetValueOrDefault(last.Node)?.Status == NodeStatus.Up;
+        return Put(state, database with
+        {
+            IsStopped = false, TakeoverAt = context.Index, Move = isPreferred ? new PlannedMove(context.Index, last.Node, last.Copy) : null,
+        });
     }
 
     /// <summary>Rule 8, when a node of a pair begins to continue alone. If the other node can have a primary meanwhile, nobody is promoted before both have

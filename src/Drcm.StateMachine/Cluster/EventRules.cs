@@ -84,6 +84,8 @@ internal static class EventRules
         DatabaseSecured e => DatabaseRecords.Apply(state, e),
         DatabaseLossAccepted e => DatabaseRecords.Apply(state, context, e),
         DatabaseWithdrawn e => DatabaseRecords.Apply(state, e),
+        DatabaseStopped e => DatabaseRecords.Apply(state, e),
+        DatabaseStarted e => DatabaseRecords.Apply(state, context, e),
         DatabaseDataDeleted => state,
         DiskGuarded e => DiskRecords.Apply(state, e),
         DiskOutdated e => DiskRecords.Apply(state, context, e),

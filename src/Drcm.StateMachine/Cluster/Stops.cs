@@ -19,6 +19,11 @@ public static class Stops
         return null;
     }
 
+    /// <summary>The servers of a replicated database have to be stopped on all nodes. Nodes of earlier releases cannot do that.</summary>
+    public static bool EndsServers(ClusterState state, ResourceId database) =>
+        state is { Level: >= FeatureLevel.Fourth, Definition: { } definition } && Topology.Of(definition).SlotsOf(database).ToArray() is [_, ..] slots
+        && slots.All(s => By(state, s) is { Stop.RestartOn: null });
+
     /// <summary>A restart counts as a stop only until the slot is stopped.</summary>
     private static bool IsInForce(SlotState slot) => slot.Stop is { } stop && (stop.RestartOn is null || slot.Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked);
 }

@@ -47,6 +47,7 @@ public static class FeatureTable
         new(FeatureLevel.Third, "replicated databases in the state"),
         new(FeatureLevel.Third, "copies of DRBD resources in the state"),
         new(FeatureLevel.Third, "a file system on drbd:RESOURCE", d => d.Resources.Any(r => r is FilesystemDefinition { Drbd: not null })),
+        new(FeatureLevel.Fourth, "replicated databases in the state whose servers are stopped"),
         .. KindLayout.All.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
         new(FeatureLevel.Fourth, "copies that are replaced when the last primary continues after an accepted loss"),
         .. Keys(KeyTable.Server, ClusterKeys.All, d => [d]),

@@ -39,5 +39,8 @@ public sealed record Serve(LogIndex Entry, SyncList List) : CopyOrder(Entry);
 /// <param name="To">Name of its copy.</param>
 public sealed record HandOver(LogIndex Entry, string To) : CopyOrder(Entry);
 
+/// <summary>Stop PostgreSQL in order, and keep it stopped. The copy keeps its name and its settings.</summary>
+public sealed record StayStopped(LogIndex Entry) : CopyOrder(Entry);
+
 /// <summary>The database is not configured, or not for this node: stop PostgreSQL.</summary>
 public sealed record StopCopy(LogIndex Entry) : CopyOrder(Entry);

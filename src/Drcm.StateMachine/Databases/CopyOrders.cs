@@ -17,6 +17,7 @@ public static class CopyOrders
 
     private static CopyOrder OrderOf(DatabaseState database, NodeId self, CopyReport own)
     {
+        if (database.IsStopped) return new StayStopped(database.Last.At);
         if (database.IsTakenOver) return new FallSilent(database.TakeoverAt);
         var last = database.Last;
         if (last.Node != self) return new Follow(last.At, last.Node);

@@ -40,6 +40,9 @@ public sealed record DatabaseState(string Name)
     /// cleared.</summary>
     public ImmutableSortedDictionary<NodeId, LogIndex> Failed { get; init; } = ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
 
+    /// <summary>An operator has stopped the database: no node runs a server, and the leader decides nothing.</summary>
+    public bool IsStopped { get; init; }
+
     /// <summary>A member of S that does not exist: see <see cref="IsInDoubt"/>. An earlier release then counts only the last primary.</summary>
     public const string Doubt = "drcm_doubt";
 

@@ -26,7 +26,7 @@ public static class ObedientCopy
         own = own with
         {
             Entry = order.Entry,
-            Role = order is Serve ? CopyRole.Primary : CopyRole.Standby,
+            Role = order switch { Serve => CopyRole.Primary, StayStopped => CopyRole.Down, _ => CopyRole.Standby },
             IsSilent = order is FallSilent && own.Copied is null,
             Receipt = own.Copied is not null ? WalReceipt.Lost : order is Follow ? WalReceipt.Streaming : WalReceipt.Waiting,
             IsInForce = order is Serve,

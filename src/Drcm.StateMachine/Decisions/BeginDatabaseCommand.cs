@@ -48,6 +48,7 @@ internal static class BeginDatabaseCommand
             return new Refusal(
                 RefusalCode.NotFound, $"{name} is not configured: add it to [CM_POSTGRES] and to the lists of its nodes, then run 'drcm config apply FILE'");
         }
+        if (StopDatabase.WhyRefused(state, slots[0].Id) is { } stopped) return new Refusal(RefusalCode.NotYet, stopped);
         return slots.Any(s => s.Lists(topology.Definition, command.Node)) ? null : new Refusal(
             RefusalCode.CannotRun, $"{command.Node} is not listed for {name}: add it there in cm.cfg, then run 'drcm config apply FILE'");
     }

@@ -26,6 +26,7 @@ internal static class ReplicatedDatabases
         if (state.Level < FeatureLevel.Third) plan.Refuse(Upgrade.NeedsAll);
         else if (slot?.Resource is not PostgresDefinition postgres) plan.Refuse(RefusalCode.NotFound, $"postgres:{name} is not configured");
         else if (state.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot.Id);
+        else if (StopDatabase.WhyRefused(state, slot.Id) is { } stopped) plan.Refuse(stopped, slot.Id);
         else
         {
             var (accepted, whyNot) = AcceptedLoss.Of(database, ViewOf(state, command.View, slot, postgres), command.Node, command.HeardBy);
@@ -89,6 +90,7 @@ internal static class ReplicatedDatabases
         if (plan.State.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot);
         else if (database.MayBeWithdrawn && view.Of(database.Last.Node) is { HasGivenUp: true } first && first.Entry >= database.Promotions[0].At)
             BeginDatabaseCommand.Withdraw(plan, database);
+        else if (StopDatabase.Holds(plan, database, view, slot)) return;
         else if (DatabaseDecider.Next(database, view) is { } next) plan.Emit(next.Event, next.Reason);
         else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why) plan.Refuse(why, slot);
     }

@@ -76,10 +76,16 @@ internal static class StopCommands
         }
         plan.Note(isRestart ? $"{name} is stopped, then started where it runs" : $"{name} is stopped and stays so on every node, {end}");
         foreach (var database in plan.State.Slots.Keys.Where(s => s.Resource.Kind == ResourceKind.Postgres && Stops.By(plan.State, s) is not null && Stops.By(before, s) is null))
-            plan.Note($"the servers of {database.Resource} keep running, and accept writes at the address of their node; to stop them: drcm maintenance on, then pg_ctl stop");
+            plan.Note(ServersOf(plan.State, database.Resource));
         var others = plan.State.Slots.Values.Where(s => s.Phase is SlotPhase.Assigned or SlotPhase.Started && !slots.Contains(s.Id) && Stops.By(plan.State, s.Id) is not null && Stops.By(before, s.Id) is null);
         if (others.Select(s => s.Id.ToString()).ToArray() is { Length: > 0 } also) plan.Note($"{Words.List<string>([.. also])} {(also.Length == 1 ? "starts" : "start")} after it, and {(also.Length == 1 ? "stops" : "stop")} first");
     }
+
+    private static string ServersOf(ClusterState state, ResourceId database) =>
+        !state.Databases.ContainsKey(database.Nickname) ? $"{database} has not begun, so drcm leaves PostgreSQL as it is"
+        : Stops.EndsServers(state, database) ? $"the primary of {database} stops, then its standbys; that empties unlogged tables"
+        : $"the servers of {database} keep running, and accept writes at the address of their node, until all nodes run this release; "
+            + "to stop them now: drcm maintenance on, then pg_ctl stop";
 
     private static void Start(Plan plan, ImmutableArray<SlotId> slots, string name)
     {

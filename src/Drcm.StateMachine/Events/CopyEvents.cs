@@ -59,3 +59,9 @@ public sealed record DiskOutdated(string Disk, NodeId Node, SlotId Slot, LogInde
 /// <summary>The copy has all writes again.</summary>
 /// <param name="After">Index of the <see cref="DiskOutdated"/> that this ends. A newer one stays in force.</param>
 public sealed record DiskCurrent(string Disk, NodeId Node, LogIndex After) : ClusterEvent(EventTable.DiskCurrent);
+
+/// <summary>An operator has stopped the database: all its nodes stop their servers.</summary>
+public sealed record DatabaseStopped(string Database) : ClusterEvent(EventTable.DatabaseStopped);
+
+/// <summary>The servers of a stopped database start again. A takeover begins, which prefers the last primary.</summary>
+public sealed record DatabaseStarted(string Database) : ClusterEvent(EventTable.DatabaseStarted);

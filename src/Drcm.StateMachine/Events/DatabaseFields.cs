@@ -29,6 +29,7 @@ internal static class DatabaseFields
         Move = f.HasValue(d?.Move is not null) ? f.Part(d?.Move, Move) : null,
         Loss = f.HasValue(d?.Loss is not null) ? f.Part(d?.Loss, Promotion) : null,
         Failed = f.HasValue(d?.Failed.Count > 0) ? f.Map(d?.Failed ?? Nobody, static (ref f, n) => new(f.Node(n.Key), f.Index(n.Value))) : Nobody,
+        IsStopped = f.HasMore(d?.IsStopped == true) && f.Flag(d?.IsStopped),
     };
 
     public static CopyReport Report(ref StoredFields f, CopyReport? r) => new(

@@ -296,6 +296,12 @@ internal static class EventTable
         "database.data_deleted", (ref f, e) => new(f.Name(e?.Database), f.Node(e?.Node), f.Text(e?.Folder)),
         (e, _) => EventAbout.Of(e.Database, e.Node) with { Detail = e.Folder }, FeatureLevel.Fourth);
 
+    public static readonly EventType DatabaseStopped = Add<DatabaseStopped>(
+        "database.stopped", (ref f, e) => new(f.Name(e?.Database)), (e, _) => EventAbout.Of(e.Database), FeatureLevel.Fourth);
+
+    public static readonly EventType DatabaseStarted = Add<DatabaseStarted>(
+        "database.started", (ref f, e) => new(f.Name(e?.Database)), (e, _) => EventAbout.Of(e.Database), FeatureLevel.Fourth);
+
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 
     /// <summary>All events, in the order in which they were introduced.</summary>

@@ -61,6 +61,8 @@ internal static class EventText
         DatabaseListChanged e => $" {e.Database} list={e.List}",
         DatabaseWithdrawn e => $" {e.Database}",
         DatabaseDataDeleted e => $" {e.Database} {e.Folder} on {e.Node}",
+        DatabaseStopped e => $" {e.Database}",
+        DatabaseStarted e => $" {e.Database}",
         DatabaseSecured e => $" {e.Database}",
         DatabaseLossAccepted e => $" {e.Database} {e.Copy} on {e.Node}",
         DiskGuarded e => $" {e.Disk} of {e.Slot}",

@@ -49,8 +49,16 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
         Promote order => Promote(order),
         Serve order => Serve(order),
         HandOver order => HandOver(order),
+        StayStopped => KeepStopped(),
         _ => "",
     };
+
+    /// <summary>Is never done, because somebody may start the server. Unlike in the daemon, the standbys may stop before the primary.</summary>
+    private string KeepStopped()
+    {
+        if (!IsMaintained && data.IsRunning) data.Stop();
+        return "";
+    }
 
     private string Follow(Follow order)
     {
