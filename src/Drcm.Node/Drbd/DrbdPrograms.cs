@@ -1,6 +1,7 @@
 using Drcm.Node.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Drbd;
 
 namespace Drcm.Node.Drbd;
 

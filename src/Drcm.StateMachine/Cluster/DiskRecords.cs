@@ -2,8 +2,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Cluster;
 
-/// <summary>What events do to the record of a DRBD resource. Only the owner of its file system may call another copy outdated. It loses that right when its
-/// own copy is called outdated, because that frees its slot.</summary>
+/// <summary>What events do to the record of a DRBD resource. Only the owner of its file system may call a copy outdated. If the owner is down,
+/// an entry about its own copy frees its slot.</summary>
 internal static class DiskRecords
 {
     /// <summary>The record of the disk that an exclusive file system is on; null: it is on no DRBD resource.</summary>
@@ -25,7 +25,7 @@ internal static class DiskRecords
         var isDown = state.Nodes.GetValueOrDefault(slot.Owner!.Value)?.Status != NodeStatus.Up;
         var outdated = Put(state, disk with { Outdated = disk.Outdated.SetItem(e.Node, context.Index) });
         if (e.Node != slot.Owner) return isDown ? $"{slot.Owner} is not up: it calls no copy outdated" : outdated;
-        if (!isDown) return $"{e.Node} is up: its own copy is the newest";
+        if (!isDown) return state.Level >= FeatureLevel.Fourth ? outdated : $"{e.Node} is up: its own copy is the newest";
         return slot.Phase is SlotPhase.Unknown or SlotPhase.Releasing
             ? SlotChanges.Put(outdated, SlotChanges.Freed(slot, context))
             : $"{e.Slot} is {Words.Of(slot.Phase)}; nobody waits for its owner";
@@ -37,6 +37,32 @@ internal static class DiskRecords
         return disk.Outdated.GetValueOrDefault(e.Node) == e.After && e.After != LogIndex.None
             ? Put(state, disk with { Outdated = disk.Outdated.Remove(e.Node) })
             : $"this is not about the newest loss of {e.Node}";
+    }
+
+    /// <summary>When a node of a pair begins to continue alone without having watched, the other node may have written alone before. It has not if it has neither
+    /// a current copy nor the file system.</summary>
+    /// <param name="first">Index of the first state of the generation.</param>
+    public static ImmutableSortedDictionary<string, DiskState> Alone(ClusterState state, NodeId node, bool hasWatched, LogIndex first) => hasWatched
+        ? state.Disks
+        : InDoubt(state, first, (disk, slot, other) => other != node && (!disk.Outdated.ContainsKey(other) || slot?.Owner == other));
+
+    /// <summary>After a recovery, the log may lack any entry.</summary>
+    /// <param name="first">Index of the first state of the generation.</param>
+    public static ImmutableSortedDictionary<string, DiskState> Recovered(ClusterState state, LogIndex first) => InDoubt(state, first, (_, _, _) => true);
+
+    /// <summary>Calls all copies of a disk outdated if one of its nodes may have written without this log. Earlier entries stay as they are.</summary>
+    private static ImmutableSortedDictionary<string, DiskState> InDoubt(ClusterState state, LogIndex first, Func<DiskState, SlotState?, NodeId, bool> mayHaveWritten)
+    {
+        var disks = state.Disks;
+        if (state.Level < FeatureLevel.Fourth || state.Definition is not { } definition) return disks;
+        foreach (var slot in Topology.Of(definition).Disks)
+        {
+            NodeId[] nodes = [.. slot.Candidates.Select(c => definition.Nodes[c].Id)];
+            if (nodes.Length < 2 || Of(state, slot.Identity) is not { } disk || !nodes.Any(n => mayHaveWritten(disk, state.Slots.GetValueOrDefault(slot.Id), n))) continue;
+            var added = nodes.Where(n => !disk.Outdated.ContainsKey(n)).Select(n => KeyValuePair.Create(n, first));
+            disks = disks.SetItem(disk.Name, disk with { DoubtAt = first, Outdated = disk.Outdated.SetItems(added) });
+        }
+        return disks;
     }
 
     /// <summary>Why the token is not that of the present owner; null: it is.</summary>

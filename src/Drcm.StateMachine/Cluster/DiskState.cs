@@ -9,4 +9,13 @@ public sealed record DiskState(string Name)
 
     /// <summary>Nodes whose copies may lack acknowledged writes, each with the newest entry that says so.</summary>
     public ImmutableSortedDictionary<NodeId, LogIndex> Outdated { get; init; } = ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
+
+    /// <summary>Index of the newest first state of a generation that may lack entries about this disk. It has called all copies outdated.</summary>
+    public LogIndex DoubtAt { get; init; }
+
+    /// <summary>The node's copy was seen to miss writes, and nothing that this log may lack has happened since.</summary>
+    public bool IsSeenOutdated(NodeId node) => Outdated.GetValueOrDefault(node) > DoubtAt;
+
+    /// <summary>The node's copy counts as outdated only because the log may lack entries.</summary>
+    public bool IsInDoubt(NodeId node) => Outdated.TryGetValue(node, out var at) && at == DoubtAt;
 }

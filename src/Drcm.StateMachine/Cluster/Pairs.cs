@@ -32,6 +32,7 @@ internal static class Pairs
             Voters = [generation.Owner],
             VotersAt = first,
             Databases = DatabaseRecords.Alone(state, generation.Owner, hasWatched, first),
+            Disks = DiskRecords.Alone(state, generation.Owner, hasWatched, first),
             Pair = new PairState(generation, IsSolo: true, IsTold: false, LogIndex.None),
         };
     }

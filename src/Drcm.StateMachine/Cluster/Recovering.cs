@@ -21,6 +21,7 @@ internal static class Recovering
             VotersAt = first,
             Pair = null,
             Databases = DatabaseRecords.Recovered(state),
+            Disks = DiskRecords.Recovered(state, first),
             Nodes = state.Nodes
                 .SetItems(order.Lost.Where(state.Nodes.ContainsKey).Select(id => KeyValuePair.Create(id, Down(state.Nodes[id], context))))
                 .SetItem(generation.Owner, state.Nodes[generation.Owner] with { IsReplaced = false }),

@@ -87,6 +87,7 @@ internal static class StateFields
     {
         GuardedFor = f.Index(d?.GuardedFor),
         Outdated = f.Map(d?.Outdated ?? ImmutableSortedDictionary<NodeId, LogIndex>.Empty, static (ref f, o) => new(f.Node(o.Key), f.Index(o.Value))),
+        DoubtAt = f.HasMore(d?.DoubtAt > LogIndex.None) ? f.Index(d?.DoubtAt) : LogIndex.None,
     };
 
     private static Unfitness Unfitness(ref StoredFields f, Unfitness? u) => new(f.Text(u?.Why), f.Time(u?.Since));

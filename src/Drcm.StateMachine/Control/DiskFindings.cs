@@ -21,8 +21,17 @@ internal static class DiskFindings
                     $"DRBD copies {line.Disk} to {copy.Node}: {copy.Synchronised} % is there, and "
                     + $"{Words.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then");
             }
+            foreach (var copy in line.Copies.Where(c => IsOnlyOutdated(status, line, c)))
+            {
+                yield return new(HealthLevel.Degraded, "outdated-copy", [copy.Node, line.Slot], $"{copy.Node} cannot take over {line.Disk}: {copy.WhyNot}",
+                    $"DRBD copies the writes as soon as it connects; drbdadm status {line.Disk} on both hosts shows whether it does");
+            }
         }
     }
+
+    /// <summary>The node is up and finds no fault with its own copy, as after a cut of the replication link.</summary>
+    private static bool IsOnlyOutdated(ClusterStatus status, DiskLine line, DiskCopyLine copy) => line.SplitBrain is null && copy is { State: not null, WhyNot: not null, Synchronised: null }
+        && !status.Unfit.Any(u => u.Node == copy.Node && u.What == DrbdSource.NameOf(line.Disk));
 
     /// <summary>True if the findings above say more about it.</summary>
     public static bool Cover(ClusterStatus status, UnfitLine unfit) => status.Disks.Any(d =>

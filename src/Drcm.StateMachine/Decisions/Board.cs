@@ -67,7 +67,7 @@ internal sealed class Board
     }
 
     /// <summary>A slot at rest is settled unless something is wrong with its home node.</summary>
-    private IEnumerable<SlotState> Doubtful() => !_links.AreWhole || !_left.AreNone || !_checks.AreNone
+    private IEnumerable<SlotState> Doubtful() => !_links.AreWhole || !_left.AreNone || !_checks.AreNone || _stale.HasOutdated
         ? _state.Slots.Values
         : _state.Restless.Concat(Enumerable.Range(0, _fitness.Length).Where(n => _fitness[n] != Fitness.Fit)
             .SelectMany(n => _topology.AtHomeOn(Id(n))).Select(s => _state.Slots.GetValueOrDefault(s.Id))
@@ -102,6 +102,7 @@ internal sealed class Board
         if (!_topology.Follows.IsEmpty && LackOf(node, topology, slot) is not null) return Fitness.Deserted;
         if (!_links.AreWhole && FaultOf(node, topology) is { } fault && HasBetter(node, topology, slot, fault)) return Fitness.Unlinked;
         if (!_left.AreNone && _left.Has(Id(node), topology.Id) && HasCleaner(node, topology)) return Fitness.Unstopped;
+        if (_stale.HasLostDisk(Id(node), slot) && topology.Candidates.Any(other => other != node && CanServeAll(other, topology, out _))) return Fitness.Stale;
         return !_checks.AreNone && IsOutdone(node, topology) ? Fitness.Outdone : Fitness.Fit;
     }
 

@@ -151,11 +151,14 @@ public enum DiskNews
     /// <summary>The owner wants to write without the peer.</summary>
     Outdated,
 
-    /// <summary>The peer is connected, and has all writes.</summary>
+    /// <summary>The copy has all writes, and gets each new one.</summary>
     Current,
 
     /// <summary>Another node than the owner reports that its DRBD has lost the owner.</summary>
     Lost,
+
+    /// <summary>The owner sees a copy, also its own, that misses writes. DRBD does not wait for the answer.</summary>
+    Behind,
 }
 
 /// <summary>The next step of a rotation of the auth key (O22).</summary>

@@ -78,6 +78,7 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
             new(CauseCode.Failures, Node, Of: Lack.Id.Resource.ToString(), Amount: count),
         Fitness.Unlinked => new(CauseCode.Link, Node, Of: Link!.Value.Name, Amount: (long)Link.Value.Fault),
         Fitness.Secondary => new(CauseCode.Primary, Node, Of: Database!.Database.ToString()),
+        Fitness.Stale when Slot.IsPlacedOn(Node) && FilesystemDefinition.DrbdIn(Slot.HeldIdentity) is { } disk => new(CauseCode.Check, Node, Of: DrbdSource.NameOf(disk)),
         Fitness.Outdone => new(CauseCode.Check, Node, Of: Words.List([.. Checks.Select(c => c.Name)])),
         _ => null,
     };

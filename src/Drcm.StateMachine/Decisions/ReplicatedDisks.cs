@@ -7,10 +7,14 @@ namespace Drcm.StateMachine.Decisions;
 /// <summary>Decides which copies of a DRBD resource may be used (docs/drbd.md).</summary>
 internal static class ReplicatedDisks
 {
+    /// <summary>The end of the reason of each entry that accepts a loss.</summary>
+    public const string LossAccepted = "what it lacks is lost";
+
     /// <summary>Frees file systems whose owner is down. Its DRBD froze the writes when it lost its peer, and the log will not let it continue. So no fence device
     /// is needed.</summary>
     public static void Run(Plan plan, LeaderView view)
     {
+        if (plan.State.Recovery is { } recovery) AcceptAfter(plan, recovery);
         foreach (var slot in plan.State.Restless)
         {
             if (slot.Phase is not (SlotPhase.Unknown or SlotPhase.Releasing) || slot.IsOccupied) continue;
@@ -48,7 +52,7 @@ internal static class ReplicatedDisks
         }
     }
 
-    /// <summary>An owner reports what its DRBD does.</summary>
+    /// <summary>A node reports what its DRBD does.</summary>
     public static void Run(Plan plan, ReportDisk command)
     {
         var (disk, node, slot, at) = (command.Disk, command.Node, command.Slot, command.At);
@@ -63,10 +67,25 @@ internal static class ReplicatedDisks
             case DiskNews.Lost when command.IsHeard:
                 plan.Refuse($"{node} reaches the leader, so it decides itself about its peer", slot);
                 break;
+            case DiskNews.Lost when Maintenance.Covers(plan.State, slot):
+                plan.Refuse($"{slot} stays on {node}: {Maintenance.Why(plan.State, slot)}", slot);
+                break;
             case DiskNews.Lost:
                 plan.Emit(
                     new SlotRevoked(slot, at),
                     $"neither the leader nor DRBD reaches {node}, so its writes to {disk} wait: {slot} moves as soon as {node} is declared down");
+                break;
+            case DiskNews.Behind when plan.State.Slots.GetValueOrDefault(slot)?.Owner is { } owner && plan.State.Nodes.GetValueOrDefault(owner)?.Status != NodeStatus.Up:
+                plan.Refuse($"{owner} is not up: it calls no copy outdated", slot);
+                break;
+            case DiskNews.Behind:
+                plan.Emit(new DiskOutdated(disk, node, slot, at), $"the copy of {disk} on {node} misses writes: it is outdated until DRBD has copied them");
+                // A start that is tried again could mount this copy when its disk is back.
+                if (plan.State.Slots.GetValueOrDefault(slot) is { Phase: SlotPhase.Assigned } starting && starting.Owner == node && !Maintenance.Covers(plan.State, slot))
+                    plan.Emit(new SlotRevoked(slot, at), $"{node} does not start {slot} with an outdated copy of {disk}");
+                break;
+            case DiskNews.Outdated when plan.State.Slots.GetValueOrDefault(slot)?.Owner is { } owner && plan.State.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(owner) == true:
+                plan.Refuse($"the copy of {disk} on {owner} may lack writes, so {owner} does not continue without {node}", slot);
                 break;
             case DiskNews.Outdated when plan.State.Slots.TryGetValue(slot, out var held) && DiskRecords.Of(plan.State, held.HeldIdentity) is { } known
                 && StaleCopies.IsUnwatched(plan.State, known, command.HasWatched):
@@ -85,10 +104,26 @@ internal static class ReplicatedDisks
         var owner = state.Slots.Values.FirstOrDefault(s => FilesystemDefinition.DrbdIn(s.HeldIdentity) == disk)?.Owner;
         if (state.Disks.GetValueOrDefault(disk)?.Outdated.GetValueOrDefault(node) is not { Value: > 0 } at)
             plan.Refuse(RefusalCode.Unchanged, $"the copy of {disk} on {node} is not outdated: nothing is lost if {node} takes over");
-        else if (owner is { } newest && state.Nodes.GetValueOrDefault(newest)?.Status == NodeStatus.Up)
+        else if (owner is { } newest && !state.Disks[disk].Outdated.ContainsKey(newest) && state.Nodes.GetValueOrDefault(newest)?.Status == NodeStatus.Up)
             plan.Refuse(RefusalCode.MayStillRun, $"{newest} is up and has the newest copy of {disk}: wait until DRBD has copied it to {node}");
         else
-            plan.EmitTold(new DiskCurrent(disk, node, at), $"{node} may take over with its copy of {disk}: what it lacks is lost");
+            plan.EmitTold(new DiskCurrent(disk, node, at), $"{node} may take over with its copy of {disk}: {LossAccepted}");
+    }
+
+    /// <summary>A recovery that leaves one copy accepts the loss for it. A copy that the log had called outdated before stays so.</summary>
+    private static void AcceptAfter(Plan plan, RecoveryState recovery)
+    {
+        var (state, definition) = (plan.State, plan.State.Definition!);
+        foreach (var slot in Topology.Of(definition).Disks)
+        {
+            if (DiskRecords.Of(state, slot.Identity) is not { Outdated.IsEmpty: false } disk) continue;
+            // Lost nodes went down with the first state. One that has returned since is no survivor.
+            if (slot.Candidates.Select(c => definition.Nodes[c].Id).Except(RecoveryState.StillLost(state)).ToArray() is not [var left]
+                || !disk.IsInDoubt(left) || state.Nodes.GetValueOrDefault(left)?.DownAt == disk.DoubtAt) continue;
+            plan.Emit(
+                new DiskCurrent(disk.Name, left, disk.DoubtAt),
+                $"the recovery by {recovery.By} has left only the copy of {disk.Name} on {left}, which may not have the newest writes: {LossAccepted}");
+        }
     }
 
     private static void TakeOver(Plan plan, LeaderView view, SlotTopology topology, SlotState slot, string disk)

@@ -51,7 +51,7 @@ public sealed record DatabaseDataDeleted(string Database, NodeId Node, string Fo
 /// <param name="Disk">Name of the DRBD resource.</param>
 public sealed record DiskGuarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskGuarded);
 
-/// <summary>A copy of a DRBD resource may lack acknowledged writes from here on. If it is the owner's own copy, the slot is free.</summary>
+/// <summary>A copy of a DRBD resource may lack acknowledged writes from here on. If it is the copy of an owner that is down, the slot is free.</summary>
 /// <param name="Node">The node that has the copy.</param>
 /// <param name="Slot">File system on the disk.</param>
 public sealed record DiskOutdated(string Disk, NodeId Node, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskOutdated);

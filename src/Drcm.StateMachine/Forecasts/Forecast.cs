@@ -20,6 +20,7 @@ public sealed class Forecast
 
     private readonly ForecastLeader _leader;
     private readonly RunTimes _times;
+    private readonly ClusterState _first;
     private readonly SortedDictionary<NodeId, HeardReport> _reports;
     private readonly SortedDictionary<NodeId, ForecastNode> _nodes = [];
     private readonly SortedDictionary<NodeId, TimeSpan> _lostAt = [];
@@ -49,7 +50,7 @@ public sealed class Forecast
     /// <param name="view">What the leader knows beyond the log.</param>
     public Forecast(ClusterState state, LeaderView view, RunTimes times)
     {
-        _times = times;
+        (_times, _first) = (times, state);
         _leader = new ForecastLeader(state, view);
         _reports = new SortedDictionary<NodeId, HeardReport>(view.Reports);
         _clock = ClusterClock.Of(state, view.Reports);
@@ -228,7 +229,7 @@ public sealed class Forecast
             _fencing.Remove(at);
             _leader.Ask(_now, new ConfirmFenced(step.Node, step.Agent.Agent));
         }
-        foreach (var report in DiskReports.Of(State, _lostAt.ContainsKey)) _leader.Ask(_now, report);
+        foreach (var report in DiskReports.Of(State, _lostAt.ContainsKey, _first)) _leader.Ask(_now, report);
         var decision = _leader.Observe(_now, Reports());
         if (decision.FenceStep is { } fence && !_fencing.Values.Any(f => f.Node == fence.Node))
             _fencing[_now + FencingTime] = fence;

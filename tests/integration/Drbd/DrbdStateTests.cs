@@ -1,4 +1,4 @@
-using Drcm.Node.Drbd;
+using Drcm.StateMachine.Drbd;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Drbd;

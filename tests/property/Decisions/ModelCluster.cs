@@ -115,6 +115,14 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
         (Leader, LogMembers) = (node, [node]);
     }
 
+    /// <summary>An operator continues the cluster on one node, without the lost ones.</summary>
+    public void Recover(NodeId node, ImmutableArray<NodeId> lost)
+    {
+        var order = new StateMachine.Recovery.RecoveryOrder([.. lost], "operator ann", Now);
+        State = Recovering.Begin(State, new Generation(1, node, new Incarnation(Host(node).Incarnation)), order);
+        (Leader, LogMembers) = (node, [node]);
+    }
+
     public Decision Ask(Command command)
     {
         var decision = decide(State, command switch

@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Forecasts;
 using Xunit;
 
@@ -87,6 +88,17 @@ public sealed class ForecastDiskTests
 
         Assert.Empty(result.Steps);
         Assert.Equal(SlotPhase.Unknown, cluster.State.Slots.Values.Single(s => s.Id.Resource.Kind == ResourceKind.Filesystem).Phase);
+    }
+
+    [Fact]
+    public void After_StandbyOfTheOwnerWhileTheOtherCopyIsOutdated_NothingMoves()
+    {
+        var state = StillView.AfterStart(Read());
+        state = state with { Disks = state.Disks.SetItem("r0", state.Disks["r0"] with { Outdated = state.Disks["r0"].Outdated.Add(N2, state.Version) }) };
+
+        var result = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.Commanded(new SetStandby(N1)));
+
+        Assert.Empty(result.Steps);
     }
 
     /// <summary>DRBD there has no handler, so the log does not know which copy is current.</summary>

@@ -38,6 +38,7 @@ internal static class Commands
         ["fenced", var node, "original", var other, .. var by] => new ConfirmFenced(new(node), string.Join(' ', by)) { OriginalHeardBy = [new(other)] },
         ["accept-loss", var database, var node] => new AcceptRowLoss(database, new(node)),
         ["accept-loss", var database, var node, "heard", var by] => new AcceptRowLoss(database, new(node)) { HeardBy = [new(by)] },
+        ["accept-disk-loss", var disk, var node] => new AcceptLoss(disk, new(node)),
         ["deleted", var database, "on", var node, var folder] => new ReportDeletion(database, new(node), folder),
         ["begin", var database, "on", var node] => new BeginDatabase(database, new(node), $"{node}.1", 1),
         ["rotate", var key, .. var live] => new AdvanceKeyRotation(KeyStep.AcceptBoth, key, [.. live.Select(n => new NodeId(n))], [.. live.Select(n => new NodeId(n))]),

@@ -2,6 +2,7 @@ using Drcm.Cli.Output;
 using Drcm.Cli.Status;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Drbd;
 using Drcm.StateMachine.KeepAlive;
 
 namespace Drcm.Property.Tests.Scenarios;
@@ -15,6 +16,21 @@ internal static class DiskVerb
         Size = 200_000, OutOfSync = int.Parse(words[5], CultureInfo.InvariantCulture), ChangedAt = run.Cluster.Now,
         IsPrimary = run.Cluster.State.Slots.Values.Any(s => s.Owner == run.Node(words[2]) && FilesystemDefinition.DrbdIn(s.HeldIdentity) == words[0]),
     };
+
+    /// <summary><c>look r0 on n1 Primary UpToDate Connected Diskless [frozen]</c>: n1 finds its role, its copy, the connection and the other copy like this, and tells the
+    /// leader. In place of its copy, <c>busy</c> is an answer without a disk.</summary>
+    public static void Look(StoryRun run, string[] words)
+    {
+        var (disk, node, state) = (words[0], run.Node(words[2]), run.Cluster.State);
+        var (slot, host) = (Topology.Of(state.Definition!).Disks.Single().Id, run.Cluster.Host(node));
+        if (!run.DiskWatches.TryGetValue(node, out var watch)) run.DiskWatches[node] = watch = new DiskWatch(node, disk);
+        var seen = new DrbdState(words[3], words[4] == "busy" ? "" : words[4], words is [.., "frozen"], 200_000, [new DrbdPeer("peer", words[5], words[6], 0)]);
+        foreach (var report in watch.See(state, slot, seen, isLeading: false)) run.Tell(run.Cluster.Ask(report));
+        if (watch.MayThaw) run.Write($"{node} lets its frozen writes continue");
+        host.Disks[disk] = watch.Seen!.ToReport(disk, run.Cluster.Now);
+        if (CopyFault.Of(disk, watch.Seen, state.Slots[slot].IsPlacedOn(node)) is { } fault) host.Unfit[DrbdSource.NameOf(disk)] = fault;
+        else host.Unfit.Remove(DrbdSource.NameOf(disk));
+    }
 
     /// <summary><c>disks</c>: their table in <c>drcm status</c>, and what status and alerts say about them.</summary>
     public static void Run(StoryRun run)

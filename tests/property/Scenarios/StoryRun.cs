@@ -3,6 +3,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Drbd;
 using Drcm.Property.Tests.Decisions;
 using Xunit;
 
@@ -17,6 +18,9 @@ internal sealed class StoryRun
     private int _stepsShown;
 
     public ModelCluster Cluster { get; } = new();
+
+    /// <summary>What each node remembers of its looks at DRBD.</summary>
+    public Dictionary<NodeId, DiskWatch> DiskWatches { get; } = [];
 
     /// <summary>Events are left out. Only the changes that they cause are written.</summary>
     public bool IsQuiet { get; set; }

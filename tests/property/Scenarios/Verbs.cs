@@ -103,6 +103,8 @@ internal static class Verbs
         ["dry-run"] = (run, words) => DryRunVerb.Run(run, Commands.Parse(run, words)),
         ["why"] = (run, words) => WhyVerb.Run(run, words[0], isPast: words is [_, "then"]),
         ["drbd"] = DiskVerb.Set,
+        ["look"] = DiskVerb.Look,
+        ["recover"] = (run, words) => run.Cluster.Recover(run.Node(words[0]), [.. words[2..].Select(run.Node)]),
         ["disks"] = (run, _) => DiskVerb.Run(run),
         ["databases"] = (run, _) => PostgresVerb.Run(run),
         ["health"] = (run, _) => PostgresVerb.WriteHealth(run),

@@ -1,7 +1,7 @@
-namespace Drcm.Node.Drbd;
+namespace Drcm.StateMachine.Drbd;
 
 /// <summary>Why no node may use the copy of a DRBD resource on this host, with the remedy.</summary>
-internal static class CopyFault
+public static class CopyFault
 {
     /// <param name="seen">Null: the resource is not up.</param>
     /// <param name="isOwner">The file system belongs on this node, so its copy is the one in use.</param>
@@ -11,7 +11,7 @@ internal static class CopyFault
         null => $"{disk} is not up: drbdadm up {disk}, and systemctl enable drbd",
         { IsFrozen: true } when !isOwner => $"{disk} has frozen writes that no other node has; reset this host (DRBD 9.1.7: drbdadm secondary --force {disk})",
         { Peers: var peers } when peers.Any(p => p.IsAlone) => $"{disk} is StandAlone; to connect it again, run drbdadm connect {disk}",
-        _ when isOwner || seen.IsWhole => null,
+        _ when seen.IsWhole || (isOwner && !DrbdState.MissesWrites(seen.Disk)) => null,
         _ => $"the copy of {disk} is {seen.Disk}",
     };
 }

@@ -1,15 +1,17 @@
 using Drcm.StateMachine.KeepAlive;
 
-namespace Drcm.Node.Drbd;
+namespace Drcm.StateMachine.Drbd;
 
 /// <summary>The state of a DRBD resource, as the kernel of this host has it.</summary>
 /// <param name="Role"><c>Primary</c> or <c>Secondary</c>.</param>
 /// <param name="Disk">State of the own copy, for example <c>UpToDate</c> or <c>Inconsistent</c>; of several volumes, the worst one.</param>
 /// <param name="IsFrozen">Writes wait for the handler, because the peer is lost.</param>
 /// <param name="Size">KiB.</param>
-internal sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Size, ImmutableArray<DrbdPeer> Peers)
+public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Size, ImmutableArray<DrbdPeer> Peers)
 {
     public const string UpToDate = "UpToDate";
+
+    public const string Inconsistent = "Inconsistent";
 
     private const string Consistent = "Consistent";
 
@@ -20,6 +22,9 @@ internal sealed record DrbdState(string Role, string Disk, bool IsFrozen, long S
 
     /// <summary>KiB in which this copy and another one differ.</summary>
     public long OutOfSync => Peers.Select(p => p.OutOfSync).DefaultIfEmpty().Max();
+
+    /// <summary>Whether a copy in this state lacks writes, or gets no new ones.</summary>
+    public static bool MissesWrites(string disk) => disk is "Diskless" or "Detaching" or "Failed" or Inconsistent or "Outdated";
 
     /// <param name="changedAt">Wall clock: since when <see cref="OutOfSync"/> is as it is.</param>
     public DiskReport ToReport(string disk, DateTimeOffset changedAt) => new(disk, Disk, Peers.Select(p => p.Connection).FirstOrDefault(c => c != DrbdPeer.Connected, DrbdPeer.Connected))
@@ -68,7 +73,7 @@ internal sealed record DrbdState(string Role, string Disk, bool IsFrozen, long S
 /// <param name="Connection">For example <c>Connected</c>, <c>Connecting</c> or <c>StandAlone</c>.</param>
 /// <param name="Disk">State of the peer's copy, as this host knows it.</param>
 /// <param name="OutOfSync">KiB that the two copies do not have in common.</param>
-internal readonly record struct DrbdPeer(string Name, string Connection, string Disk, long OutOfSync)
+public readonly record struct DrbdPeer(string Name, string Connection, string Disk, long OutOfSync)
 {
     /// <summary>The peer has all writes, and gets each new one.</summary>
     public bool IsCurrent => IsConnected && Disk == DrbdState.UpToDate;
