@@ -1,4 +1,5 @@
 using Drcm.Simulation.Broken;
+using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Reconciliation;
@@ -95,6 +96,11 @@ internal static class ClusterBreaks
         ["recovery-trusts-last-primary"] = new(OldDatabaseRules.RecoveryTrustsLastPrimary) { Story = "recovered-on-a-former-primary" },
         ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes) { Story = "the-lost-primary-returns" },
         ["loss-keeps-generation"] = new(OldDatabaseRules.LossKeepsGeneration) { Story = "pair-the-host-that-was-given-up-returns" },
+        ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },
+        ["own-copy-is-the-newest"] = new(OldDiskRules.OwnCopyIsTheNewest) { Story = "disk-of-the-primary-fails" },
+        ["look-is-used-again"] = new(OldDiskRules.LookIsUsedAgain) { Story = "disk-is-busy" },
+        ["doubt-ends-with-solo"] = new(OldDiskRules.DoubtEndsWithSolo) { Story = "disk-both-alone" },
+        ["recovery-trusts-its-log"] = new(OldDiskRules.RecoveryTrustsItsLog) { Story = "disk-recovered-with-an-old-log" },
     };
 
     /// <summary>Runs the variant's own story, or random stories from its known seed on, until there is a violation.</summary>

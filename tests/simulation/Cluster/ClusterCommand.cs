@@ -6,7 +6,7 @@ internal static class ClusterCommand
     public const string Verb = "cluster";
 
     private const string Usage = """
-        Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..16 | --pair] [--upgraded | --recovered] [--databases] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
+        Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..16 | --pair] [--upgraded | --recovered] [--databases] [--disks] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
                Drcm.Simulation cluster --story FILE [--break NAME]
                Drcm.Simulation cluster --break NAME|all|list
 
@@ -18,6 +18,7 @@ internal static class ClusterCommand
         --recovered: a majority is lost for good, an operator has the rest continue, and the lost hosts return with their old spools.
         --databases: a replicated PostgreSQL with clients and an operator who works by hand; no acknowledged row may be lost unless the log announces it. Without
         --pair and --recovered, a quarter of the seeds are of each of these kinds. Not with --upgraded.
+        --disks: the same for a DRBD resource whose disks and link fail; no acknowledged write may be lost. With --databases, each cluster has both.
         --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant must be caught by its own story, and
         --break all does this for every variant.
         Exit code 0: no violation, or each caught; 1: a violation, or one was not; 2: usage.
@@ -42,6 +43,9 @@ internal static class ClusterCommand
                     break;
                 case "--databases":
                     options = options with { HasDatabase = true };
+                    break;
+                case "--disks":
+                    options = options with { HasDisk = true };
                     break;
                 case "--json":
                     options = options with { Json = true };
@@ -71,7 +75,7 @@ internal static class ClusterCommand
                     return Refuse();
             }
         }
-        if (options is { HasDatabase: true, IsUpgraded: true }) return Refuse();
+        if (options.IsUpgraded && (options.HasDatabase || options.HasDisk)) return Refuse();
         if (options.Break == "list")
         {
             Console.WriteLine(string.Join('\n', ClusterBreaks.All.Keys));

@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
 
 namespace Drcm.Simulation.Cluster;
@@ -40,12 +41,16 @@ internal sealed record ClusterOptions
     /// <summary>The cluster has a replicated database, clients that write to it, and an operator who works on it by hand.</summary>
     public bool HasDatabase { get; init; }
 
-    public ClusterStory StoryOf(ulong seed) => HasDatabase ? DatabaseStories.Of(seed, this)
+    /// <summary>The cluster has a DRBD resource, and a program that writes to it.</summary>
+    public bool HasDisk { get; init; }
+
+    public ClusterStory StoryOf(ulong seed) => HasDisk ? DiskStories.Of(seed, this)
+        : HasDatabase ? DatabaseStories.Of(seed, this)
         : IsRecovered ? ClusterStory.OfLostMajority(seed, Nodes)
         : ClusterStory.Of(seed, Nodes, Faulty, IsPair, IsUpgraded);
 
     public bool MustSettle => Break is null;
 
     /// <summary>Further options for the command that repeats one seed.</summary>
-    public string Again => $"{(HasDatabase ? " --databases" : "")}{(IsPair ? " --pair" : "")}{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}{(Break is null ? "" : $" --break {Break}")}";
+    public string Again => $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}{(Break is null ? "" : $" --break {Break}")}";
 }

@@ -43,7 +43,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
 
     public ClusterRun Run(bool mustSettle)
     {
-        World.RunFor(World.Database is null ? StartTime : StartTime + DatabaseStartTime);
+        World.RunFor(World.HasData ? StartTime + DatabaseStartTime : StartTime);
         foreach (var step in story.Steps)
         {
             World.RunFor(step.After);
@@ -65,7 +65,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         var isTroubled = World.Hosts.Values.Any(h => h.IsTroubled) || World.Truth.Nodes.Values.Any(n => n.Standby == StandbyKind.Trouble);
         var budget = BackoffsMax + ElectionsMax + (World.Definition.Timing.DeadAfter * 4) + (isTroubled ? World.TroubleMemory * 2 : TimeSpan.Zero)
             + (World.IsPair ? PairMax : TimeSpan.Zero) + (World.Hosts.Values.Any(h => h.HasLostLink) ? OwnLinks.GoodAfterMax : TimeSpan.Zero)
-            + (World.Database is null ? TimeSpan.Zero : DatabaseMax);
+            + (World.HasData ? DatabaseMax : TimeSpan.Zero);
         TimeSpan? since = null;
         // A node may have been given up wrongly just before, which takes up to 2 D to show. So the cluster must stay settled for that long.
         var isSettled = World.RunUntil(
@@ -83,7 +83,9 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
     private bool IsSettled()
     {
         Undo();
+        var isDiskSettled = World.Drbd?.Operator.IsSettled() != false;
         return World.Database?.Operator.IsSettled() != false
+            && isDiskSettled
             && World.Log.Leader is not null
             && World.Hosts.Values.All(h => h.IsTakingPart && !h.IsFencing)
             && World.Truth.Nodes.Values.All(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None })
@@ -120,7 +122,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         }
     }
 
-    private string Unsettled() => World.Database?.Operator.Awaited is { } awaited ? $"the operator waits for {awaited}" : string.Join(", ", World.Truth.Slots.Values
+    private string Unsettled() => (World.Drbd?.Operator.Awaited ?? World.Database?.Operator.Awaited) is { } awaited ? $"the operator waits for {awaited}" : string.Join(", ", World.Truth.Slots.Values
         .Where(s => s.Phase != SlotPhase.Started || s.Owner != s.Id.Home || !World.Hosts[s.Owner.Value].Runs(s.Id.Resource))
         .Select(s => $"{s.Id} {s.Phase} on '{s.Owner}'").Concat(World.Hosts.Values.Select(h => $"{h.Id} has {string.Join(' ', h.Machine.Present.Keys)}")));
 }

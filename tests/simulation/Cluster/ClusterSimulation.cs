@@ -9,10 +9,12 @@ internal sealed class ClusterSimulation(ClusterOptions options)
     private readonly Lock _sync = new();
     private readonly SortedDictionary<string, TimeSpan> _notCovered = new(StringComparer.Ordinal);
     private readonly List<ClusterRun> _failed = [];
+    private readonly SortedSet<ulong> _thawed = [];
     private int _runs;
     private TimeSpan _virtual;
     private TimeSpan _settledMax;
     private (long Rows, int Promotions, int Losses, int GivenUp) _databases;
+    private (long Writes, int Losses, int InWindow) _disks;
 
     /// <returns>0: no violation. 1: at least one.</returns>
     public int Run()
@@ -40,6 +42,8 @@ internal sealed class ClusterSimulation(ClusterOptions options)
         }
         if (run.World.Database is { Rows: var rows, Operator.HasGivenUp: var hasGivenUp })
             _databases = (_databases.Rows + rows.Count, _databases.Promotions + rows.Promotions, _databases.Losses + rows.Losses, _databases.GivenUp + (hasGivenUp ? 1 : 0));
+        if (run.World.Drbd?.Writes is { } writes) _disks = (_disks.Writes + writes.Count, _disks.Losses + writes.Losses, _disks.InWindow + writes.LossesInWindow);
+        if (run.World.Drbd?.Writes.HasThawedByMistake == true) _thawed.Add(run.Story.Seed);
         if (run.Violation.Length > 0) _failed.Add(run);
     }
 
@@ -61,6 +65,10 @@ internal sealed class ClusterSimulation(ClusterOptions options)
         }
         foreach (var run in _failed.Take(options.KeepsGoing ? 20 : 1)) Tell(run);
         foreach (var (reason, longest) in _notCovered) Console.WriteLine($"cluster: not covered, and seen for {longest.TotalMilliseconds:0} ms at most: {reason}");
+        if (_thawed.Count > 0)
+            Console.WriteLine($"cluster: not covered, and seen with seeds {string.Join(", ", _thawed)}: a replaced host with frozen writes meets a peer without a disk, and writes to its old copy");
+        if (options.HasDisk)
+            Console.WriteLine($"cluster: {_disks.Writes} acknowledged writes, {_disks.Losses} announced losses; not covered: {_disks.InWindow} losses between a detach and its entry in the log");
         if (options.HasDatabase)
             Console.WriteLine($"cluster: {_databases.Rows} acknowledged rows, {_databases.Promotions} promotions, {_databases.Losses} announced losses, {_databases.GivenUp} databases without a copy that can continue");
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,

@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
@@ -26,6 +27,8 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
         ["cable-pair"] = n => WorldCluster.WithCable(WorldCluster.WithArbitrator(WorldCluster.Of(n))),
         ["plain-database-witness"] = n => DatabaseCluster.Of(n, hasWitness: true),
         ["plain-database-pair"] = n => WorldCluster.WithArbitrator(DatabaseCluster.Of(n, hasWitness: false)),
+        ["plain-disk-witness"] = n => DiskCluster.Of(n),
+        ["plain-disk-pair"] = n => WorldCluster.WithArbitrator(DiskCluster.Of(n)),
     };
 
     /// <summary>A cluster with a replicated database. The seed determines everything else.</summary>
@@ -33,6 +36,14 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
 
     /// <summary>The same, on two nodes that may continue alone.</summary>
     public const string DatabasePair = "database-pair";
+
+    /// <summary>The same two with a DRBD resource in place of the database.</summary>
+    public const string Disk = "disk";
+
+    public const string DiskPair = "disk-pair";
+
+    /// <summary>After the shape of a cluster with a database: it has a DRBD resource as well.</summary>
+    public const string AndDisk = "+disk";
 
     /// <summary>Two nodes that may continue alone. The seed determines everything else.</summary>
     private const string Pair = "pair";
@@ -123,7 +134,7 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
         if (isUpgraded) lines[0] = lines[0][..^(Upgraded.Length + 1)];
         if (lines.Length > 0
             && lines[0].Split(' ') is ["cluster", var seed, var nodes, var snapshots, .. var shape]
-            && (shape is [] || (shape is [var only] && (only is Pair or Database or DatabasePair || Shapes.ContainsKey(only))))
+            && (shape is [] || (shape is [var only] && (only is Pair or Database or DatabasePair or Disk or DiskPair or Database + AndDisk or DatabasePair + AndDisk || Shapes.ContainsKey(only))))
             && Value(seed, "seed=") is { } first && Value(nodes, "nodes=") is { } size and >= 2 and <= 9 && Value(snapshots, "snapshots=") is { } share)
             return new ClusterStory(first, (int)size, (int)share, [.. lines.Skip(1).Select(FaultStep.Parse)], string.Concat(shape), isUpgraded) { IsMigrated = isMigrated };
         throw new FormatException("a story begins with a line like 'cluster seed=7 nodes=3 snapshots=0'");
@@ -144,6 +155,9 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
         Pair => AsPair(Random(level), Seed),
         Database => DatabaseCluster.Random(new SplitMix64(Seed + 17), Nodes),
         DatabasePair => AsPair(DatabaseCluster.Random(new SplitMix64(Seed + 17), Nodes), Seed / 4),
+        Disk => DiskCluster.Random(Seed, Nodes),
+        DiskPair => AsPair(DiskCluster.Random(Seed, Nodes), Seed / 4),
+        Database + AndDisk or DatabasePair + AndDisk => DiskCluster.Beside((this with { Shape = Shape[..^AndDisk.Length] }).Of(level)),
         _ => Shapes.TryGetValue(Shape, out var of) ? of(Nodes) : Random(level),
     };
 

@@ -95,6 +95,14 @@ internal static class FaultVerbs
         ["restore-by-hand"] = (0, 1, (w, h, _) => w.Database?.Operator.Restore(h)),
         ["accept-loss"] = (0, 1, (w, h, _) => w.Database?.Operator.AcceptLoss(h)),
         ["slow-copy"] = (0, 8000, (w, h, s) => w.Database?.Of(h.Id).SlowUntil = w.Now + s.Duration),
+        ["detach"] = (0, 8000, (w, h, s) => w.Drbd?.Of(h.Id)?.Detach(s.Duration)),
+        ["stop-drbd"] = (0, 8000, (w, h, s) => w.Drbd?.Of(h.Id)?.Stop(s.Duration)),
+        ["cut-drbd"] = (0, 8000, (w, _, s) => w.Drbd?.CutUntil = w.Now + s.Duration),
+        ["busy-drbd"] = (0, 8000, (w, h, s) => w.Drbd?.Of(h.Id)?.Daemon.BusyUntil = w.Now + s.Duration),
+        ["kill-handler"] = (0, 1, (w, h, _) => w.Drbd?.Of(h.Id)?.Daemon.KillHandler()),
+        ["own-cable"] = (0, 1, (w, _, _) => w.Drbd?.HasOwnCable = true),
+        ["reconnect-drbd"] = (0, 1, (w, _, _) => w.Drbd?.Operator.Reconnect()),
+        ["accept-disk-loss"] = (0, 1, (w, h, _) => w.Drbd?.Operator.AcceptLoss(h)),
     };
 
     /// <summary>Faults of the connections between two nodes that may continue alone. Half of the steps of such a cluster are chosen from these.</summary>

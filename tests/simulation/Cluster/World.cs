@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
@@ -46,6 +47,7 @@ internal sealed class World
         foreach (var node in definition.Nodes) Hosts.Add(node.Id, new WorldHost(this, node.Id));
         _hosts = [.. Hosts.Values];
         if (definition.Resources.Any(r => r.Id == DatabaseCluster.Id)) Database = new WorldDatabase(this);
+        if (definition.Resources.Any(r => r is FilesystemDefinition { Drbd: not null })) Drbd = new WorldDrbd(this);
         Log.Begin(definition.Nodes.Where(n => n.IsVoter).Select(n => Hosts[n.Id]));
         foreach (var host in _hosts) host.StartDaemon();
     }
@@ -89,6 +91,12 @@ internal sealed class World
 
     /// <summary>Null: the cluster has no replicated database.</summary>
     public WorldDatabase? Database { get; }
+
+    /// <summary>Null: the cluster has no DRBD resource.</summary>
+    public WorldDrbd? Drbd { get; }
+
+    /// <summary>The cluster has replicated data, which can be lost.</summary>
+    public bool HasData => Database is not null || Drbd is not null;
 
     public TimeSpan Now { get; private set; }
 
@@ -149,6 +157,7 @@ internal sealed class World
         FenceFailsUntil = TimeSpan.Zero;
         _isHealed = true;
         Database?.Heal();
+        Drbd?.Heal();
         foreach (var host in _hosts) host.Heal();
     }
 
@@ -197,7 +206,7 @@ internal sealed class World
     /// <summary>Begins a generation. T6: a node whose daemon started after a newer generation had begun must not ignore that generation.</summary>
     public WorldLog Begin(WorldHost owner, Generation generation, Func<ClusterState, ClusterState> first)
     {
-        var before = Database is not null && LosesMajority ? owner.StateOnDisk : owner.Log.State;
+        var before = HasData && LosesMajority ? owner.StateOnDisk : owner.Log.State;
         var log = new WorldLog(this, owner.Log, owner, generation, Rules.FirstState(before, first(before)));
         Say($"{owner.Id} begins generation {generation}");
         if (Log != owner.Log && owner.StartedAt > Log.OpenedAt && !owner.IsConfirmed)
@@ -237,6 +246,7 @@ internal sealed class World
         for (var i = 0; i < _logs.Count; i++) _logs[i].Advance();
         foreach (var host in _hosts) host.Advance();
         Database?.Advance();
+        Drbd?.Advance();
         _overlaps.Check(_hosts);
         if (_checkedEntries == Log.Count) return;
         _checkedEntries = Log.Count;

@@ -148,7 +148,7 @@ internal sealed partial class WorldHost
         if (Applied == Log.Count || _disk.IsFull(_world.Now)) return;
         if (Applied >= OnDisk && !Log.IsConnected(this)) return;
         // Which rows a recovery loses depends on the exact end of the host's own log.
-        var readable = _world is { Database: not null, LosesMajority: true } && !Log.IsConnected(this) ? Math.Min(OnDisk, Log.Count) : Log.Count;
+        var readable = _world is { HasData: true, LosesMajority: true } && !Log.IsConnected(this) ? Math.Min(OnDisk, Log.Count) : Log.Count;
         if (readable - Applied >= LagForSnapshot && _world.SnapshotRandom.Below(100) < _world.Snapshots)
         {
             var newest = Applied;

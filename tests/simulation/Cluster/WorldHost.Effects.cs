@@ -41,7 +41,11 @@ internal sealed partial class WorldHost
 
     void INodeEffects.Restored(LogIndex from, ClusterState state) => FollowDatabase(state, isAnotherHistory: true);
 
-    void INodeEffects.Answer(long commandId, CommandOutcome outcome, LogIndex index, string text, RefusalCode? refusal) => LastAnswer = (outcome, index, text);
+    void INodeEffects.Answer(long commandId, CommandOutcome outcome, LogIndex index, string text, RefusalCode? refusal)
+    {
+        if (commandId < FirstReportId) LastAnswer = (outcome, index, text);
+        else _world.Drbd!.Answer(commandId, outcome);
+    }
 
     void INodeEffects.ConfigurationInForce(LogIndex index, ClusterState state, string file)
     {

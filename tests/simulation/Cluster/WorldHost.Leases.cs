@@ -45,6 +45,7 @@ internal sealed partial class WorldHost
         {
             ResourceKind.Ip => !_world.Rules.HasGate || Clock < Order.Deadline,
             ResourceKind.Cron => !_world.Rules.HasCronExec || Clock < _leaseEnd,
+            ResourceKind.Filesystem when _world.Drbd?.Of(Id) is { } copy => copy.Kernel.Source is not null,
             _ => true,
         };
     }

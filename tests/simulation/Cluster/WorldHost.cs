@@ -147,6 +147,7 @@ internal sealed partial class WorldHost : INodeEffects
         _boot++;
         Machine.LosePower();
         _world.Database?.Of(Id).Stop();
+        _world.Drbd?.Of(Id)?.LosePower();
         _guard.LosePower();
         _runTable = RunTable.Empty;
         _leaseEnd = null;

@@ -230,12 +230,13 @@ internal sealed class WorldLog
         var before = State;
         Append(index, batch);
         _world.Database?.Rows.Read(before, State);
+        _world.Drbd?.Writes.Read(batch);
         if ((LeftAlone.Check(before, batch.Events) ?? NeededFirst.Check(before, State, batch) ?? CheckCauses(before, batch)) is { } wrong) _world.Fail(wrong);
     }
 
-    /// <summary>The group of a database goes where the newest rows are, which the log does not show.</summary>
+    /// <summary>The group of a database goes where the newest rows are, which the log does not show. The check knows no disks.</summary>
     private string? CheckCauses(ClusterState before, EventBatch batch) =>
-        _world.Database is null ? NamedByCause.Check(before, State, batch.Events, (node, resource) => _world.Hosts[node].IsHinderedFrom(resource)) : null;
+        !_world.HasData ? NamedByCause.Check(before, State, batch.Events, (node, resource) => _world.Hosts[node].IsHinderedFrom(resource)) : null;
 
     private void Append(LogIndex index, EventBatch batch)
     {

@@ -1,5 +1,7 @@
 using Drcm.Simulation.Broken;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Simulation.Cluster;
@@ -33,6 +35,12 @@ internal sealed record WorldRules
 
     /// <summary>Rule 8 of databases. Off: an accepted loss begins no generation.</summary>
     public bool RenewsGenerationAfterLoss { get; init; } = true;
+
+    /// <summary>O26. Returns whether a node sends a report about a DRBD resource. Only broken variants leave one out.</summary>
+    public Func<NodeId, ReportDisk, bool> TellsOfDisk { get; init; } = (_, _) => true;
+
+    /// <summary>O26. Off: if DRBD is busy, the former look counts again.</summary>
+    public bool UsesALookOnce { get; init; } = true;
 
     /// <summary>O16. Off: the resources of a killed or frozen daemon keep running.</summary>
     public bool HasGuard { get; init; } = true;

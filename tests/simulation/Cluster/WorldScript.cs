@@ -23,7 +23,7 @@ internal sealed class WorldScript(ActionRequest request, long life)
     /// <summary>The monitor did not find its resource, and will start it; null: it has not checked yet.</summary>
     public bool? IsToStart { get; set; }
 
-    public ActionOutcome Outcome { get; init; }
+    public ActionOutcome Outcome { get; set; }
 
     /// <summary>The script does its work, whatever result it reports.</summary>
     public bool Works { get; init; }

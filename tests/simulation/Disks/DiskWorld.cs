@@ -12,6 +12,7 @@ internal sealed class DiskWorld
     {
         (Random, Rules, Log) = (random, rules, new DiskLog(rules, hasWitness: true));
         Disks = [new SimulatedDisk(this, 1), new SimulatedDisk(this, 2)];
+        foreach (var disk in Disks) disk.Kernel.Peer = disk.Peer.Kernel;
     }
 
     public SplitMix64 Random { get; }

@@ -13,37 +13,19 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     private LogIndex _seenAt;
     private bool _wasCurrent;
 
-    /// <summary>Counts connections, so that the answer to an earlier loss does not count (DRBD does that).</summary>
-    private int _connection;
-
     public NodeId Node { get; } = new($"n{number}");
 
     public SimulatedDisk Peer => world.Disks[2 - number];
 
-    public bool IsUp { get; private set; } = true;
-
-    public bool IsPrimary { get; private set; }
-
-    /// <summary>DRBD takes the peer for connected. It notices a loss late.</summary>
-    public bool IsConnected { get; private set; } = true;
-
-    /// <summary>DRBD knows that the peer's copy is outdated, so it writes alone.</summary>
-    public bool IsAlone { get; private set; }
-
-    public bool IsSynchronising { get; private set; }
-
-    /// <summary>Acknowledged writes that are missing here.</summary>
-    public int Lacks { get; set; }
+    public DrbdKernel Kernel { get; } = new(() => world.HasLink, marksCopies: false);
 
     private ClusterState State => world.Log.At(Math.Min(_applied, world.Log.Newest));
 
     private bool IsOwner => DiskLog.SlotIn(State) is { IsPlaced: true } slot && slot.Owner == Node;
 
-    private bool Reaches => world.HasLink && IsUp && Peer.IsUp;
-
     public void Apply()
     {
-        if (IsUp && _applied < world.Log.Newest) _applied += 1 + world.Random.Below(world.Log.Newest - _applied);
+        if (Kernel.IsUp && _applied < world.Log.Newest) _applied += 1 + world.Random.Below(world.Log.Newest - _applied);
     }
 
     public void CatchUp() => _applied = world.Log.Newest;
@@ -51,48 +33,44 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary>DRBD notices that the connection is lost.</summary>
     public void Notice()
     {
-        if (!IsUp || !IsConnected || (Reaches && Peer.IsConnected)) return;
-        (IsConnected, IsAlone, IsSynchronising) = (false, false, false);
-        _connection++;
-        world.Tell($"{Node} has lost its peer");
+        if (Kernel.Notice()) world.Tell($"{Node} has lost its peer");
     }
 
     /// <summary>The handler: asks the leader to call the peer's copy outdated.</summary>
     public void Fence()
     {
-        if (!IsUp || IsConnected || IsAlone || !(IsPrimary || IsOwner)) return;
-        if (!world.Rules.Waits || (!world.Rules.Former && !IsPrimary) || (!world.Rules.Own && DiskLog.OutdatedAt(State, Peer.Node) != LogIndex.None))
+        if (!Kernel.IsUp || Kernel.IsConnected || Kernel.IsAlone || !(Kernel.IsPrimary || IsOwner)) return;
+        if (!world.Rules.Waits || (!world.Rules.Former && !Kernel.IsPrimary) || (!world.Rules.Own && DiskLog.OutdatedAt(State, Peer.Node) != LogIndex.None))
         {
-            IsAlone = true;
+            Kernel.IsAlone = true;
             return;
         }
-        var (connection, command) = (_connection, new ReportDisk(DiskNews.Outdated, DiskLog.Disk, Peer.Node, DiskLog.Slot, DiskLog.SlotIn(State).Token));
+        var (connection, command) = (Kernel.Connection, new ReportDisk(DiskNews.Outdated, DiskLog.Disk, Peer.Node, DiskLog.Slot, DiskLog.SlotIn(State).Token));
         if (!IsOwner && world.Rules.Token) return;
         world.Send(() =>
         {
             if (!world.Rules.Token) world.Log.Force(Peer.Node);
             else if (world.Log.Ask(command).Length == 0) return;
             world.Tell($"log {world.Log.State.Version}: {Peer.Node} is outdated, by {Node}");
-            world.Send(() => IsAlone |= connection == _connection && IsUp && !IsConnected);
+            world.Send(() => Kernel.IsAlone |= connection == Kernel.Connection && Kernel.IsUp && !Kernel.IsConnected);
         });
     }
 
     /// <summary><c>drbdadm primary</c>, and the mount.</summary>
     public void Promote()
     {
-        if (!IsUp || IsPrimary || !IsOwner || IsSynchronising) return;
-        if (IsConnected ? !Reaches || Peer.IsPrimary : !IsAlone) return;
-        IsPrimary = true;
+        if (!IsOwner || !Kernel.MayPromote) return;
+        Kernel.IsPrimary = true;
         world.Promotions++;
-        world.Tell($"{Node} is primary{(IsConnected ? "" : " alone")}");
-        if (Lacks > 0) world.Violation = $"{Node} mounts a disk that lacks {Lacks} acknowledged writes";
+        world.Tell($"{Node} is primary{(Kernel.IsConnected ? "" : " alone")}");
+        if (Kernel.Lacks > 0) world.Violation = $"{Node} mounts a disk that lacks {Kernel.Lacks} acknowledged writes";
     }
 
     /// <summary>The unmount, and <c>drbdadm secondary</c>. Frozen writes prevent it.</summary>
     public void Demote()
     {
-        if (!IsUp || !IsPrimary || IsOwner || !(IsConnected ? Reaches : IsAlone)) return;
-        IsPrimary = false;
+        if (!Kernel.IsUp || !Kernel.IsPrimary || IsOwner || Kernel.IsBlocked) return;
+        Kernel.IsPrimary = false;
         world.Tell($"{Node} is secondary");
         var slot = DiskLog.SlotIn(State);
         if (slot.Owner == Node) world.Log.Append(new StateMachine.Events.ResourceStopped(slot.Id, slot.Token, State.Nodes[Node].Incarnation));
@@ -100,35 +78,18 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
 
     public void Write()
     {
-        if (!IsUp || !IsPrimary) return;
-        if (IsConnected)
-        {
-            if (!Reaches || !Peer.IsConnected) return;
-        }
-        else if (!IsAlone) return;
-        if (Lacks > 0) world.Violation = $"{Node} writes to a disk that lacks {Lacks} acknowledged writes";
-        if (!IsConnected || Peer.IsSynchronising) Peer.Lacks++;
+        if (Kernel.Source is null) return;
+        if (Kernel.Lacks > 0) world.Violation = $"{Node} writes to a disk that lacks {Kernel.Lacks} acknowledged writes";
+        Kernel.Write();
         world.Writes++;
     }
 
-    /// <summary>DRBD connects again, and copies what is missing to the host that lacks it. It refuses two primaries.</summary>
     public void Connect()
     {
-        if (!Reaches || IsConnected || Peer.IsConnected || (IsPrimary && Peer.IsPrimary) || (Lacks > 0 && (IsPrimary || Peer.Lacks > 0))) return;
-        if (Peer is { Lacks: > 0, IsPrimary: true }) return;
-        foreach (var disk in new[] { this, Peer })
-        {
-            (disk.IsConnected, disk.IsAlone, disk.IsSynchronising) = (true, false, disk.Lacks > 0);
-            disk._connection++;
-        }
-        world.Tell($"connected{(Lacks + Peer.Lacks > 0 ? ", and synchronising" : "")}");
+        if (Kernel.Connect() == true) world.Tell($"connected{(Kernel.Lacks + Peer.Kernel.Lacks > 0 ? ", and synchronising" : "")}");
     }
 
-    public void Synchronise()
-    {
-        if (!IsSynchronising || !Reaches || !Peer.IsConnected) return;
-        (Lacks, IsSynchronising) = (Peer.Lacks, false);
-    }
+    public void Synchronise() => Kernel.Synchronise();
 
     /// <summary>First half of <see cref="End"/>.</summary>
     public void Look()
@@ -151,20 +112,19 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
         });
     }
 
-    private bool IsCurrent => IsUp && IsPrimary && IsConnected && Peer is { IsSynchronising: false } && Reaches;
+    private bool IsCurrent => Kernel.IsUp && Kernel.IsPrimary && Kernel.IsConnected && !Peer.Kernel.IsSynchronising && Kernel.Reaches;
 
     public void Crash()
     {
-        if (!IsUp) return;
-        (IsUp, IsPrimary, IsConnected, IsAlone, IsSynchronising) = (false, false, false, false, false);
-        _connection++;
+        if (!Kernel.IsUp) return;
+        Kernel.Crash();
         world.Tell($"{Node} loses its power");
     }
 
     public void Boot()
     {
-        if (IsUp) return;
-        IsUp = true;
+        if (Kernel.IsUp) return;
+        Kernel.IsUp = true;
         CatchUp();
         world.Log.Boot(Node, ++_run);
         world.Tell($"{Node} boots");
@@ -181,7 +141,7 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary>A node that was declared down returns, once it runs nothing exclusive.</summary>
     public void Return()
     {
-        if (!IsUp || IsPrimary || world.Log.State.Nodes[Node].Status == NodeStatus.Up) return;
+        if (!Kernel.IsUp || Kernel.IsPrimary || world.Log.State.Nodes[Node].Status == NodeStatus.Up) return;
         CatchUp();
         world.Log.Append(new StateMachine.Events.NodeUp(Node, new Incarnation(_run)));
     }
@@ -189,6 +149,6 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary>DRBD freezes writes without the peer, which the log has to know before it frees the file system.</summary>
     public void Guard()
     {
-        if (IsUp && IsOwner) world.Log.Ask(new ReportDisk(DiskNews.Guarded, DiskLog.Disk, Node, DiskLog.Slot, DiskLog.SlotIn(State).Token));
+        if (Kernel.IsUp && IsOwner) world.Log.Ask(new ReportDisk(DiskNews.Guarded, DiskLog.Disk, Node, DiskLog.Slot, DiskLog.SlotIn(State).Token));
     }
 }

@@ -97,7 +97,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
         if (world.Now - database.Rows.NewestAt > RowIntervalMax) return $"{primary} to acknowledge rows";
         if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: WalReceipt.Streaming })) return "all standbys to receive";
         if (outlook.State!.Successors.Copies.Count != outlook.Nodes.Length - 1) return "all standbys to be successors";
-        return world.Truth.Slots.Values.All(s => s.Phase == SlotPhase.Started && s.Owner == primary) ? null : $"the group to run on {primary}";
+        return world.Truth.Slots.Values.Where(s => !Drbd.DiskCluster.Has(s.Id)).All(s => s.Phase == SlotPhase.Started && s.Owner == primary) ? null : $"the group to run on {primary}";
     }
 
     private string Describe(NodeId node) => world.Hosts[node].Copy is { Report: { } report } copy

@@ -1,0 +1,42 @@
+using Drcm.Simulation.Cluster;
+using Xunit;
+
+namespace Drcm.Property.Tests.Disks;
+
+/// <summary>Some seeds of whole clusters with a DRBD resource. <c>tests/simulation -- cluster --disks</c> tries many.</summary>
+public sealed class DiskClusterTests
+{
+    /// <summary>A pair, a recovery, and two other clusters.</summary>
+    private const ulong Seeds = 4;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Run_UnderFaults_LosesNoWriteUnannounced(bool hasDatabase)
+    {
+        for (ulong seed = 1; seed <= Seeds; seed++)
+        {
+            var story = ClusterStory.Parse(new ClusterOptions { HasDisk = true, HasDatabase = hasDatabase }.StoryOf(seed).ToString());
+            var run = new ClusterRun(story, WorldRules.All).Run(mustSettle: true);
+            Assert.True(run.Violation.Length == 0, $"seed {seed}: {run.Violation}\n{run.World.Story}\n{story}");
+            Assert.True(run.World.Drbd!.Writes.Count > 0, $"seed {seed}: no write was acknowledged");
+        }
+    }
+
+    /// <summary>The daemon of n1 cannot report that the disk of n2 has detached, and n1 loses power.</summary>
+    [Fact]
+    public void Run_DetachThatNobodyCanReport_IsCountedAsALossInTheWindow()
+    {
+        var story = ClusterStory.Parse("""
+            cluster seed=1 nodes=3 snapshots=0 plain-disk-witness
+            +0 busy-drbd n1 - 2000
+            +0 detach n2 - 1500
+            +1000 power-off n1 - 9000
+            +8000 wait n1 - 1
+            """);
+
+        var run = new ClusterRun(story, WorldRules.All).Run(mustSettle: true);
+
+        Assert.Equal(("", 1), (run.Violation, run.World.Drbd!.Writes.LossesInWindow));
+    }
+}

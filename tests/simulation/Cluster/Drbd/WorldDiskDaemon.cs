@@ -1,0 +1,100 @@
+using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Drbd;
+using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Nodes;
+
+namespace Drcm.Simulation.Cluster.Drbd;
+
+/// <summary>The daemon's part of a DRBD resource, as <c>DiskMonitor</c> and <c>FencePeerHandler</c> have it. The real <see cref="DiskWatch"/> decides what it
+/// reports.</summary>
+internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
+{
+    public static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The handler asks again after a refusal, or later if it gets no answer.</summary>
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
+
+    private static readonly string Name = DrbdSource.NameOf(DiskCluster.Disk);
+
+    private DiskWatch _watch = new(volume.Host.Id, DiskCluster.Disk);
+    private long _life;
+    private TimeSpan _lookAt;
+    private TimeSpan _askAt;
+    private (long Id, int Connection) _asked;
+    private int _killedAt = -1;
+    private (DiskReport? Report, string? Fault) _told;
+
+    /// <summary>Until this time, DRBD names the resource without its disk.</summary>
+    public TimeSpan BusyUntil { get; set; }
+
+    /// <summary>The daemon can look at DRBD, has read the log, and reaches a leader that commits at once.</summary>
+    public bool CanReport => Leader is not null && world.Now >= BusyUntil && world.Now >= Host.Log.SlowUntil && Host.Applied == Host.Log.Count;
+
+    private WorldHost Host => volume.Host;
+
+    private WorldHost? Leader => Host.IsTakingPart && Host.Log.Leader is { } id && world.Hosts[id] is { IsTakingPart: true } leader && leader.Log == Host.Log
+        && (leader == Host || (leader.Key == Host.Key && !world.Network.IsCut(Host.Id, id) && !world.Network.IsCut(id, Host.Id))) ? leader : null;
+
+    /// <summary>The kernel calls its handler once for each loss of the peer.</summary>
+    public void KillHandler()
+    {
+        if (volume.NeedsHandler && volume.Kernel.IsPrimary) _killedAt = volume.Kernel.Connection;
+    }
+
+    public void Answer(long commandId, CommandOutcome outcome)
+    {
+        if (commandId != _asked.Id) return;
+        var isAwaited = Host.IsTakingPart && Host.Life == _life && _asked.Connection == volume.Kernel.Connection && _killedAt != _asked.Connection;
+        if (isAwaited && outcome == CommandOutcome.Committed && volume.NeedsHandler) volume.Continue();
+        (_asked, _askAt) = (default, world.Now + AskInterval);
+    }
+
+    public void Advance()
+    {
+        if (!Host.IsTakingPart) return;
+        if (_life != Host.Life)
+        {
+            (_life, _watch, _lookAt, _asked) = (Host.Life, new DiskWatch(Host.Id, DiskCluster.Disk), world.Now, default);
+            Show(null, fault: "");
+        }
+        var state = Host.Projection!;
+        if (!state.Slots.TryGetValue(DiskCluster.Slot, out var slot)) return;
+        if (world.Now >= _askAt && volume.NeedsHandler && _killedAt != volume.Kernel.Connection) Fence(slot);
+        if (world.Now >= _lookAt) Look(state, slot);
+    }
+
+    private void Fence(SlotState slot)
+    {
+        if (slot.Owner != Host.Id || slot.Phase == SlotPhase.Releasing || Leader is not { } leader) return;
+        _asked = (leader.Forward(new ReportDisk(DiskNews.Outdated, DiskCluster.Disk, volume.Peer.Host.Id, slot.Id, slot.Token)), volume.Kernel.Connection);
+        _askAt = world.Now + AnswerLimit;
+    }
+
+    private void Look(ClusterState state, SlotState slot)
+    {
+        _lookAt = world.Now + LookInterval;
+        var seen = volume.Seen;
+        if (seen is not null && world.Now < BusyUntil) seen = world.Rules.UsesALookOnce ? seen with { Disk = "" } : _watch.Seen;
+        var (news, isOwner) = (_watch.See(state, slot.Id, seen, Host.Log.Leader == Host.Id), slot.IsPlacedOn(Host.Id));
+        if (_watch.MayThaw) volume.Continue();
+        if (isOwner && _watch.Seen is not null && DiskCluster.RecordIn(state).GuardedFor != slot.Token)
+            news = news.Add(new ReportDisk(DiskNews.Guarded, DiskCluster.Disk, Host.Id, slot.Id, slot.Token));
+        Show(_watch.Seen?.ToReport(DiskCluster.Disk, default), CopyFault.Of(DiskCluster.Disk, _watch.Seen, isOwner));
+        if (news.IsEmpty || Leader is not { } leader) return;
+        foreach (var report in news.Where(r => world.Rules.TellsOfDisk(Host.Id, r)))
+        {
+            if (report.News == DiskNews.Current) world.Drbd!.Writes.Vouch(report);
+            leader.Forward(report);
+        }
+    }
+
+    private void Show(DiskReport? report, string? fault)
+    {
+        if (fault is not "" && _told == (report, fault)) return;
+        _told = (report, fault);
+        Host.SeeDisks(report is null ? [] : [report], fault is null ? [] : [new UnfitReport(Name, fault)]);
+    }
+}
