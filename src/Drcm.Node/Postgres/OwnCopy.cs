@@ -73,6 +73,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     public bool IsPrimary => _database is { IsTakenOver: false } database && Report is { Role: CopyRole.Primary } report
         && database.Last.Node == _self && report.Used == database.Last.At;
 
+    /// <summary>The log has promoted another node, or is about to.</summary>
+    public bool IsPassedOver => _database is { } database && database.Seat != _self;
+
     /// <summary>The log has ordered this primary to hand over, so the end of its server is no failure.</summary>
     public bool IsHandingOver => _database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self;
 

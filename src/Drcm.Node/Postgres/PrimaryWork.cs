@@ -34,6 +34,8 @@ internal sealed class PrimaryWork(PostgresDefinition row, OwnCopies? copies) : R
         while (copy is { HasRole: true, IsPrimary: false })
         {
             if (copy.Problem.Length > 0) return new WorkStep(copy.Problem);
+            // Otherwise the group would follow the primary only after the time limit of this start.
+            if (copy.IsPassedOver) return new WorkStep($"another node has become the primary of {row.Id}");
             try
             {
                 await copy.NextLook.WaitAsync(cancellationToken);

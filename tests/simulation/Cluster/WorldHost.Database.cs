@@ -82,7 +82,7 @@ internal sealed partial class WorldHost
     private bool TryEnd(ActionRequest request)
     {
         if (request.Kind != ActionKind.Stop && Copy is { Report: null }) return false;
-        if (request.Kind == ActionKind.Start && Copy is { HasRole: true, IsPrimary: false, Problem: "" }) return false;
+        if (request.Kind == ActionKind.Start && Copy is { HasRole: true, IsPrimary: false, IsPassedOver: false, Problem: "" }) return false;
         var isGood = request.Kind == ActionKind.Stop || Copy is { HasRole: true } and ({ IsPrimary: true } or { IsHandingOver: true });
         ActionEnded(new ActionResult(request.Id, isGood ? ActionOutcome.Succeeded : ActionOutcome.Failed, isGood ? "" : "it is not the primary here"));
         return true;

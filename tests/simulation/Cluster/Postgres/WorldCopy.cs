@@ -28,6 +28,8 @@ internal sealed class WorldCopy(World world, WorldDatabase database, WorldData d
 
     public bool IsPrimary => _record is { IsTakenOver: false } record && Report is { Role: CopyRole.Primary } report && record.Last.Node == data.Host.Id && report.Used == record.Last.At;
 
+    public bool IsPassedOver => _record is { } record && record.Seat != data.Host.Id;
+
     public bool IsHandingOver => _record is { Move: { } move } record && record.Last.Node == data.Host.Id && move.Node != data.Host.Id;
 
     public void Follow(DatabaseState? record, bool isMaintained) => (_record, _work.IsMaintained) = (record, isMaintained);
