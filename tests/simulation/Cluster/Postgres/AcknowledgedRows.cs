@@ -31,6 +31,7 @@ internal sealed class AcknowledgedRows(World world)
     /// <summary>Clients can read all rows of a new primary, so none of them may be lost later.</summary>
     public void Show(NodeId primary, string wal, ImmutableArray<Promotion> history)
     {
+        if (IsGivenUp(primary)) return;
         Promotions++;
         var isAnnounced = _announced.RemoveWhere(history.Contains) > 0;
         if (!wal.StartsWith(_rows, StringComparison.Ordinal))
@@ -44,10 +45,14 @@ internal sealed class AcknowledgedRows(World world)
     /// <summary>Every commit that PostgreSQL may acknowledge counts as acknowledged.</summary>
     public void Acknowledge(NodeId primary, string rows)
     {
-        if (_rows.StartsWith(rows, StringComparison.Ordinal)) return;
+        if (_rows.StartsWith(rows, StringComparison.Ordinal) || IsGivenUp(primary)) return;
         if (!rows.StartsWith(_rows, StringComparison.Ordinal)) world.Fail($"{primary} acknowledges a row, and lacks {Missing(rows)} that were acknowledged before");
         (Count, NewestAt, _rows) = (Count + rows.Length - _rows.AsSpan().CommonPrefixLength(rows), world.Now, rows);
     }
+
+    /// <summary>One of a pair was declared lost for good, and runs again. It continues alone until it hears of the other node.</summary>
+    private bool IsGivenUp(NodeId primary) => world.IsPair && world.Database!.Operator.Lost == primary
+        && DatabaseCluster.RecordIn(world.Truth) is { Loss: { } loss, Last: var last } && loss.Node != primary && last.Node != primary;
 
     private int Missing(string wal) => _rows.Length - _rows.AsSpan().CommonPrefixLength(wal);
 }

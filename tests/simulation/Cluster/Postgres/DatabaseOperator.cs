@@ -20,10 +20,12 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
 
     private TimeSpan _lookAt;
     private TimeSpan? _waitsSince;
-    private NodeId? _lost;
 
     /// <summary>Data or a spool were destroyed, so the newest rows may be on no copy that counts.</summary>
     public bool HasDestroyed { get; set; }
+
+    /// <summary>The host that the operator has last declared lost for good.</summary>
+    public NodeId? Lost { get; private set; }
 
     /// <summary>What the operator still waits for; null: the database serves, or the status says why it cannot.</summary>
     public string? Awaited { get; private set; } = "a look at the status";
@@ -51,8 +53,8 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
         if (host.Log.Leader is not { } leader || DatabaseCluster.RecordIn(host.Log.State) is not { } record) return;
         var lost = world.IsPair ? world.Hosts.Values.First(h => h != host) : world.Hosts[record.Last.Node];
         // Nobody declares both hosts of a pair lost for good.
-        if (lost.IsOn || (world.IsPair && _lost is { } earlier && earlier != lost.Id)) return;
-        _lost = lost.Id;
+        if (lost.IsOn || (world.IsPair && Lost is { } earlier && earlier != lost.Id)) return;
+        Lost = lost.Id;
         world.Hosts[leader].Submit(new AcceptRowLoss(record.Name, host.Id));
         HasDestroyed = true;
     }
