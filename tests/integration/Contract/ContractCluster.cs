@@ -96,7 +96,7 @@ internal sealed class ContractCluster(ClusterOfHosts hosts, DrbdHosts drbd, Cont
     /// <summary>Nothing is under way. In a whole cluster, each standby and each disk could also take over.</summary>
     private Task<ClusterStatus> UntilSettledAsync() => hosts.UntilAsync(
         hosts.Daemons[1], "the cluster has settled",
-        s => s.Slots.All(slot => slot.Phase is SlotPhase.Started or SlotPhase.Free)
+        s => s.Slots.All(slot => slot.Phase is SlotPhase.Started or SlotPhase.Free || (slot.Phase == SlotPhase.Assigned && s.Cluster.InMaintenance))
             && (s.Nodes.Count(n => n.Status == NodeStatus.Up && hosts.DaemonOf(n.Name).IsRunning) < hosts.Daemons.Length
                 || s.Databases.All(d => d.Primary is null || d.Successors.Length == hosts.Daemons.Length - 1)),
         Test);
