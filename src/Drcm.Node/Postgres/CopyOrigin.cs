@@ -47,11 +47,11 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
     /// <summary>Asks the primary, once after each start of the daemon or of the server, because the data may have changed meanwhile.</summary>
     /// <returns>Null: that is done.</returns>
     /// <exception cref="IOException">The result is not stored.</exception>
-    public async Task<string?> WhyNotComparedAsync(PrimaryAddress primary, WalEnd end, CancellationToken cancellationToken)
+    public async Task<string?> WhyNotComparedAsync(CopyOrder order, PrimaryAddress primary, WalEnd end, CancellationToken cancellationToken)
     {
         try
         {
-            if (!IsCompared) await CompareAsync(primary, end, cancellationToken);
+            if (!IsCompared) await CompareAsync(order, primary, end, cancellationToken);
             return null;
         }
         catch (DatabaseException e)
@@ -61,7 +61,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         }
     }
 
-    private async Task CompareAsync(PrimaryAddress primary, WalEnd end, CancellationToken cancellationToken)
+    private async Task CompareAsync(CopyOrder order, PrimaryAddress primary, WalEnd end, CancellationToken cancellationToken)
     {
         await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
         var facts = (await session.AskAsync(OfPrimary, cancellationToken))[0];
@@ -73,6 +73,12 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
             if (facts[2] == "t" || hold.IsOn || (isOfSame && own.AsSpan().StartsWith(other.AsSpan())))
                 throw new DatabaseException($"the server at {primary.Host} does not have the history of this copy");
             SetAside(isOfSame ? $"has another timeline {end.Timeline} than the primary" : "is another database than the primary");
+        }
+        else if (!site.Memory.Memory.IsStray && order.History.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From.Position: long.MaxValue })
+        {
+            // The log does not know where the database began on this timeline. That may have been a backup from before the end of this copy.
+            if (other.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork]) throw new DatabaseException("it is not promoted yet");
+            if (fork < end) SetAside("has newer rows than the data with which the database began");
         }
         IsCompared = true;
     }

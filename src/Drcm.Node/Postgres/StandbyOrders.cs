@@ -60,7 +60,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
     {
         var server = own.Running;
-        while (await own.Origin.WhyNotComparedAsync(site.Addresses(order.Primary), end, cancellationToken) is { } why)
+        while (await own.Origin.WhyNotComparedAsync(order, site.Addresses(order.Primary), end, cancellationToken) is { } why)
         {
             state.Trouble = $"the primary cannot be reached: {why}";
             await Task.Delay(CompareInterval, cancellationToken);
