@@ -17,6 +17,9 @@ internal static class ReplicatedDisks
         if (plan.State.Recovery is { } recovery) AcceptAfter(plan, recovery);
         foreach (var slot in plan.State.Restless)
         {
+            if (slot is { Phase: SlotPhase.Started, IsInRepair: true, Owner: { } owner } && !Maintenance.Covers(plan.State, slot.Id)
+                && DiskRecords.Of(plan.State, slot.HeldIdentity) is { } own && own.IsSeenOutdated(owner))
+                plan.Emit(new SlotRevoked(slot.Id, slot.Token), NoStart(owner, slot.Id, own.Name));
             if (slot.Phase is not (SlotPhase.Unknown or SlotPhase.Releasing) || slot.IsOccupied) continue;
             if (DiskRecords.Of(plan.State, slot.HeldIdentity) is not { } disk || disk.GuardedFor != slot.Token) continue;
             if (plan.State.Nodes.GetValueOrDefault(slot.Owner!.Value)?.Status != NodeStatus.Down || Maintenance.Covers(plan.State, slot.Id)) continue;
@@ -82,7 +85,7 @@ internal static class ReplicatedDisks
                 plan.Emit(new DiskOutdated(disk, node, slot, at), $"the copy of {disk} on {node} misses writes: it is outdated until DRBD has copied them");
                 // A start that is tried again could mount this copy when its disk is back.
                 if (plan.State.Slots.GetValueOrDefault(slot) is { Phase: SlotPhase.Assigned } starting && starting.Owner == node && !Maintenance.Covers(plan.State, slot))
-                    plan.Emit(new SlotRevoked(slot, at), $"{node} does not start {slot} with an outdated copy of {disk}");
+                    plan.Emit(new SlotRevoked(slot, at), NoStart(node, slot, disk));
                 break;
             case DiskNews.Outdated when plan.State.Slots.GetValueOrDefault(slot)?.Owner is { } owner && plan.State.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(owner) == true:
                 plan.Refuse($"the copy of {disk} on {owner} may lack writes, so {owner} does not continue without {node}", slot);
@@ -109,6 +112,8 @@ internal static class ReplicatedDisks
         else
             plan.EmitTold(new DiskCurrent(disk, node, at), $"{node} may take over with its copy of {disk}: {LossAccepted}");
     }
+
+    private static string NoStart(NodeId node, SlotId slot, string disk) => $"{node} does not start {slot} with an outdated copy of {disk}";
 
     /// <summary>A recovery that leaves one copy accepts the loss for it. A copy that the log had called outdated before stays so.</summary>
     private static void AcceptAfter(Plan plan, RecoveryState recovery)

@@ -98,6 +98,8 @@ public partial class Reconciler
         bool isBarred)
     {
         if (isBarred || !MayAcquire(resource.Row, input) || !resource.Row.IsCoveredBy(wanted[resource.Id].HeldIdentity)) return false;
+        // A repair would mount the node's own old copy, if its disk has returned.
+        if (wanted[resource.Id] is { Owner: { } owner } slot && DiskRecords.Of(input.State, slot.HeldIdentity)?.IsSeenOutdated(owner) == true) return false;
         if (resource.Row is IpAddressDefinition ip && input.MissingLinks.Contains(ip.Link))
         {
             // The address starts as soon as its interface exists. Earlier failures were due to the missing interface, so they cause no pause.

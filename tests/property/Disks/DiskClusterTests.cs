@@ -23,6 +23,11 @@ public sealed class DiskClusterTests
         }
     }
 
+    /// <summary>The owner has no disk. Then its mount fails, its peer is cut off, and its old disk returns.</summary>
+    [Fact]
+    public void Run_RepairOnAnOutdatedCopy_MountsNothing() =>
+        Assert.Equal("", new ClusterRun(new ClusterOptions { HasDisk = true, HasDatabase = true }.StoryOf(478), WorldRules.All).Run(mustSettle: true).Violation);
+
     /// <summary>The daemon of n1 cannot report that the disk of n2 has detached, and n1 loses power.</summary>
     [Fact]
     public void Run_DetachThatNobodyCanReport_IsCountedAsALossInTheWindow()
