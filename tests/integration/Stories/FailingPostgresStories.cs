@@ -135,7 +135,7 @@ public sealed class FailingPostgresStories
         Assert.Contains("could not create file \"pg_wal/", await ShopCluster.RunAsync(shop[3], "drcm status"), StringComparison.Ordinal);
         Assert.Single(await shop.EventsAsync("database.promoted"), e => e.Node == "node2");
         await ShopCluster.RunAsync(shop[2], AllowNewWal);
-        await shop.UntilAsync("node2 may take over", s => s.Databases[0].Successors.Contains("node2"));
+        await shop.UntilAsync("commits wait for node2", s => s.Databases[0].Copies.Any(c => c is { Node: "node2", IsAwaited: true, Behind: 0 }));
     }
 
     /// <summary>A standby that hangs from now on is the clock: when the status says so, <c>hang_timeout</c> has passed on the primary, too. The
