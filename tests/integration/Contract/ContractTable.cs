@@ -5,7 +5,7 @@ internal static class ContractTable
 {
     /// <summary>A cell has a letter for each host:
     /// <c>R</c> runs; <c>=</c> runs, and was not interrupted; <c>N</c> runs, and was started again; <c>C</c> runs as the changed row says;
-    /// <c>s</c> a standby runs; <c>.</c> nothing of it is there; <c>-</c> the host is off.
+    /// <c>s</c> a standby runs; <c>.</c> it is absent; <c>-</c> the host is off.
     /// If words follow, the command has to refuse and to name them.</summary>
     private const string Text = """
         operation         | ip       | filesystem | drbd     | service  | cron     | application | postgres
@@ -43,9 +43,9 @@ internal static class ContractTable
 }
 
 /// <summary>A cell of the table.</summary>
-/// <param name="Hosts">A letter for each host.</param>
+/// <param name="Hosts">A letter for each host. Two nodes use the first two.</param>
 /// <param name="Instead">The command that the refusal names; null: the operation is not refused.</param>
 internal sealed record Promise(string Hosts, string? Instead)
 {
-    public bool IsKeptBy(string seen) => seen.Length == Hosts.Length && Hosts.Zip(seen).All(h => h.First == h.Second || h is ('R', '=' or 'N'));
+    public bool IsKeptBy(string seen) => seen.Length <= Hosts.Length && Hosts.Zip(seen).All(h => h.First == h.Second || h is ('R', '=' or 'N'));
 }
