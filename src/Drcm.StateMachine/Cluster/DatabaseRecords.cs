@@ -31,7 +31,7 @@ internal static class DatabaseRecords
         return Put(state, (isVain ? Failed(state, context, database, database.Last.Node) : database) with { TakeoverAt = context.Index });
     }
 
-    /// <summary>The copy alone may replace the last primary. All nodes report anew, so that one with more rows is still preferred.</summary>
+    /// <summary>The copy alone may replace the last primary. All nodes report again, so that one with more rows is still preferred.</summary>
     public static Outcome Apply(ClusterState state, EventContext context, DatabaseLossAccepted e)
     {
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
@@ -100,7 +100,7 @@ internal static class DatabaseRecords
         return database.IsStopped ? $"{e.Database} is stopped already" : Put(state, database with { IsStopped = true, Move = null });
     }
 
-    /// <summary>Rule 1. All nodes report anew, because somebody may have changed their data meanwhile.</summary>
+    /// <summary>Rule 1. All nodes report again, because somebody may have changed their data meanwhile.</summary>
     public static Outcome Apply(ClusterState state, EventContext context, DatabaseStarted e)
     {
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);

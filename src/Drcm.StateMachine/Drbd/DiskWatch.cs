@@ -39,7 +39,7 @@ public sealed class DiskWatch(NodeId self, string disk)
         return [.. Thaw(look), .. seen.IsPrimary ? Current(look) : [], .. Behind(look, state.Level)];
     }
 
-    /// <summary>A host knows whether the other one has what it has written alone. It does not know the reverse, because DRBD notices a lost connection late.</summary>
+    /// <summary>A host knows whether its peer has what it has written alone. It does not know the reverse, because DRBD notices a lost connection late.</summary>
     private IEnumerable<ReportDisk> Current(Look look)
     {
         var (known, seen) = (look.Known, look.Seen);
