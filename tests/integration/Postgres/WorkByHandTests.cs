@@ -65,9 +65,9 @@ public sealed class WorkByHandTests
     public async Task Follow_LastPrimaryRanByHandAndTheDaemonRestarts_IsReplacedAndKept()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        await trio.CutAsync(A);
+        await trio[A].StopAsync();
+        await trio[A].Database.Server.StopAsync(Test);
         File.Delete(trio[A].Database.Files.StandbySignal);
-        File.Delete(Postmaster.FileOf(trio[A].Database.Files));
         var silent = await trio.StopAsync(B);
         await trio.UntilAsync(C, r => r.IsSilent && r.Entry == silent.Entry);
         await trio[A].Database.StartPlainAsync();
