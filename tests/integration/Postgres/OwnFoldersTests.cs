@@ -59,13 +59,13 @@ public sealed class OwnFoldersTests : IDisposable
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
         var own = Folders.Make(_directory["main kept"]);
-        await using var disk = await SmallDisk.MountAsync(Path.Combine(own, "pg_wal"), 1, TestContext.Current.CancellationToken);
-        _directory.Write("main kept/pg_wal/segment", "");
+        await using var disk = await SmallDisk.MountAsync(Path.Combine(own, "base/disk"), 1, TestContext.Current.CancellationToken);
+        _directory.Write("main kept/base/disk/table", "");
 
         Folders.Remove(_ => true);
 
-        Assert.True(File.Exists(_directory["main kept/pg_wal/segment"]));
-        Assert.StartsWith($"{own}/pg_wal is a mount point", BaseBackup.WhyNotExchangeable(new DatabaseFiles(own, "", "", 0, FileOwner.Of(own), "")), StringComparison.Ordinal);
+        Assert.True(File.Exists(_directory["main kept/base/disk/table"]));
+        Assert.StartsWith($"{own}/base/disk is a mount point", BaseBackup.WhyNotExchangeable(new DatabaseFiles(own, "", "", 0, FileOwner.Of(own), "")), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class WorkByHandTests
     [Fact]
     public async Task Follow_LastPrimaryRanByHandAndTheDaemonRestarts_IsReplacedAndKept()
     {
-        await using var trio = await DatabaseTrio.StartAsync();
+        await using var trio = await DatabaseTrio.StartAsync("wal_log_hints = on\nwal_keep_size = 1GB\n");
         await trio[A].StopAsync();
         await trio[A].Database.Server.StopAsync(Test);
         File.Delete(trio[A].Database.Files.StandbySignal);
