@@ -35,7 +35,7 @@ internal sealed class WorldVolume
 
     public WorldVolume Peer => _drbd.Copies[_drbd.Copies[0] == this ? 1 : 0];
 
-    /// <summary>The handler has let the host write alone. Without it, DRBD does so after an orderly stop of the peer.</summary>
+    /// <summary>The handler has let the host write alone. After an orderly stop of the peer, DRBD writes alone without asking the handler.</summary>
     public bool HasAsked { get; private set; }
 
     /// <summary>The host was replaced while its writes were frozen, and DRBD has let them continue, because it could not compare the copies: the newer one has no
