@@ -4,7 +4,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Checks that a decision neither starts, stops nor moves what is in maintenance. Only a node that had to release something gets it back. What moves with a named
+/// <summary>Checks that a decision neither starts, stops nor moves what is in maintenance. Only a node that had to release something gets it back, and a
+/// move that has begun is finished. What moves with a named
 /// part is found by <see cref="BelongTogether"/>, without the code that decides.</summary>
 internal static class LeftAlone
 {
@@ -12,6 +13,7 @@ internal static class LeftAlone
     public static string? Check(ClusterState before, ImmutableArray<ReasonedEvent> events)
     {
         if (before.Definition is null || (before.Maintained.IsEmpty && !before.InMaintenance)) return null;
+        foreach (var stopped in events.Select(e => e.Event).OfType<ResourceStopped>()) before = WithoutOwnerIfMoving(before, stopped.Slot);
         foreach (var entry in events)
         {
             switch (entry.Event)
@@ -28,6 +30,12 @@ internal static class LeftAlone
         }
         return null;
     }
+
+    /// <summary>A slot that was leaving its node does not belong to it once it has stopped.</summary>
+    private static ClusterState WithoutOwnerIfMoving(ClusterState state, SlotId id) =>
+        state.Slots.GetValueOrDefault(id) is { Phase: not (SlotPhase.Assigned or SlotPhase.Started), ReservedFor: null } slot
+            ? state with { Slots = state.Slots.SetItem(id, slot with { Owner = null }) }
+            : state;
 
     private static bool IsMaintained(ClusterState state, SlotId id) =>
         state.Slots.ContainsKey(id) && (state.InMaintenance || BelongTogether.Of(state.Definition!).All(id).Any(s => IsNamed(state, s)));
