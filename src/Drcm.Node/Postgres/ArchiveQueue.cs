@@ -30,6 +30,9 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
         ? waiting.Min()
         : With(Done).Where(f => f.Timeline == timeline && f.Position > 0).Select(f => f with { Position = f.Position + SegmentBytes }).Append(new WalEnd(timeline, 1)).Max();
 
+    /// <summary>The newest timeline up to which no history file waits on the primary of this timeline.</summary>
+    public int LastHistory(int timeline) => Waiting().Where(f => f.Position == 0).Select(f => f.Timeline - 1).Append(timeline).Min();
+
     /// <summary>The complete files from one on, in order. The segment in which a timeline was left belongs to the next one.</summary>
     /// <param name="forks">Where each timeline was left.</param>
     public IEnumerable<WalEnd> From(WalEnd first, ImmutableArray<WalEnd> forks)
@@ -62,9 +65,9 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
 
     /// <summary>Also removes partial segments and the files of backups, which begin with the name of a segment.</summary>
     /// <returns>False: none has waited.</returns>
-    public bool RemoveBefore(WalEnd next)
+    public bool RemoveArchived(ArchiveMark mark)
     {
-        string[] names = [.. Names(Ready).Where(n => (FileOf(n) ?? FileOf(n.Split('.')[0])) < next)];
+        string[] names = [.. Names(Ready).Where(n => (FileOf(n) ?? FileOf(n.Split('.')[0])) is { } file && mark.Covers(file))];
         foreach (var name in names) Remove(name);
         return names.Length > 0;
     }

@@ -55,7 +55,7 @@ internal sealed class WalArchive(CopySite site)
         (Trouble, IsBehind) = ("", false);
         if (IsWithin(_stoppedAt, LastMarkTime) || await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
         _file.Store(mark);
-        _ = _queue.RemoveBefore(mark.Waiting);
+        _ = _queue.RemoveArchived(mark);
     }
 
     /// <summary>Queues the files that may not be archived, so that the first checkpoint leaves them. If the disk refuses, that is repeated later.</summary>
@@ -90,10 +90,10 @@ internal sealed class WalArchive(CopySite site)
         // The last mark of the former primary may have come after the promotion.
         if (order.History is [.., var before, _] && heard.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last)
         {
-            if (_queue.RemoveBefore(last.Waiting)) Postmaster.WakeArchiver(site.Files);
+            if (_queue.RemoveArchived(last)) Postmaster.WakeArchiver(site.Files);
             mark = mark with { Doubtful = Left(order, last).Take(last.Unsure).LastOrDefault() };
         }
-        if (refused is not null && _queue.Waits(refused) && _queue.FileOf(refused) <= mark.Doubtful && !IsWithin(_promotedAt, MarkPatience))
+        if (refused is not null && _queue.Waits(refused) && _queue.FileOf(refused) is { } file && mark.Doubts(file, timeline) && !IsWithin(_promotedAt, MarkPatience))
         {
             Store(mark = mark with { GapBefore = timeline }, timeline);
             PassOver(refused, timeline);
@@ -123,7 +123,7 @@ internal sealed class WalArchive(CopySite site)
 
     private void Queue(CopyOrder order, ArchiveMark mark)
     {
-        _ = _queue.RemoveBefore(mark.Waiting);
+        _ = _queue.RemoveArchived(mark);
         _queue.Add(Left(order, mark));
     }
 
@@ -137,7 +137,7 @@ internal sealed class WalArchive(CopySite site)
         else
         {
             var present = _queue.Present();
-            var lacking = Left(order, former).LastOrDefault(f => !present.Contains(f));
+            var lacking = Left(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
             if (lacking != default)
                 site.Notice($"{site.Database}: the former primary had not archived all WAL up to {_queue.NameOf(lacking)}, and this node no longer has it; take a new backup");
             // A primary in between may have left no mark.
@@ -146,11 +146,11 @@ internal sealed class WalArchive(CopySite site)
         }
     }
 
-    /// <summary>The files between the mark and the newest promotion.</summary>
+    /// <summary>The files between the mark and the newest promotion, in the order of the archiver.</summary>
     private IEnumerable<WalEnd> Left(CopyOrder order, ArchiveMark mark)
     {
         var from = order.History[^1].From;
-        return _queue.From(mark.Waiting, TimelineFile.ForksOf(site.Files, from.Timeline).Add(from));
+        return _queue.From(mark.Waiting, TimelineFile.ForksOf(site.Files, from.Timeline).Add(from)).Where(f => !mark.Covers(f)).OrderBy(f => f.Position > 0);
     }
 
     /// <summary>Many commands refuse a file that the archive has. PostgreSQL would never stop trying it, and archive nothing after it. Nobody knows whether
@@ -179,6 +179,7 @@ internal sealed class WalArchive(CopySite site)
     private void Store(ArchiveMark mark, int timeline)
     {
         if (_queue.Next(timeline) is var next && next > mark.Waiting) mark = mark with { Waiting = next };
+        mark = mark with { LastHistory = _queue.LastHistory(timeline) };
         if (Mark is { } last && last.At == mark.At) mark = mark with { Number = last.Number };
         if (mark != Mark) _file.Store(mark with { Number = mark.Number + 1 });
     }

@@ -10,11 +10,22 @@ public sealed record ArchiveMark(LogIndex At, long Number, WalEnd Waiting)
     /// <summary>How many files from there on may be archived by now.</summary>
     public int Unsure { get; init; }
 
-    /// <summary>The last of the files that were unsure in the mark of the former primary; default: there were none.</summary>
+    /// <summary>The history files up to this timeline are archived. PostgreSQL takes them before any segment that waits.</summary>
+    public int LastHistory { get; init; }
+
+    /// <summary>The last of the files that were unsure in the mark of the former primary, in the order of the archiver; default: there were none.</summary>
     public WalEnd Doubtful { get; init; }
 
     /// <summary>The archive may lack WAL before this timeline, and no backup was taken since; 0: it lacks none.</summary>
     public int GapBefore { get; init; }
+
+    /// <summary>Whether the mark says that the file is archived.</summary>
+    public bool Covers(WalEnd file) => file < Waiting || (file.Position == 0 && file.Timeline <= LastHistory);
+
+    /// <summary>Whether a former primary may have archived the file, which waits on the primary of this timeline.</summary>
+    public bool Doubts(WalEnd file, int timeline) => file.Position == 0 && Doubtful.Position > 0
+        ? file.Timeline < timeline
+        : file <= Doubtful && (file.Position == 0 || Doubtful.Position > 0);
 
     /// <returns>Null: no mark is from the history that the order continues.</returns>
     public static ArchiveMark? Newest(CopyOrder order, IEnumerable<ArchiveMark?> marks) => marks.OfType<ArchiveMark>()

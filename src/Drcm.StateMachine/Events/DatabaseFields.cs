@@ -62,6 +62,7 @@ internal static class DatabaseFields
         Unsure = f.Number(m?.Unsure),
         Doubtful = f.Part(m?.Doubtful ?? default, End),
         GapBefore = f.Number(m?.GapBefore),
+        LastHistory = f.Number(m?.LastHistory),
     };
 
     private static long? Known(long value) => value == None ? null : value;

@@ -84,6 +84,27 @@ public sealed class WalArchiveTests : IDisposable
         Assert.Equal(("0", 0), (await trio[C].Database.AskAsync("select failed_count from pg_stat_archiver"), trio[C].Report!.Archive!.GapBefore));
     }
 
+    /// <summary>PostgreSQL archives a history file before the older segments that wait.</summary>
+    [Fact]
+    public async Task Promotion_SecondOneWhileSegmentsWait_DoesNotArchiveTheHistoryFileAgain()
+    {
+        await using var trio = await StartAsync();
+        _archive.Write("only-history", "");
+        var left = await FillAsync(trio);
+        await trio.UntilAsync(A, r => r.Archive is { Unsure: 0 });
+        await TakeOverAsync(trio, B);
+        await trio.UntilAsync(B, r => r.Archive is { LastHistory: 3, Unsure: 0 });
+        await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, End.Timeline: 3 });
+
+        await TakeOverAsync(trio, C);
+
+        await trio[C].Database.UntilAsync("select last_archived_wal from pg_stat_archiver", "00000004.history");
+        File.Delete(_archive["only-history"]);
+        await ArchiveAllAsync(trio);
+        Assert.True(File.Exists(_archive[left]), $"{left} is not archived");
+        Assert.Equal(0, trio[C].Report!.Archive!.GapBefore);
+    }
+
     [Fact]
     public async Task Promotion_ArchiveHasAFileThatNobodyKnowsOf_GoesOnAndAsksForABackup()
     {
@@ -171,8 +192,9 @@ public sealed class WalArchiveTests : IDisposable
     /// <summary>Returns when the standbys know that all is archived.</summary>
     private async Task<DatabaseTrio> StartAsync(string settings = "")
     {
+        var isUp = $"test ! -e {_archive["down"]} && case %f in *.history) ;; *) test ! -e {_archive["only-history"]} ;; esac";
         var trio = await DatabaseTrio.StartAsync(
-            $"archive_mode = on\narchive_command = 'test ! -e {_archive["down"]} && test ! -f {_archive.Root}/%f && cp %p {_archive.Root}/%f'\n{settings}\n");
+            $"archive_mode = on\narchive_command = '{isUp} && test ! -f {_archive.Root}/%f && cp %p {_archive.Root}/%f'\n{settings}\n");
         try
         {
             await ArchiveAllAsync(trio);
