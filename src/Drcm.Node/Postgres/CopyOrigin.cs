@@ -33,7 +33,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         var timeline = TimelineFile.Newest(site.Files);
         var memory = site.Memory.Memory;
         if (!ParentsOf(timeline).Any(parent => Lineage.HasPromoted(order.History, memory.Name, memory.Used, timeline, parent)))
-            SetAside("has run as a primary without an order of the cluster");
+            SetAside(HasRunByHand ? "has run as a primary without an order of the cluster" : "was a primary in a history that the cluster does not continue");
     }
 
     /// <param name="end">End of the WAL of the silent standby.</param>

@@ -113,7 +113,14 @@ public sealed record PairState(Generation Generation, bool IsSolo, bool IsTold, 
     /// was none.</summary>
     public Generation Lost { get; init; }
 
+    /// <summary>The owner has begun this generation after an accepted loss, and was alone since the one with this number; 0: it has not.</summary>
+    public long AloneSince { get; init; }
+
     public static PairState None { get; } = new(default, false, false, LogIndex.None);
+
+    /// <summary>Whether the generation was started apart from this one, has lost against it, and is not recorded yet.</summary>
+    public bool IsNewLoser(Generation other) => !other.IsFirst && other < Generation && other != Lost
+        && (other.Number == Generation.Number || (AloneSince > 0 && other.Number >= AloneSince && other.Owner != Generation.Owner));
 }
 
 /// <summary>L and D before a change.</summary>

@@ -37,6 +37,15 @@ internal static class Pairs
         };
     }
 
+    /// <summary>The first state of the generation that a node begins after an accepted loss, while it is alone.</summary>
+    public static ClusterState Renew(ClusterState state, Generation generation)
+    {
+        var begun = Begin(state, generation);
+        return state is { Level: >= FeatureLevel.Fourth, Pair: { } former }
+            ? begun with { Pair = begun.Pair! with { Lost = former.Lost, AloneSince = former.AloneSince > 0 ? former.AloneSince : former.Generation.Number } }
+            : begun;
+    }
+
     public static Outcome Armed(ClusterState state, QuorumSoloArmed e)
     {
         if (e.After != state.VotersAt) return $"it follows the voters of index {e.After}; those of index {state.VotersAt} are in force";
@@ -69,7 +78,7 @@ internal static class Pairs
     public static Outcome Conflicting(ClusterState state, QuorumConflict e)
     {
         var lost = new Generation(e.Number, e.Node, e.By);
-        return state.Pair is { } pair && !pair.Generation.IsFirst && pair.Generation.Number == e.Number && lost < pair.Generation && pair.Lost != lost
+        return state.Pair is { } pair && pair.IsNewLoser(lost)
             ? state with { Pair = pair with { Lost = lost } }
             : $"generation {lost} did not lose against this one, or was reported before";
     }

@@ -166,7 +166,11 @@ internal static class StateFields
         });
 
     private static PairState Pair(ref StoredFields f, PairState? p) =>
-        new(Generation(ref f, p?.Generation), f.Flag(p?.IsSolo), f.Flag(p?.IsTold), f.Index(p?.ArmedAt)) { Lost = Generation(ref f, p?.Lost) };
+        new(Generation(ref f, p?.Generation), f.Flag(p?.IsSolo), f.Flag(p?.IsTold), f.Index(p?.ArmedAt))
+        {
+            Lost = Generation(ref f, p?.Lost),
+            AloneSince = f.HasMore(p?.AloneSince > 0) ? f.Long(p?.AloneSince) : 0,
+        };
 
     /// <summary>The first generation has no owner.</summary>
     private static Generation Generation(ref StoredFields f, Generation? g) => new(f.Long(g?.Number), f.NodeOrNone(g?.Owner).GetValueOrDefault(), f.Run(g?.By));

@@ -36,8 +36,8 @@ internal static class ClusterFindings
         if (status.Cluster.Pair is { Lost: { } lost } pair)
         {
             yield return new(pair.IsAlone ? Critical : Good, "conflict", [lost],
-                $"CONFLICT: {lost} and {pair.Owner} both continued alone in generation {pair.Generation}, and may have "
-                + "owned the same resources", "see drcm events tail --type quorum.conflict");
+                $"CONFLICT: {lost} and {pair.Owner} both continued alone, and may have owned the same resources",
+                $"check what was written on {lost} meanwhile; see drcm events tail --type quorum.conflict");
         }
         if (status.Recovery is { Missing: { IsEmpty: false } missing } recovery)
         {

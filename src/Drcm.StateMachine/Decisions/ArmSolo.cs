@@ -18,12 +18,13 @@ internal static class ArmSolo
                     : $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: it reached {plan.State.Definition!.ArbitratorWords}, "
                 + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and once more after it had stored the generation");
         }
-        if (view.LostGeneration is { } lost && plan.State.Pair is { } present && present.Generation.Number == lost.Number && lost < present.Generation && present.Lost != lost)
+        if (view.LostGeneration is { } lost && plan.State.Pair is { } present && present.IsNewLoser(lost))
         {
             plan.Emit(
                 new QuorumConflict(lost.Owner, lost.Number, lost.By),
                 $"{lost.Owner} also continued alone in generation {lost.Number}: until it released, both nodes may have owned the same resources; "
-                + $"the history of {present.Generation.Owner} counts, and the log of {lost.Owner} is set aside there (drcm log inspect)");
+                + $"the history of {present.Generation.Owner} counts, and the log of {lost.Owner} is set aside there (drcm log inspect)"
+                + (plan.State.Databases.IsEmpty ? "" : $"; rows that only {lost.Owner} has accepted stay beside its data directory"));
         }
         if (IsWanted(plan.State, view)) Arm(plan, view);
         else if (Pairs.IsArmed(plan.State)) plan.Emit(new QuorumSoloDisarmed(), "the voters are about to change, or no arbitrator is left: neither node may continue alone now");

@@ -11,7 +11,8 @@ internal sealed class Histories(StoredPromises promises)
     /// history; the promise file has it then.</summary>
     public Generation? Newer { get; private set; } = promises.Stored.DiscardedIn > promises.Stored.Generation ? promises.Stored.DiscardedIn : null;
 
-    /// <summary>A history with the same number that was started independently of this node's own, and lost; learned of in this run. Null: none.</summary>
+    /// <summary>The newest older history that may have been started independently of this node's own; learned of in this run. Null: none. The log knows
+    /// whether its own continues that one (<see cref="Cluster.PairState.IsNewLoser"/>).</summary>
     public Generation? Lost { get; private set; }
 
     /// <summary>Generation of a cluster that continued without this node's spool; the first generation means none. Its write to disk starts when it is set.</summary>
@@ -30,10 +31,9 @@ internal sealed class Histories(StoredPromises promises)
         return true;
     }
 
-    /// <summary>Remembers a generation that was started independently under the same number, if it lost against this node's.</summary>
     public void NoteLost(Generation other)
     {
-        if (other.Number == Own.Number && other < Own) Lost = other;
+        if (other < Own && !other.IsFirst && (other.Number == Own.Number || other.Owner != Own.Owner) && !(other < Lost)) Lost = other;
     }
 
     public void Enter(Generation generation)

@@ -132,7 +132,7 @@ public partial class NodeCore
         _fencing.FencePeer(now, State, peer, isStaying: !_leaving.HasBegun && _trouble.What.Length == 0 && !_generations.IsBeginning);
         if (_pair.Source == LeaseSource.Pair && ObstacleAt(now) == SoloObstacle.None) GoAlone(_pair.HasWatched);
         else if (_pair.Source == LeaseSource.Solo && HasNewLoss && !_generations.MustWait(now) && _lease.View is { TakesPart: true, Promises.IsFlushed: true })
-            _generations.Begin($"an operator has given up the rows of {peer}", (state, generation) => Pairs.Begin(state, generation));
+            _generations.Begin($"an operator has given up the rows of {peer}", Pairs.Renew);
     }
 
     private protected virtual bool HasNewLoss => Pairs.HasNewLoss(State);

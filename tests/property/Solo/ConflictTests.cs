@@ -29,6 +29,20 @@ public sealed class ConflictTests
     public void Apply_NoHistoryThatLost_ChangesNothing(string node, long number) =>
         Assert.False(Apply(Alone, 1, new QuorumConflict(new NodeId(node), number, new Incarnation(9))).Events[0].IsEffective);
 
+    /// <summary>n2 was alone in generation 3, which continued generation 2 of n1, and has accepted two losses since.</summary>
+    [Theory]
+    [InlineData("n1", 2, false)]
+    [InlineData("n1", 3, true)]
+    [InlineData("n1", 4, true)]
+    [InlineData("n2", 4, false)]
+    public void Apply_AfterAcceptedLosses_EachHistoryBesideTheOwnOneHasLost(string node, long number, bool hasLost)
+    {
+        var alone = Pairs.Begin(ClusterState.Empty with { Level = FeatureLevel.Fourth }, Won with { Number = 3 });
+        var renewed = StateSnapshot.Decode(StateSnapshot.Encode(Pairs.Renew(Pairs.Renew(alone, Won with { Number = 4 }), Won with { Number = 5 })));
+
+        Assert.Equal(hasLost, Apply(renewed, 4, new QuorumConflict(new NodeId(node), number, new Incarnation(9))).Events[0].IsEffective);
+    }
+
     private static Applied Apply(ClusterState state, long index, ClusterEvent happened) => Transition.Apply(
         state, new LogIndex(index), new EventBatch(DateTimeOffset.UnixEpoch, "node:n2", [new ReasonedEvent(happened, "both had gone on alone")]));
 }

@@ -22,10 +22,14 @@ internal sealed class AcknowledgedRows(World world)
     /// <summary>Promotions that have lost rows, as announced.</summary>
     public int Losses { get; private set; }
 
+    /// <summary>A node that was given up has acknowledged rows, and no log has named it since; null: none has.</summary>
+    public NodeId? Unnamed { get; private set; }
+
     /// <summary>One entry of a log has led from one state to the other.</summary>
     public void Read(ClusterState before, ClusterState after)
     {
         if (DatabaseCluster.RecordIn(before) is { IsLossAccepted: true } former && DatabaseCluster.RecordIn(after) is { } record && record.Last != former.Last) _announced.Add(record.Last);
+        if (after.Pair?.Lost.Owner == Unnamed) Unnamed = null;
     }
 
     /// <summary>Clients can read all rows of a new primary, so none of them may be lost later.</summary>
@@ -45,7 +49,12 @@ internal sealed class AcknowledgedRows(World world)
     /// <summary>Every commit that PostgreSQL may acknowledge counts as acknowledged.</summary>
     public void Acknowledge(NodeId primary, string rows)
     {
-        if (_rows.StartsWith(rows, StringComparison.Ordinal) || IsGivenUp(primary)) return;
+        if (_rows.StartsWith(rows, StringComparison.Ordinal)) return;
+        if (IsGivenUp(primary))
+        {
+            Unnamed = primary;
+            return;
+        }
         if (!rows.StartsWith(_rows, StringComparison.Ordinal)) world.Fail($"{primary} acknowledges a row, and lacks {Missing(rows)} that were acknowledged before");
         (Count, NewestAt, _rows) = (Count + rows.Length - _rows.AsSpan().CommonPrefixLength(rows), world.Now, rows);
     }
