@@ -2,23 +2,13 @@ using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
 
-/// <summary>PostgreSQL's queue for the WAL archive: <c>NAME.ready</c> in <c>archive_status</c> for each file that waits, and <c>NAME.done</c> afterwards.
-/// A file stands for its timeline and its first position. That of a history file is 0.</summary>
+/// <summary>PostgreSQL's queue for the WAL archive: <c>NAME.ready</c> in <c>archive_status</c> for each file that waits, and <c>NAME.done</c> afterwards.</summary>
 internal sealed class ArchiveQueue(DatabaseFiles files)
 {
     private const string Ready = ".ready";
     private const string Done = ".done";
-    private const string History = ".history";
 
-    /// <summary>A segment has three such numbers in its name: timeline, upper half of the position, and number within the lower half.</summary>
-    private const int Digits = 8;
-
-    private long _segmentBytes;
-
-    /// <exception cref="IOException">The WAL is not there.</exception>
-    public long SegmentBytes => _segmentBytes > 0 ? _segmentBytes : _segmentBytes = files.Owner.Read(
-        () => new DirectoryInfo(files.Wal).EnumerateFiles().FirstOrDefault(f => IsSegment(f.Name) && f.Length > 0)?.Length
-            ?? throw new IOException($"{files.Wal} is empty; mount its disk"));
+    public WalSegments Segments { get; } = new(files);
 
     private string Folder => Path.Combine(files.Wal, "archive_status");
 
@@ -28,7 +18,7 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     /// <summary>The first file that the primary on this timeline has not archived.</summary>
     public WalEnd Next(int timeline) => Waiting() is [_, ..] waiting
         ? waiting.Min()
-        : With(Done).Where(f => f.Timeline == timeline && f.Position > 0).Select(f => f with { Position = f.Position + SegmentBytes }).Append(new WalEnd(timeline, 1)).Max();
+        : With(Done).Where(f => f.Timeline == timeline && f.Position > 0).Select(f => f with { Position = f.Position + Segments.Bytes }).Append(new WalEnd(timeline, 1)).Max();
 
     /// <summary>The newest timeline up to which no history file waits on the primary of this timeline.</summary>
     public int LastHistory(int timeline) => Waiting().Where(f => f.Position == 0).Select(f => f.Timeline - 1).Append(timeline).Min();
@@ -37,7 +27,7 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     /// <param name="forks">Where each timeline was left.</param>
     public IEnumerable<WalEnd> From(WalEnd first, ImmutableArray<WalEnd> forks)
     {
-        var (size, begin) = (SegmentBytes, 0L);
+        var (size, begin) = (Segments.Bytes, 0L);
         foreach (var (timeline, end) in forks)
         {
             if (timeline > 1 && new WalEnd(timeline, 0) >= first) yield return new WalEnd(timeline, 0);
@@ -50,14 +40,14 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     /// <summary>Queues those that the copy has.</summary>
     public void Add(IEnumerable<WalEnd> wanted)
     {
-        foreach (var name in wanted.Where(Present().Contains).Select(NameOf))
+        foreach (var name in wanted.Where(Present().Contains).Select(Segments.NameOf))
         {
             if (!Rename(name, Done, Ready)) files.Owner.Do(() => File.WriteAllBytes(Path.Combine(Folder, name + Ready), []));
         }
     }
 
     /// <summary>The files that the copy has.</summary>
-    public HashSet<WalEnd> Present() => [.. files.Owner.Read(() => Directory.GetFiles(files.Wal)).Select(path => FileOf(Path.GetFileName(path))).OfType<WalEnd>()];
+    public HashSet<WalEnd> Present() => [.. files.Owner.Read(() => Directory.GetFiles(files.Wal)).Select(path => Segments.FileOf(Path.GetFileName(path))).OfType<WalEnd>()];
 
     public bool Waits(string name) => files.Owner.Read(() => File.Exists(Path.Combine(Folder, name + Ready)));
 
@@ -67,33 +57,19 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     /// <returns>False: none has waited.</returns>
     public bool RemoveArchived(ArchiveMark mark)
     {
-        string[] names = [.. Names(Ready).Where(n => (FileOf(n) ?? FileOf(n.Split('.')[0])) is { } file && mark.Covers(file))];
+        string[] names = [.. Names(Ready).Where(n => (Segments.FileOf(n) ?? Segments.FileOf(n.Split('.')[0])) is { } file && mark.Covers(file))];
         foreach (var name in names) Remove(name);
         return names.Length > 0;
     }
 
     /// <summary>Whether a backup that began on this timeline or later has ended, and is archived. Copies for other nodes are none.</summary>
     public bool HasBackupSince(int timeline) => Names($".backup{Done}").Any(
-        name => name.Split('.')[0] is var segment && IsSegment(segment) && Number(segment, 0) >= timeline
+        name => Segments.FileOf(name.Split('.')[0])?.Timeline >= timeline
             && files.Owner.TextOf(Path.Combine(files.Wal, name)) is { Length: > 0 } text && !text.Contains($"LABEL: {BaseBackup.Label}\n", StringComparison.Ordinal));
-
-    public string NameOf(WalEnd file) => file.Position == 0
-        ? $"{file.Timeline:X8}{History}"
-        : $"{file.Timeline:X8}{file.Position >> 32:X8}{(uint)file.Position / SegmentBytes:X8}";
-
-    /// <returns>Null: no restore needs it, as with a partial segment.</returns>
-    public WalEnd? FileOf(string name) =>
-        IsSegment(name) ? new WalEnd((int)Number(name, 0), (Number(name, 1) << 32) + (Number(name, 2) * SegmentBytes))
-        : name.Length == Digits + History.Length && name.EndsWith(History, StringComparison.Ordinal) && name[..Digits].All(char.IsAsciiHexDigit) ? new WalEnd((int)Number(name, 0), 0)
-        : null;
-
-    private static bool IsSegment(string name) => name.Length == 3 * Digits && name.All(char.IsAsciiHexDigit);
-
-    private static long Number(string name, int index) => Convert.ToInt64(name.Substring(index * Digits, Digits), 16);
 
     private IEnumerable<string> Names(string ending) => files.Owner.Read(() => Directory.GetFiles(Folder, $"*{ending}")).Select(path => Path.GetFileNameWithoutExtension(path));
 
-    private WalEnd[] With(string ending) => [.. Names(ending).Select(FileOf).OfType<WalEnd>()];
+    private WalEnd[] With(string ending) => [.. Names(ending).Select(Segments.FileOf).OfType<WalEnd>()];
 
     private bool Rename(string name, string from, string to)
     {

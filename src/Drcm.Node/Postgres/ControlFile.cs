@@ -4,9 +4,11 @@ namespace Drcm.Node.Postgres;
 
 /// <summary>The beginning of <c>pg_control</c>, which is the same in all versions.</summary>
 /// <param name="System">Identifier that a cluster gets when it is created, and shares with its copies only.</param>
-internal readonly record struct ControlFile(ulong System, int State)
+/// <param name="Checkpoint">Position of the record of the last checkpoint.</param>
+internal readonly record struct ControlFile(ulong System, int State, long Checkpoint)
 {
     private const int StatePlace = 16;
+    private const int CheckpointPlace = 32;
     private const int StoppedInRecovery = 2;
     private const int InRecovery = 5;
     private const int InProduction = 6;
@@ -21,10 +23,12 @@ internal readonly record struct ControlFile(ulong System, int State)
     public static ControlFile Of(DatabaseFiles files) => BestEffort.Read(
         () =>
         {
-            Span<byte> bytes = stackalloc byte[StatePlace + sizeof(int)];
+            Span<byte> bytes = stackalloc byte[CheckpointPlace + sizeof(long)];
             using var file = files.Owner.Read(() => File.OpenRead(Path.Combine(files.Data, "global/pg_control")));
             file.ReadExactly(bytes);
-            return new ControlFile(BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[StatePlace..]));
+            return new ControlFile(
+                BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[StatePlace..]),
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[CheckpointPlace..]));
         },
         default);
 }

@@ -55,6 +55,7 @@ internal sealed class CopyWork
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task LookAfterAsync(CopyOrder order, CancellationToken cancellationToken)
     {
+        if (order is FallSilent && !_own.Running.IsReady) return;
         var session = await _local.GetAsync(cancellationToken);
         if (order is Follow or FallSilent && await _own.Limits.HoldUpAsync(session, cancellationToken))
         {

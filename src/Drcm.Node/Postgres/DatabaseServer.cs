@@ -8,6 +8,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <summary>Each start may find a higher limit in the WAL.</summary>
     private const int AttemptsMax = 8;
 
+    private const int Hangup = 1;
     private const int Interrupt = 2;
     private const int Quit = 3;
     private const int Continue = 18;
@@ -30,7 +31,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     public Postmaster? Running => Postmaster.Of(files);
 
-    /// <summary>Starts the server as a standby, and waits until it accepts sessions.
+    /// <summary>Starts the server as a standby, and waits until it accepts sessions or is a <see cref="ClosedStandby"/>.
     /// <see cref="DatabaseSettings.Write"/> comes first.</summary>
     /// <exception cref="DatabaseException">It did not start. The message has the reason from its log.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -77,6 +78,12 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <exception cref="IOException">Not stored.</exception>
     public void StartsAsStandby() => files.Owner.Store(files.StandbySignal, "");
 
+    /// <summary>Has the server read its settings, without a session.</summary>
+    public void Reload()
+    {
+        if (Running is { } server) _ = Posix.Kill(server.Id, Hangup);
+    }
+
     /// <summary>Has the server end all sessions, write a checkpoint and stop. Does not wait for it.</summary>
     public void End()
     {
@@ -118,7 +125,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     /// <param name="raised">Settings that override the files: <c>NAME=VALUE</c>. The last of a name counts.</param>
     /// <param name="settings">Null: drcm's file.</param>
-    /// <returns>Null: the server accepts sessions.</returns>
+    /// <returns>Null: the server runs.</returns>
     private async Task<string?> WhyNotStartedAsync(string[] raised, CancellationToken cancellationToken, string? settings = null)
     {
         var (log, directory) = (new ServerLog(files), Path.GetDirectoryName(files.Settings)!);
@@ -131,7 +138,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         ];
         try
         {
-            _ = await _programs.RunAsync("pg_ctl", words, StartPatience, cancellationToken, environment: [OutOfMemory, $"PGDATA={directory}"]);
+            await new ClosedStandby(files).StartAsync(
+                token => _programs.RunAsync("pg_ctl", words, StartPatience, token, environment: [OutOfMemory, $"PGDATA={directory}"]), cancellationToken);
             return null;
         }
         catch (DatabaseException e)

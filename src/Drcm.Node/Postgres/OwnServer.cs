@@ -5,6 +5,8 @@ namespace Drcm.Node.Postgres;
 /// <summary>The server of a copy between its roles: stops it, and makes it a standby that receives nothing.</summary>
 internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHold hold, WalArchive archive)
 {
+    public const string Incomplete = "the copy is not complete yet; it needs a primary";
+
     public DatabaseServer Server { get; } = new(site.Files, text => site.Notice($"{site.Database}: {text}"));
 
     public CopyOrigin Origin { get; } = new(site, hold);
@@ -14,6 +16,8 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
     public DatabaseSettings Settings { get; } = new(site.Files, site.Nodes);
 
     public RewindMark Rewound { get; } = new(site.Files);
+
+    public ClosedStandby Closed { get; } = new(site.Files);
 
     public Postmaster Running => Server.Running ?? throw new DatabaseException("PostgreSQL does not run");
 
@@ -34,17 +38,22 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
         }
         // The server may have become a primary although an answer is missing.
         if (site.Memory.Memory.IsPromoting || Origin.LacksSignal || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
-        if (Server.Running is null)
+        var isStartedSilent = Server.Running is null;
+        if (isStartedSilent)
         {
             hold.RefuseStart();
             Origin.CheckStopped(order);
             archive.NoteStop();
         }
         Settings.Write("", SyncList.Closed);
-        if (Server.Running is null) await Server.StartAsync(cancellationToken);
+        if (isStartedSilent) await Server.StartAsync(cancellationToken);
         site.Memory.EndPromotion();
         hold.MayStart = false;
-        var end = await new StandbySilence(site.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
+        var isClosed = isStartedSilent && !Running.IsReady;
+        if (isClosed && Rewound.IsSet) throw new DatabaseException(Incomplete);
+        var end = isClosed
+            ? await Closed.EndAsync(cancellationToken)
+            : await new StandbySilence(site.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
         Rewound.Remove();
         Origin.CheckSilent(order, end);
         // Somebody has restored a backup.
@@ -52,9 +61,10 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
         return end;
     }
 
-    /// <summary>A standby that would not replay all its WAL.</summary>
+    /// <summary>A standby that would not replay all its WAL, or that cannot be asked whether it still receives some.</summary>
     private async Task<bool> NeedsRestartAsync(CancellationToken cancellationToken)
     {
+        if (await Closed.IsClosedAsync(cancellationToken)) return true;
         if (Server.Running is null) return false;
         var session = await local.GetAsync(cancellationToken);
         return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null || await Limits.HoldUpAsync(session, cancellationToken);

@@ -63,9 +63,12 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>After three failures, the archiver would sleep for a minute. PostgreSQL 13 shows it in no view.</summary>
     public static void WakeArchiver(DatabaseFiles files)
     {
-        foreach (var id in Processes(files).Where(id => BestEffort.Read(() => File.ReadAllText($"/proc/{id}/cmdline"), "").Contains(": archiver", StringComparison.Ordinal)))
-            _ = Posix.Kill(id, Wake);
+        foreach (var id in Named(files, "archiver")) _ = Posix.Kill(id, Wake);
     }
+
+    /// <summary>The processes of the server that have this task in their title.</summary>
+    public static IEnumerable<int> Named(DatabaseFiles files, string task) =>
+        Processes(files).Where(id => BestEffort.Read(() => File.ReadAllText($"/proc/{id}/cmdline"), "").Contains($": {task}", StringComparison.Ordinal));
 
     /// <summary>After a crash, the file may name a process of another program. Each process of PostgreSQL works in the
     /// data directory, by whatever path. The name comes first, because the directory of another program may be on a server that hangs.</summary>

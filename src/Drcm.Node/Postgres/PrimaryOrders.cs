@@ -26,8 +26,11 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         {
             site.Memory.Use(order.Entry);
             site.Memory.Follow(order.Loss);
-            var session = await local.GetAsync(CancellationToken.None);
-            await care.Archive.PromoteAsync(order, session, () => new StandbyPromotion(own.Server, own.Settings, own.Limits).RunAsync(session, order.List, CancellationToken.None));
+            var promotion = new StandbyPromotion(own.Server, own.Settings, own.Limits);
+            var session = own.Running.IsReady ? await local.GetAsync(CancellationToken.None) : null;
+            await care.Archive.PromoteAsync(order, session, () => session is null
+                ? promotion.RunClosedAsync(own.Closed, local, order.List, CancellationToken.None)
+                : promotion.RunAsync(session, order.List, CancellationToken.None));
             if (order.History is [.., var last] && own.Origin.HasBegunEarly(last.From)) await own.StopAtOnceAsync();
             site.Memory.SetRunByHand(false);
         }

@@ -49,7 +49,6 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         own.Origin.IsCompared |= state.Progress.IsReturning;
         if (own.Server.Running is null) await new StandbyStream(site, own.Settings).StartAsync(primary, own.Server, cancellationToken);
         hold.MayStart = false;
-        own.Rewound.Remove();
         await StreamAsync(order, cancellationToken);
         _former.Forget();
         state.Trouble = "";
@@ -81,12 +80,13 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             var primary = site.Addresses(order.Primary);
             var stream = new StandbyStream(site, own.Settings);
             if (site.LacksSlot) state.Progress = state.Progress with { Followed = null };
-            if (state.Progress.Followed != primary)
+            if (state.Progress.Followed != primary) await stream.ConnectAsync(primary, own.Server, cancellationToken);
+            if (await stream.OpenAsync(primary, own, text => state.Trouble = text, cancellationToken))
             {
-                await stream.ConnectAsync(primary, local, cancellationToken);
+                own.Rewound.Remove();
                 state.Progress = state.Progress with { Followed = primary, IsReturning = false };
+                if (await stream.ReachAsync(primary, local, text => state.Trouble = text, cancellationToken)) break;
             }
-            if (await stream.ReachAsync(primary, local, text => state.Trouble = text, cancellationToken)) break;
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
             state.Progress = state.Progress with { Followed = null, IsReturning = true };
             await Return().ReplaceAsync(primary, isKept: !own.Origin.IsCompared, cancellationToken);
@@ -101,8 +101,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         if (Return() is { IsForeign: true } && site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
         // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
         if (Return().IsNew && site.Memory.Memory.Known != default) site.Memory.ReplaceRestored();
-        if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true })
-            throw new DatabaseException("the copy is not complete yet; it needs a primary");
+        if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true } || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken)))
+            throw new DatabaseException(OwnServer.Incomplete);
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
         // This copy is asked for only if that one fails.
         // The entry that begins the takeover repeats the order, and must not end the pause.

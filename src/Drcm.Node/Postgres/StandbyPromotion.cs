@@ -24,6 +24,21 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
         settings.Write("", list);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
         _ = await session.AskAsync("select pg_promote(false)", cancellationToken);
+        await FinishAsync(session, cancellationToken);
+    }
+
+    /// <summary>The same for a server that accepts no session yet.</summary>
+    /// <exception cref="DatabaseException">The server has ended.</exception>
+    public async Task RunClosedAsync(ClosedStandby closed, LocalSession local, SyncList list, CancellationToken cancellationToken)
+    {
+        settings.Write("", list);
+        server.Reload();
+        await closed.PromoteAsync(cancellationToken);
+        await FinishAsync(await local.GetAsync(cancellationToken), cancellationToken);
+    }
+
+    private async Task FinishAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
         while (await session.OneAsync(Question, cancellationToken, DatabaseSession.Name) != "f")
         {
             if (await limits.HoldUpAsync(session, cancellationToken)) throw new DatabaseException("its WAL needs higher limits than it has");

@@ -25,6 +25,9 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         where not exists (select from pg_ls_dir('pg_wal', true, false) f where length(f) = 24 and right(f, 16) <= needed)
         """;
 
+    /// <summary>The sender to a host that has lost power stays for a minute, without replies.</summary>
+    private const string Receives = "select 1 from pg_stat_replication where application_name = $1 and flush_lsn is not null and reply_time > now() - interval '30 s'";
+
     private string Slot => CopySlots.Of(site.Memory.Memory.Name);
 
     /// <summary>Starts the server as a standby of that primary. A rewound copy accepts no session before it has received WAL, so
@@ -42,12 +45,35 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     }
 
     /// <summary>Has the server follow that primary.</summary>
-    /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public async Task ConnectAsync(PrimaryAddress primary, LocalSession local, CancellationToken cancellationToken)
+    public async Task ConnectAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
     {
         Write(primary);
         await AskForSlotAsync(primary, CopySlots.PrepareAsync, cancellationToken);
-        await DatabaseSettings.ReloadAsync(await local.GetAsync(cancellationToken), cancellationToken);
+        server.Reload();
+    }
+
+    /// <summary>Waits until the standby accepts sessions, see <see cref="ClosedStandby"/>.</summary>
+    /// <param name="tell">Receives why it does not.</param>
+    /// <returns>False: the primary has removed WAL that the copy needs.</returns>
+    /// <exception cref="DatabaseException">The local server has ended.</exception>
+    public async Task<bool> OpenAsync(PrimaryAddress primary, OwnServer own, Action<string> tell, CancellationToken cancellationToken)
+    {
+        var asked = Stopwatch.GetTimestamp();
+        while (!own.Running.IsReady)
+        {
+            await Task.Delay(LookInterval, cancellationToken);
+            if (Stopwatch.GetElapsedTime(asked) < AskInterval) continue;
+            if (await IsGoneAsync(primary, NeededAsync, tell, cancellationToken)) return false;
+            asked = Stopwatch.GetTimestamp();
+        }
+        return true;
+
+        async Task<long?> NeededAsync(DatabaseSession session)
+        {
+            if (await session.OneAsync(Receives, cancellationToken, site.Memory.Memory.Name) is null) return await own.Closed.NeededAsync(cancellationToken);
+            tell("PostgreSQL receives WAL, and accepts no session yet; a transaction with over 64 subtransactions on the primary delays that until it ends");
+            return null;
+        }
     }
 
     /// <summary>Waits until the standby receives WAL.</summary>
@@ -65,7 +91,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
             if (Stopwatch.GetElapsedTime(asked) >= AskInterval)
             {
                 var position = WalText.Position(await session.OneAsync(Position, cancellationToken));
-                if (position is { } end && await IsGoneAsync(primary, end, tell, cancellationToken)) return false;
+                if (position is not null && await IsGoneAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)) return false;
                 asked = Stopwatch.GetTimestamp();
             }
             await Task.Delay(LookInterval, cancellationToken);
@@ -94,13 +120,15 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         }
     }
 
+    /// <param name="needed">Gives the position at which the standby waits; null: it does not.</param>
     /// <returns>Whether the primary has removed the WAL at that position.</returns>
     private async Task<bool> IsGoneAsync(
-        PrimaryAddress primary, long position, Action<string> tell, CancellationToken cancellationToken)
+        PrimaryAddress primary, Func<DatabaseSession, Task<long?>> needed, Action<string> tell, CancellationToken cancellationToken)
     {
         try
         {
             await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
+            if (await needed(session) is not { } position) return false;
             if (Slot.Length > 0) await CopySlots.PrepareAsync(session, Slot, cancellationToken);
             if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position + 1)) is not null) return true;
             tell($"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; see {ServerLog.PathOf(site.Files)}");

@@ -59,11 +59,13 @@ internal sealed class WalArchive(CopySite site)
     }
 
     /// <summary>Queues the files that may not be archived, so that the first checkpoint leaves them. If the disk refuses, that is repeated later.</summary>
+    /// <param name="session">Null: the server accepts none yet, so the files are queued later.</param>
     /// <exception cref="DatabaseException">The server does not answer, or the promotion has failed.</exception>
-    public async Task PromoteAsync(Promote order, DatabaseSession session, Func<Task> promote)
+    public async Task PromoteAsync(Promote order, DatabaseSession? session, Func<Task> promote)
     {
         var mark = await NewestAsync(order, CancellationToken.None);
-        var isQueued = mark is not null && mark.At != order.Entry && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
+        var isQueued = mark is not null && mark.At != order.Entry && session is not null
+            && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
         await promote();
         _promotedAt = Stopwatch.GetTimestamp();
         if (isQueued) _ = BestEffort.Do(() => Inherit(order, mark));
@@ -93,7 +95,7 @@ internal sealed class WalArchive(CopySite site)
             if (_queue.RemoveArchived(last)) Postmaster.WakeArchiver(site.Files);
             mark = mark with { Doubtful = Left(order, last).Take(last.Unsure).LastOrDefault() };
         }
-        if (refused is not null && _queue.Waits(refused) && _queue.FileOf(refused) is { } file && mark.Doubts(file, timeline) && !IsWithin(_promotedAt, MarkPatience))
+        if (refused is not null && _queue.Waits(refused) && _queue.Segments.FileOf(refused) is { } file && mark.Doubts(file, timeline) && !IsWithin(_promotedAt, MarkPatience))
         {
             Store(mark = mark with { GapBefore = timeline }, timeline);
             PassOver(refused, timeline);
@@ -139,7 +141,7 @@ internal sealed class WalArchive(CopySite site)
             var present = _queue.Present();
             var lacking = Left(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
             if (lacking != default)
-                site.Notice($"{site.Database}: the former primary had not archived all WAL up to {_queue.NameOf(lacking)}, and this node no longer has it; take a new backup");
+                site.Notice($"{site.Database}: the former primary had not archived all WAL up to {_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup");
             // A primary in between may have left no mark.
             var doubtful = Left(order, former).Take(former.At == order.History[^2].At ? former.Unsure : UnsureMax).LastOrDefault();
             Store(first with { Waiting = former.Waiting, Doubtful = doubtful, GapBefore = lacking == default ? former.GapBefore : timeline }, timeline);
@@ -167,14 +169,14 @@ internal sealed class WalArchive(CopySite site)
 
     /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
     private string TroubleOf(ArchiveMark mark, int timeline, string? refused) =>
-        refused is not null && (mark.GapBefore > 0 || mark.Waiting < new WalEnd(timeline, 1) || _queue.FileOf(refused) is null)
+        refused is not null && (mark.GapBefore > 0 || mark.Waiting < new WalEnd(timeline, 1) || _queue.Segments.FileOf(refused) is null)
             ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
         : mark.GapBefore > 0 ? DatabaseRemarks.ArchiveGap
         : IsBehind ? DatabaseRemarks.ArchiveBehind
         : "";
 
     private bool IsTooLong(string keptBytes) =>
-        _queue.Waiting().Length > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.SegmentBytes);
+        _queue.Waiting().Length > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.Segments.Bytes);
 
     private void Store(ArchiveMark mark, int timeline)
     {

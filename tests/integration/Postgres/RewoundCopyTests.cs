@@ -59,13 +59,32 @@ public sealed class RewoundCopyTests
         Assert.NotEqual(rewound, (await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming)).Copy);
     }
 
+    /// <summary>pg_rewind succeeds, because it needs no old WAL of the primary.</summary>
+    [Fact]
+    public async Task Start_PrimaryHasRemovedTheWalOfTheFork_CopiesAllData()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var name = trio[Former].Memory.Memory.Name;
+        await DivergeAsync(trio, hasSlots: false);
+        foreach (var statement in (string[])["alter system set wal_keep_size = 0", "select pg_reload_conf()"]) await trio[Primary].Database.AskAsync(statement);
+        await trio[Primary].Database.UntilAsync("show wal_keep_size", "0");
+        for (var round = 0; round < 3; round++)
+        {
+            foreach (var statement in (string[])[Write, "select pg_switch_wal()", "checkpoint"]) await trio[Primary].Database.AskAsync(statement);
+        }
+
+        trio.Boot(Former);
+
+        Assert.NotEqual(name, (await trio.UntilAsync(Former, r => r.Receipt == WalReceipt.Streaming)).Copy);
+    }
+
     /// <summary>The first node is off, and has WAL that the new primary lacks.</summary>
-    private static async Task DivergeAsync(DatabaseTrio trio)
+    private static async Task DivergeAsync(DatabaseTrio trio, bool hasSlots = true)
     {
         foreach (var node in DatabaseTrio.Names[1..]) await trio.CutAsync(node);
         await trio[Former].Database.AskAsync("select txid_current(), set_config('synchronous_commit', 'local', true), pg_switch_wal()");
         await trio.CutAsync(Former);
-        trio.HasSlots = true;
+        trio.HasSlots = hasSlots;
         trio.BeginTakeover();
         trio.Boot(Primary);
         trio.PromoteTo(Primary, (await trio.UntilAsync(Primary, r => r.IsSilent)).End, SyncList.Nobody);

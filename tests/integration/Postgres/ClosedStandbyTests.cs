@@ -1,0 +1,75 @@
+using Drcm.Node.Postgres;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Databases;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Postgres;
+
+/// <summary>A standby that starts at a checkpoint with such a transaction accepts no session until its WAL shows the end of it.</summary>
+[Calm]
+public sealed class ClosedStandbyTests
+{
+    private const string ManySubtransactions = """
+        do $$ begin for i in 1..100 loop begin insert into t values (0); exception when others then null; end; end loop; end $$
+        """;
+
+    private static readonly NodeId A = DatabaseTrio.Names[0];
+    private static readonly NodeId B = DatabaseTrio.Names[1];
+    private static readonly NodeId C = DatabaseTrio.Names[2];
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Takeover_AllHostsLostPower_ACopyContinuesAndTheOthersFollowWithTheirData()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var batch = await BeginBatchAsync(trio);
+        string[] names = [.. DatabaseTrio.Names.Select(n => trio[n].Memory.Memory.Name)];
+        foreach (var node in DatabaseTrio.Names) await trio.CutAsync(node);
+
+        trio.BeginTakeover();
+        foreach (var node in DatabaseTrio.Names) trio.Boot(node);
+        foreach (var node in DatabaseTrio.Names) await trio.UntilAsync(node, r => r.IsSilent);
+        await Assert.ThrowsAsync<DatabaseException>(() => trio[A].Database.AskAsync("select 1"));
+        trio.PromoteTo(A, (await trio.UntilAsync(A, r => r.IsSilent)).End, SyncList.Nobody);
+
+        await trio.UntilAsync(A, r => r.IsInForce);
+        await trio.SecureAsync();
+        foreach (var node in DatabaseTrio.Names) await trio[node].Database.UntilAsync("select string_agg(i::text, ' ') from t", "1");
+        Assert.Equal(names, DatabaseTrio.Names.Select(n => trio[n].Memory.Memory.Name));
+    }
+
+    [Fact]
+    public async Task Follow_StandbyBootsDuringTheTransaction_SaysWhyItWaitsAndOpensAfterIt()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var batch = await BeginBatchAsync(trio);
+        await trio.CutAsync(B);
+
+        trio.Boot(B);
+        await Wait.UntilAsync(() => trio[B].Problem.Contains("subtransactions", StringComparison.Ordinal), Test);
+        await batch.AskAsync("commit", Test);
+        await trio[A].Database.AskAsync("checkpoint");
+
+        await trio.UntilAsync(B, r => r.Receipt == WalReceipt.Streaming);
+        await trio[B].Database.UntilAsync("select count(*) from t", "101");
+    }
+
+    /// <summary>All servers would start at a checkpoint of its time. The row 1 is acknowledged after that.</summary>
+    private static async Task<DatabaseSession> BeginBatchAsync(DatabaseTrio trio)
+    {
+        var primary = trio[A].Database;
+        await primary.AskAsync("create table t (i int)");
+        var batch = await primary.OpenAsync();
+        foreach (var statement in (string[])["begin", ManySubtransactions]) await batch.AskAsync(statement, Test);
+        foreach (var statement in (string[])["checkpoint", "insert into t values (1)"]) await primary.AskAsync(statement);
+        foreach (var standby in (TestDatabase[])[trio[B].Database, trio[C].Database])
+        {
+            await standby.UntilAsync("select count(*) from pg_class where relname = 't'", "1");
+            await standby.UntilAsync("select count(*) from t", "1");
+            await standby.AskAsync("checkpoint");
+        }
+        return batch;
+    }
+}
