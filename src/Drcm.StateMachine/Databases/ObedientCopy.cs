@@ -12,7 +12,7 @@ public static class ObedientCopy
     {
         var after = After(own, database, node);
         return after.IsSilent && database is { Move: { } move } && move.Node == node
-            ? after with { End = Newest(after.End, database.Last.From) with { Position = AllWal } }
+            ? after with { End = Newest(after.End, database.Last.From) with { Position = Math.Max(after.End.Position, AllWal) } }
             : after;
     }
 

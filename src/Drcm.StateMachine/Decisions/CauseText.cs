@@ -58,6 +58,7 @@ internal static class CauseText
         CauseCode.Witness => $"the configuration makes {cause.Owner} a witness",
         CauseCode.Unlisted => $"the configuration no longer lists {cause.Owner} for {slots}",
         CauseCode.Group => $"{slots} belongs to {cause.Of}, which is on {cause.Target}",
+        CauseCode.Retired when cause.Of.Length > 0 => $"{cause.Target} is the new home of {cause.Of}",
         CauseCode.Retired => $"the configuration has {slots} on other nodes",
         _ => Clause(cause),
     };

@@ -50,8 +50,7 @@ internal static class Handovers
     {
         if (topology.Unit.Databases is not [var first, ..] || plan.State.Databases.GetValueOrDefault(first.Nickname) is not { } database || database.Seat != slot.Owner) return false;
         if (cause.Code is not (CauseCode.Shutdown or CauseCode.Inactive or CauseCode.Witness or CauseCode.Unlisted or CauseCode.Retired)) return false;
-        // The slots of a new configuration do not run yet. They begin where the primary is, if that node may still have it.
-        if (slot.IsRetired && placement.Board.Primaries.WhyLeave(topology) is null) return false;
+        if (slot.IsRetired && placement.Board.Primaries.WhyLeave(topology) is null) return GoToNewHome(plan, placement, topology, slot);
         var running = slot.IsRetired ? new Running(topology.Unit, topology.Unit.Members, slot.Owner!.Value) : Running.With(plan.State, topology, slot);
         if (placement.Refuge(running) is { } target) return Order(plan, placement.Board, topology.Unit, cause with { Target = target }, Words.List(running.Names));
         if (cause.Code == CauseCode.Shutdown && database.Successors == database.List) return false;
@@ -69,6 +68,20 @@ internal static class Handovers
                 new DatabaseMoveCancelled(database.Name, move.At),
                 $"{database.FullName} stays on {database.Last.Node}: there is no reason any more to move it to {move.Node}, or {move.Node} cannot take over");
         }
+    }
+
+    /// <summary>The slots of the former home have to stop in any case, so the primary moves at the same time. If the new home cannot take over now,
+    /// the new slots begin where the primary is.</summary>
+    /// <returns>True: the retired slot has to wait.</returns>
+    private static bool GoToNewHome(Plan plan, Placement placement, SlotTopology heir, SlotState retired)
+    {
+        var (primaries, unit, owner, home) = (placement.Board.Primaries, heir.Unit, retired.Owner!.Value, heir.Id.Home);
+        if (owner == home || primaries.OfFormerHome(heir) is null || unit.Members.Any(m => Maintenance.Covers(plan.State, m.Id))) return false;
+        if (!placement.IsReady(unit, home) || primaries.WithArchiveBehind(unit, home) is not null) return false;
+        var names = Words.List(new Running(unit, unit.Members, owner).Names);
+        if (!primaries.IsArchiveUnknown(unit, home)) return Order(plan, placement.Board, unit, new Cause(CauseCode.Retired, owner, home, names), names);
+        plan.Refuse($"{retired.Id} stays on {owner} until that node has reported on the WAL archive", retired.Id);
+        return true;
     }
 
     private static void Order(Plan plan, CopyReport? target, DatabaseState database, Cause cause, string names)

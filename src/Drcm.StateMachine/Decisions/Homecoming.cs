@@ -23,10 +23,12 @@ internal sealed record Homecoming(
         var (home, owner) = (running.Home, running.Owner);
         var first = running.Slots[0];
         if (board.ChecksOf(first.Candidates[0], first) is [var bad, ..]) return new Homecoming(null, Check: bad.Name);
+        // The primary would move with them, even while its own slot does not run.
+        var moving = running.Unit.Databases.IsEmpty ? running.Slots : running.Unit.Members;
         if (state.Nodes.GetValueOrDefault(home) is { DelaysFailback: true }
-            && running.Slots.All(s => s.Resource.Failback.Kind != FailbackKind.Manual))
+            && moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual))
             return new Homecoming(Cause: null) { IsHomeUnstable = true };
-        foreach (var slot in running.Slots)
+        foreach (var slot in moving)
         {
             if (!IsDue(view, slot)) return new Homecoming(null, Policy: slot.Resource.Failback);
         }

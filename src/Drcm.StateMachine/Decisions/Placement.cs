@@ -119,8 +119,11 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             board.WhyAny(c, topology, slot)?.Clause(slot.Id)
             ?? (Apart.Beside(state, slot.Id, board.Id(c)) is { } other
                 ? $"{board.Id(c)} runs {other}, which it avoids"
-                : $"{board.Id(c)} can take it"));
-        return $"{slot.Id} goes to {chosen}, its first backup that can run it: {string.Join(", ", passed)}";
+                : null)).ToArray();
+        return passed.Contains(null) && Companions.Anchor(state, topology) == chosen
+            ? $"{slot.Id} goes to {chosen}: the resources that it runs with are there"
+            : $"{slot.Id} goes to {chosen}, its first backup that can run it: "
+                + string.Join(", ", passed.Select((why, i) => why ?? $"{board.Id(topology.Candidates[i])} can take it"));
     }
 
     /// <summary>The next node for slots that have to leave theirs.</summary>
@@ -135,7 +138,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
     private bool IsFit(SlotTopology topology, SlotState slot, NodeId node) =>
         Board.CandidateOf(topology, node) is >= 0 and var place && Board.Of(place, topology, slot) == Fitness.Fit;
 
-    private bool IsReady(Unit unit, NodeId node) =>
+    /// <summary>Whether the node can take all of the unit at once.</summary>
+    public bool IsReady(Unit unit, NodeId node) =>
         Board.CandidateOf(unit.Members[0], node) is >= 0 and var place && Board.CanTakeAll(place, unit, isReady: true);
 
     /// <summary>Why no other node can take over the databases of the unit; null: there are none.</summary>

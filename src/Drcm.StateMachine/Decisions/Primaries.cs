@@ -18,7 +18,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view)
         if (topology.Unit.Databases is not [var first, ..] databases) return null;
         if (Of(first) is not { } leading) return new MissingPrimary(first);
         if (leading.Seat == node) return null;
-        var owner = slot.IsPlaced ? slot.Owner : Companions.Anchor(state, topology) ?? WhyLeave(topology)?.Owner;
+        var owner = slot.IsPlaced ? slot.Owner : Companions.Anchor(state, topology) ?? WhyLeave(topology)?.Owner ?? OfFormerHome(topology)?.Owner;
         if (owner is null || owner == node || owner != leading.Seat) return new MissingPrimary(first);
         foreach (var id in databases)
         {
@@ -26,6 +26,11 @@ internal sealed class Primaries(ClusterState state, LeaderView view)
         }
         return null;
     }
+
+    /// <summary>The slot that the first database of the unit had before it got another home, while a node still runs it; null: there is none.</summary>
+    public SlotState? OfFormerHome(SlotTopology topology) => topology.Unit.Databases is [var first, ..]
+        ? state.Restless.FirstOrDefault(s => s is { IsRetired: true, IsPlaced: true } && s.Id.Resource == first)
+        : null;
 
     /// <summary>The node has the primary with which the slot runs, and does not have the slot yet.</summary>
     public bool IsAhead(NodeId node, SlotTopology topology, SlotState slot) =>

@@ -38,6 +38,7 @@ internal static class StartSlots
             }
             else if (WhyHeld(plan, pass, topology, slot) is { } why) plan.Refuse(why, slot.Id);
             else if (HolderOf(plan.State, topology) is { } holder && holder != slot.Id) plan.Refuse($"{slot.Id} waits: {holder} holds the same thing ({topology.IdentityAt(plan.State.Level)})", slot.Id, holder);
+            else if (pass.Board.Primaries.OfFormerHome(topology) is { } former) plan.Refuse($"{slot.Id} waits until {former.Owner} stops {former.Id}", slot.Id);
             else if (pass.Early is not null && Apart.IsEarly(plan.State, slot.Id)) pass.Early.Add(slot.Id);
             else Start(plan, pass, topology, slot);
         }
@@ -75,7 +76,7 @@ internal static class StartSlots
     {
         var state = plan.State;
         if (UsedUntilNow(state, pass.Retired, slot.Id) is { } used) return $"{slot.Id} waits until {used.Owner} has unmounted {used.Id.Resource}, which it used until now";
-        if (MovedFrom(pass.Retired, topology, slot) is { } moved) return $"{slot.Id} waits: {moved}, whose row has moved here from another section, is not stopped yet";
+        if (MovedFrom(state, pass.Retired, topology, slot) is { } moved) return $"{slot.Id} waits: {moved}, whose row has moved here from another section, is not stopped yet";
         if (slot.Phase == SlotPhase.Unknown && slot.HeldIdentity.Length > 0 && !slot.IsOccupied) return WhyStuck(state, slot);
         if (pass.Board.Outsiders.Original(topology) is { } original) return $"{slot.Id} waits: {original.Why}, which may run it; {original.Remedy}";
         if (Assignment.HeldUnnamed(state, topology, slot.Id) is { } former) return $"{slot.Id} waits: {former}, from before it was exclusive, is not stopped yet";
@@ -98,13 +99,14 @@ internal static class StartSlots
 
     /// <summary>The resource that the row described before it moved to another section, while a node may still run it; null: none.</summary>
     /// <param name="retired">Slots that have left the configuration and are not stopped yet.</param>
-    private static SlotId? MovedFrom(SlotId[] retired, SlotTopology topology, SlotState slot)
+    private static SlotId? MovedFrom(ClusterState state, SlotId[] retired, SlotTopology topology, SlotState slot)
     {
         // An address often has the same name as a service, but a service never becomes an address.
         if (slot.Token != LogIndex.None || topology.Identity.Length == 0 || slot.Id.Resource.Kind == ResourceKind.Ip) return null;
         foreach (var other in retired)
         {
-            if (other.Resource.Nickname == slot.Id.Resource.Nickname && other.Resource.Kind != slot.Id.Resource.Kind) return other;
+            if (other.Resource.Nickname == slot.Id.Resource.Nickname && other.Resource.Kind != slot.Id.Resource.Kind
+                && !Topology.Of(state.Definition!).SlotsOf(other.Resource).Any()) return other;
         }
         return null;
     }

@@ -101,6 +101,7 @@ internal static class Verbs
         ["lost"] = (run, words) => run.Cluster.Pair = run.Cluster.Pair! with { Lost = new(Whole(words[1]), new(words[0]), new(Whole(words[2]))) },
         ["command"] = (run, words) => run.Tell(run.Cluster.Ask(Commands.Parse(run, words))),
         ["dry-run"] = (run, words) => DryRunVerb.Run(run, Commands.Parse(run, words)),
+        ["forecast"] = (run, words) => DryRunVerb.WriteSteps(run, new Configure(StoryRun.Definition(words[0]))),
         ["why"] = (run, words) => WhyVerb.Run(run, words[0], isPast: words is [_, "then"]),
         ["drbd"] = DiskVerb.Set,
         ["look"] = DiskVerb.Look,
