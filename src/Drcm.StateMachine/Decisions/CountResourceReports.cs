@@ -29,7 +29,7 @@ internal static class CountResourceReports
     {
         if (!plan.State.Slots.TryGetValue(report.Slot, out var slot)) return;
         if (slot.Owner != node.Id || slot.Token != report.Token) return;
-        if (report.Failures > slot.FailuresCounted) Failed(plan, node, slot, report);
+        if (report.Failures > slot.FailuresCounted && !IsEndedByConfiguration(plan.State, slot)) Failed(plan, node, slot, report);
         switch (report.Phase)
         {
             case RunPhase.Started when slot.Phase == SlotPhase.Assigned:
@@ -49,6 +49,10 @@ internal static class CountResourceReports
                 break;
         }
     }
+
+    /// <summary>Nodes stop PostgreSQL as soon as its row is gone. A monitor may notice that before the slot is revoked.</summary>
+    private static bool IsEndedByConfiguration(ClusterState state, SlotState slot) =>
+        slot is { IsRetired: true, Id.Resource.Kind: ResourceKind.Postgres } && !Topology.Of(state.Definition!).SlotsOf(slot.Id.Resource).Any();
 
     /// <summary>A repair ends when the resources that were stopped for it have started too, or have failed
     /// themselves.</summary>
@@ -82,10 +86,11 @@ internal static class CountResourceReports
     /// <summary>End of a sentence: how many failures there were, and how many of them move the slot.</summary>
     private static string Until(ClusterState state, SlotState slot, long failures)
     {
-        var known = Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id);
-        return known is { IsOnlyReported: true } ? $": {known.Group!.Name} stays where it is"
-            : failures > known?.Resource.MigrationThreshold ? $": {failures} failures, and {known.Resource.MigrationThreshold} are enough for {known.Group?.Name ?? "it"} to move"
-            : $": {failures} of {known?.Resource.MigrationThreshold ?? 0} failures until {known?.Group?.Name ?? "it"} moves";
+        if (Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is not { } known) return ": it has left the configuration, and is to be stopped";
+        var (threshold, what) = (known.Resource.MigrationThreshold, known.Group?.Name ?? "it");
+        return known.IsOnlyReported ? $": {what} stays where it is"
+            : failures > threshold ? $": {failures} failures, and {threshold} are enough for {what} to move"
+            : $": {failures} of {threshold} failures until {what} moves";
     }
 
     private static string Because(SlotReport report) =>
