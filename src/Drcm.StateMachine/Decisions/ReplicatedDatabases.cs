@@ -30,10 +30,20 @@ internal static class ReplicatedDatabases
         else
         {
             var (accepted, whyNot) = AcceptedLoss.Of(database, ViewOf(state, command.View, slot, postgres), command.Node, command.HeardBy);
-            if (accepted is not null) plan.EmitTold(accepted.Event, accepted.Reason);
-            else plan.Refuse(whyNot, slot.Id);
+            if (accepted is null) plan.Refuse(whyNot, slot.Id);
+            else
+            {
+                plan.EmitTold(accepted.Event, accepted.Reason);
+                var others = slot.Candidates.Select(c => state.Definition!.Nodes[c].Id).Where(n => n != command.Node).ToArray();
+                if (plan.State.Databases != state.Databases && others.Length > 0) plan.Note(WhereKept(postgres, command.Node, others));
+            }
         }
     }
+
+    /// <summary>A sentence: where an operator finds the rows that are given up.</summary>
+    private static string WhereKept(PostgresDefinition postgres, NodeId chosen, NodeId[] others) =>
+        $"{Words.List(others)} will copy the data of {chosen}; the former data stay there for 7 days, "
+        + $"beside the data directory in {postgres.Cluster.TrimEnd('/').Split('/')[^1]}.replaced-DATE";
 
     public static void Run(Plan plan, ReportDeletion command)
     {
