@@ -53,7 +53,7 @@ internal sealed record DrillPlan(
             $"there is no node {name}", Nearest.Remedy(name, [.. status.Nodes.Select(n => n.Name)]), ExitCodes.Usage);
         return node switch
         {
-            { Status: not NodeStatus.Up } => $"{name} is not up; start its host and drcmd there.",
+            { Status: not NodeStatus.Up } => $"{name} is not up; drcm status shows what to do.",
             { Standby: not StandbyKind.None } => $"{name} is on standby already; drcm status shows what ends that.",
             _ when status.Slots.All(s => s.Owner != name) => $"{name} runs no resource; name a node that does.",
             _ when status.Cluster.InMaintenance => "Maintenance is on, so nothing moves; drcm maintenance off ends it.",

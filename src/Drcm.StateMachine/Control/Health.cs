@@ -52,9 +52,10 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
             HealthLevel.Degraded => "DEGRADED",
             HealthLevel.Critical => "CRITICAL",
         };
+        // The log of such a node may be old, and others may have released or taken over what it names.
+        if (!status.Cluster.HasQuorum && active.Count > 0) return $"{word}: no quorum, so {status.Cluster.Node} does not know which nodes are up and what they run";
         return $"{word}: {active.Count(node => node.Status == NodeStatus.Up)} of {Count(active.Count, "node")} up, {running} of {Count(slots.Count, "resource")} running"
-            + (away > 0 ? $", {away} of them on a backup node" : "")
-            + (status.Cluster.HasQuorum || active.Count == 0 ? "" : "; no quorum, so this may be out of date");
+            + (away > 0 ? $", {away} of them on a backup node" : "");
     }
 
     /// <summary>The slot continues on a node that is down, because drcm has left it running there.</summary>

@@ -41,11 +41,23 @@ internal static class NodeFindings
         }
     }
 
+    /// <summary>The remedy for nodes that are down. The log has no shutdown of a node that an operator has put on standby.</summary>
+    private static string HowToStart(StandbyKind standby, int nodes) => standby switch
+    {
+        StandbyKind.Shutdown => "drcmd was stopped there, so start it again",
+        StandbyKind.Operator => "start drcmd there, and first the host if that is off",
+        _ => $"start {(nodes == 1 ? "its host" : "their hosts")} and drcmd there",
+    };
+
     private static IEnumerable<Finding> Presence(ClusterStatus status, HashSet<string> lost)
     {
         var self = status.Cluster.Node;
-        if (Active(n => n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name)) is { IsEmpty: false } down)
-            yield return Several("node-down", down, "down", $"start {(down.Length == 1 ? "its host" : "their hosts")} and drcmd there");
+        var missed = status.Nodes.Where(n => IsActive(n) && n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name));
+        foreach (var alike in missed.GroupBy(n => n.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? n.Standby : StandbyKind.None))
+        {
+            ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
+            yield return Several("node-down", down, "down", HowToStart(alike.Key, down.Length));
+        }
         foreach (var node in status.Nodes.Where(n => n is { IsActive: true, DelaysFailback: true }))
         {
             var until = node.FailbackWaitsUntil is { } end ? $" (until {TimeText.Short(end, status.At)})" : "";
@@ -75,16 +87,16 @@ internal static class NodeFindings
 
     private static IEnumerable<Finding> Votes(ClusterStatus status, HashSet<string> lost)
     {
-        const string patience = "voters change one at a time";
-        if (NodesWith(status, n => n.ShallVote && !n.IsVoter && !lost.Contains(n.Name)) is { IsEmpty: false } coming)
+        // A node that is not up has a finding of its own, and waiting does not help there.
+        if (NodesWith(status, n => n is { ShallVote: true, IsVoter: false, Status: NodeStatus.Up } && !lost.Contains(n.Name)) is { IsEmpty: false } coming)
         {
             yield return new(Degraded, "voters-change", coming,
-                $"{Names(coming)} {(coming.Length == 1 ? "does" : "do")} not vote yet, as configured", patience);
+                $"{Names(coming)} {(coming.Length == 1 ? "has" : "have")} no vote yet", "a node gets its vote when it has copied the log, one node at a time");
         }
         if (NodesWith(status, n => !n.ShallVote && n.IsVoter) is { IsEmpty: false } going)
         {
             yield return new(Degraded, "voters-change", going,
-                $"{Names(going)} still {(going.Length == 1 ? "votes" : "vote")}, against the configuration", patience);
+                $"{Names(going)} still {(going.Length == 1 ? "votes" : "vote")}, against the configuration", "voters change one at a time");
         }
     }
 

@@ -48,6 +48,27 @@ public sealed partial class HealthTests
         Assert.Empty(Health.About(status, "n1"));
     }
 
+    [Theory]
+    [InlineData(StandbyKind.Shutdown, "1 node down: n2; drcmd was stopped there, so start it again.")]
+    [InlineData(StandbyKind.Operator, "1 node down: n2; start drcmd there, and first the host if that is off.")]
+    public void Of_OneNodeLeftInOrderAndOneDied_EachHasItsOwnRemedy(StandbyKind standby, string sentence)
+    {
+        var status = Good with { Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down, Standby = standby }, Node("n3") with { Status = NodeStatus.Down }] };
+
+        Assert.Equal([sentence, "1 node down: n3; start its host and drcmd there."], Health.Of(status).Findings.Where(f => f.Code == "node-down").Select(f => f.Text));
+    }
+
+    [Theory]
+    [InlineData(NodeStatus.Down, "1 node down: n2; start its host and drcmd there.")]
+    [InlineData(NodeStatus.Pending, "1 node not yet up: n2; start drcmd there.")]
+    [InlineData(NodeStatus.Up, "n2 has no vote yet; a node gets its vote when it has copied the log, one node at a time.")]
+    public void Of_NodeLacksItsVote_SaysOnlyWhatHasToHappenNext(NodeStatus state, string sentence)
+    {
+        var status = Good with { Nodes = [Node("n1"), Node("n2") with { Status = state, IsVoter = false, ShallVote = true }] };
+
+        Assert.Equal(sentence, Assert.Single(Health.Of(status).Sentences));
+    }
+
     [Fact]
     public void Margin_NodeReachesNoMajority_PromisesNothingByTheLog()
     {
@@ -71,8 +92,8 @@ public sealed partial class HealthTests
     }
 
     [Fact]
-    public void Summary_WithoutAQuorum_SaysThatItsNumbersMayBeOld() => Assert.EndsWith(
-        " running; no quorum, so this may be out of date",
+    public void Summary_WithoutAQuorum_CountsNothing() => Assert.Equal(
+        "CRITICAL: no quorum, so n1 does not know which nodes are up and what they run",
         Health.Summary(Good with { Cluster = Good.Cluster with { HasQuorum = false } }));
 
     [Fact]
