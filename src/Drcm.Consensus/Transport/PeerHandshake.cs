@@ -38,11 +38,12 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
                 refused.Note(remote.Address, answer is null
                     ? "it does not speak this protocol"
                     : answer.CommonVersion is not null ? $"its name is {answer.Name}, and it does not live in generation {new LogGeneration(Generation, "")} of the log, as this node does"
-                    : $"its name is {answer.Name}, it speaks protocol {answer.Oldest} to {answer.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one");
+                    : $"its name is {answer.Name}, it speaks protocol {answer.Oldest} to {answer.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one", answer?.Name);
                 throw new SocketException((int)SocketError.ProtocolNotSupported);
             }
 
             stream.PeerName = answer.Name;
+            NoteAccepted(kind, answer.Name);
             return stream;
         }
         catch (AuthenticationException)
@@ -80,12 +81,13 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
                 await stream.WriteAsync(Preamble.Of(isWelcome ? preamble.CommonVersion!.Value : (byte)0, self).ToBytes(), cancellationToken);
                 if (isWelcome)
                 {
+                    NoteAccepted(preamble.Kind, preamble.Name);
                     return (stream, preamble);
                 }
 
                 Note(socket, !isOfOurs && preamble.CommonVersion is not null
                     ? $"its name is {preamble.Name}, it lives in generation {new LogGeneration(preamble.Generation, "")} of the log, this node in {new LogGeneration(Generation, "")}"
-                    : $"its name is {preamble.Name}, it speaks protocol {preamble.Oldest} to {preamble.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one");
+                    : $"its name is {preamble.Name}, it speaks protocol {preamble.Oldest} to {preamble.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one", preamble.Name);
             }
         }
         catch (AuthenticationException)
@@ -102,11 +104,20 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
         return null;
     }
 
-    private void Note(Socket socket, string reason)
+    /// <summary>Only the engine's connections count: the other kinds also work between generations.</summary>
+    private void NoteAccepted(byte kind, string name)
+    {
+        if (kind == Preamble.Raft)
+        {
+            refused.Accepted(name);
+        }
+    }
+
+    private void Note(Socket socket, string reason, string? name = null)
     {
         if (socket.RemoteEndPoint is IPEndPoint remote)
         {
-            refused.Note(remote.Address, reason);
+            refused.Note(remote.Address, reason, name);
         }
     }
 }

@@ -30,17 +30,33 @@ public sealed class RefusedPeers
         }
     }
 
-    /// <summary>Peers that were refused within <paramref name="window"/>, newest last. A peer that keeps trying stays in the list. A peer that has been accepted
-    /// since soon leaves it.</summary>
+    /// <summary>Peers that were refused within <paramref name="window"/>, newest last. A peer that keeps trying stays in the list. A peer with a known name leaves it
+    /// as soon as it is <see cref="Accepted"/>, any other at the end of the window.</summary>
     public IReadOnlyList<(IPAddress Address, string Reason, TimeSpan Ago)> Within(TimeSpan window)
     {
         lock (_sync)
         {
-            return [.. _peers.Select(p => (p.Address, p.Reason, Ago: Stopwatch.GetElapsedTime(p.NewestAt))).Where(p => p.Ago <= window).OrderByDescending(p => p.Ago)];
+            return [.. _peers.Where(p => !p.IsOver).Select(p => (p.Address, p.Reason, Ago: Stopwatch.GetElapsedTime(p.NewestAt))).Where(p => p.Ago <= window).OrderByDescending(p => p.Ago)];
         }
     }
 
-    internal void Note(IPAddress address, string reason)
+    /// <summary>The logs of both nodes are connected, so they agree on key, protocol and generation.</summary>
+    internal void Accepted(string name)
+    {
+        lock (_sync)
+        {
+            for (var i = 0; i < _peers.Count; i++)
+            {
+                if (_peers[i].Name == name)
+                {
+                    _peers[i] = _peers[i] with { IsOver = true };
+                }
+            }
+        }
+    }
+
+    /// <param name="name">Null if the peer has not told its name.</param>
+    internal void Note(IPAddress address, string reason, string? name = null)
     {
         lock (_sync)
         {
@@ -48,7 +64,7 @@ public sealed class RefusedPeers
             var now = Stopwatch.GetTimestamp();
             if (known >= 0 && Stopwatch.GetElapsedTime(_peers[known].ReportedAt, now) < ReportAgain)
             {
-                _peers[known] = _peers[known] with { NewestAt = now };
+                _peers[known] = _peers[known] with { NewestAt = now, IsOver = false };
                 return;
             }
 
@@ -57,11 +73,11 @@ public sealed class RefusedPeers
                 _peers.RemoveAt(Math.Max(known, 0));
             }
 
-            _peers.Add(new(address, reason, now, now));
+            _peers.Add(new(address, reason, name, now, now));
         }
 
         Reported?.Invoke(address, reason);
     }
 
-    private sealed record Refusal(IPAddress Address, string Reason, long ReportedAt, long NewestAt);
+    private sealed record Refusal(IPAddress Address, string Reason, string? Name, long ReportedAt, long NewestAt, bool IsOver = false);
 }

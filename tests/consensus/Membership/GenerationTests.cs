@@ -87,6 +87,7 @@ public sealed class GenerationTests
         await cluster.AddAsync("b", limit.Token);
         var index = await cluster.AppendAsync("of both again", limit.Token);
         await cluster.AllHaveAsync(index, limit.Token);
+        Assert.Empty(refused.Within(TimeSpan.MaxValue));
         Assert.True(Directory.Exists(Path.Combine(cluster.DirectoryOf("b"), "raft")));
         await cluster.StopAsync("b");
         await cluster.StartAsync("b", "", Next, new DiskFiles(), limit.Token);

@@ -22,6 +22,18 @@ public sealed class RefusedPeersTests
     }
 
     [Fact]
+    public void Within_OnePeerWasAcceptedSince_LeavesItOutUntilItIsRefusedAgain()
+    {
+        var refused = new RefusedPeers();
+        refused.Note(Peer, "b has another generation", "b");
+        refused.Note(Peer, "c has another generation", "c");
+        refused.Accepted("b");
+        Assert.Equal("c has another generation", Assert.Single(refused.Within(TimeSpan.MaxValue)).Reason);
+        refused.Note(Peer, "b has another generation", "b");
+        Assert.Equal(2, refused.Within(TimeSpan.MaxValue).Count);
+    }
+
+    [Fact]
     public void Note_MoreThanAreRemembered_ForgetsTheOldest()
     {
         var refused = new RefusedPeers();
