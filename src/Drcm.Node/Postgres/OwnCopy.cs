@@ -185,7 +185,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     {
         var isMaintained = _isMaintained;
         // The administrator may have moved the data, or the log has withdrawn the database.
-        if (_driver is { } idle && !isMaintained && (idle is { IsMaintained: true, Server: null } || (_database is null && idle.IsBeginning)))
+        if (_driver is { } idle && !isMaintained && ((idle.IsMaintained && MayHaveMoved(idle)) || (_database is null && idle.IsBeginning)))
         {
             _driver = null;
             await idle.DisposeAsync();
@@ -206,6 +206,9 @@ internal sealed class OwnCopy : IAsyncDisposable
             site.Notice($"{site.Database}: drcm has no record of {string.Join(", ", folders)}, and never deletes what it has not recorded");
         return new CopyDriver(site) { Progressed = LookAgain, IsMaintained = isMaintained };
     }
+
+    /// <summary>A server that runs is also found through a new link.</summary>
+    private static bool MayHaveMoved(CopyDriver driver) => driver.Server is null || FileFacts.RealPath(driver.Files.Data) != driver.Files.Data;
 
     /// <summary>The host shuts down, and would otherwise kill the server, after it has failed to unmount its disk.</summary>
     /// <exception cref="OperationCanceledException">The server is still stopping.</exception>

@@ -80,6 +80,26 @@ public sealed class OwnCopyTests
         await Wait.UntilAsync(() => !copy.Unfit.Any(), Test);
     }
 
+    /// <summary>Otherwise a new copy would take the place of the link.</summary>
+    [Fact]
+    public async Task Follow_MaintenanceEndsAndTheServerRunsBehindANewLink_LooksForTheDataAgain()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        var site = SiteOf(database);
+        var searches = 0;
+        await using var copy = new OwnCopy(
+            Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, null, isMaintained: true,
+            (_, _) => Task.FromResult(Interlocked.Increment(ref searches) == 1 ? site : site with { Files = site.Files with { Data = database.Beside("moved") } }), () => { }, _ => { });
+        await Wait.UntilAsync(() => copy.Report is not null, Test);
+        Directory.Move(site.Files.Data, database.Beside("moved"));
+        Directory.CreateSymbolicLink(site.Files.Data, database.Beside("moved"));
+
+        copy.Follow(null, isMaintained: false);
+
+        await Wait.UntilAsync(() => Volatile.Read(ref searches) == 2, Test);
+    }
+
     private static CopySite SiteOf(TestDatabase database) =>
         new("shop", database.Files, new CopyFile(database.Beside("copy"), Self), _ => database.Address, TimeSpan.FromSeconds(3), _ => { }) { Self = Self };
 
