@@ -10,6 +10,9 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     /// <summary>Not on any server: a member of <see cref="MarkedList"/>.</summary>
     private const string Mark = "drcm_mark";
 
+    /// <summary>From this version on, no file promotes a standby.</summary>
+    private const int FirstWithoutTrigger = 16;
+
     /// <summary>Stores the settings. PostgreSQL uses them after its next start or <see cref="ReloadAsync"/>.</summary>
     /// <param name="primary">Connection to the server to follow; empty: no WAL is received.</param>
     /// <param name="list">Copies that commits wait for. That of a standby is <see cref="SyncList.Closed"/>: if somebody promotes it by hand, it
@@ -22,7 +25,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     /// <exception cref="IOException">Not stored.</exception>
     public void Follow(PrimaryAddress primary, string copy, string slot = "")
     {
-        if (files.Owner.TextOf(files.OwnPassword) != primary.PasswordLine) files.Owner.Store(files.OwnPassword, primary.PasswordLine);
+        if (files.Owner.TextOf(files.OwnPassword) != primary.PasswordLine) files.Owner.StoreSecret(files.OwnPassword, primary.PasswordLine);
         Write(primary.ConnInfo(copy, files.OwnPassword), SyncList.Closed, slot);
     }
 
@@ -65,7 +68,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
         wal_log_hints = on
         restart_after_crash = off
         wal_retrieve_retry_interval = '100ms'
-        recovery_target_timeline = 'latest'
+        recovery_target_timeline = 'latest'{(files.Version < FirstWithoutTrigger ? "\npromote_trigger_file = ''" : "")}
         {string.Join('\n', OverridingSettings.OfRestores.Select(name => $"{name} = ''"))}
         primary_conninfo = {Quote(primary)}
         primary_slot_name = {Quote(slot)}

@@ -1,5 +1,3 @@
-using Drcm.Node.Storage;
-
 namespace Drcm.Node.Postgres;
 
 /// <summary>Settings that only drcm may decide, in <c>postgresql.auto.conf</c>. PostgreSQL reads that file last, so they would override drcm's.
@@ -20,7 +18,7 @@ internal static class OverridingSettings
     public static ImmutableArray<string> Names { get; } =
     [
         "primary_conninfo", "primary_slot_name", "synchronous_standby_names", "restart_after_crash", "wal_log_hints", "hot_standby", "hba_file",
-        "recovery_target_timeline", "wal_retrieve_retry_interval", .. OfRestores,
+        "recovery_target_timeline", "wal_retrieve_retry_interval", "promote_trigger_file", .. OfRestores,
     ];
 
     /// <summary>Whether a server runs with one of <see cref="OfRestores"/>, as a query.</summary>
@@ -60,6 +58,6 @@ internal static class OverridingSettings
     private static void Change(DatabaseFiles files, Func<string, string> change)
     {
         var bytes = Encoding.Latin1.GetBytes(string.Join('\n', Lines(files).Select(change)));
-        files.Owner.Do(() => DurableFile.Replace(Path.Combine(files.Data, FileName), bytes));
+        files.Owner.Store(Path.Combine(files.Data, FileName), bytes);
     }
 }

@@ -20,4 +20,18 @@ public sealed class DatabaseSettingsTests
 
         await database.UntilAsync("select setting from pg_settings where name = 'primary_conninfo'", login);
     }
+
+    /// <summary>Another manager of standbys has left the setting. PostgreSQL 16 no longer has it.</summary>
+    [Theory]
+    [InlineData("postgresql.conf")]
+    [InlineData("postgresql.auto.conf")]
+    public async Task Write_SiteHasATriggerFile_NoFilePromotes(string name)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        if (database.Files.Version < 16) await File.AppendAllTextAsync(Path.Combine(database.Files.Data, name), "promote_trigger_file = 'trigger'\n", None);
+
+        await database.StartAsync();
+
+        Assert.Equal("0", await database.AskAsync("select count(*) from pg_settings where name = 'promote_trigger_file' and setting <> ''"));
+    }
 }
