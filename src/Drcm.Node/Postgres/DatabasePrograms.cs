@@ -16,15 +16,22 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
 
     /// <param name="heard">Receives the output while the program runs.</param>
     /// <param name="environment">Secrets, because every user of the host can see the arguments.</param>
+    /// <param name="ofOwner">Variables that the owner of the data has chosen, as <c>NAME=VALUE</c>. They override all others.</param>
     /// <exception cref="DatabaseException">The program failed. The message has its last line.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The program has been ended.</exception>
     /// <returns>Its output.</returns>
     public async Task<string> RunAsync(
         string program, string[] arguments, TimeSpan patience, CancellationToken cancellationToken, Action<string>? heard = null,
-        ImmutableArray<string> environment = default)
+        ImmutableArray<string> environment = default, ImmutableArray<string> ofOwner = default)
     {
-        var call = Call([.. As(files.Owner), Path.Combine(files.Programs, program), .. arguments], patience);
-        var result = await Runner.RunAsync(call with { OnOutput = heard, Environment = environment.IsDefault ? [] : environment }, cancellationToken);
+        // setpriv begins as root, and must not see LD_PRELOAD. So they travel under other names, and a shell of the owner sets them.
+        string[] carriers = ofOwner.IsDefault ? [] : [.. ofOwner.Select((_, i) => $"DRCM_CARRIED_{i}")];
+        string[] shell = carriers.Length == 0
+            ? []
+            : ["/bin/sh", "-c", $"export {string.Join(' ', carriers.Select(c => $"\"${c}\""))}; unset {string.Join(' ', carriers)}; exec \"$@\"", "sh"];
+        environment = [.. environment.IsDefault ? [] : environment, .. carriers.Select((c, i) => $"{c}={ofOwner[i]}")];
+        var call = Call([.. As(files.Owner), .. shell, Path.Combine(files.Programs, program), .. arguments], patience);
+        var result = await Runner.RunAsync(call with { OnOutput = heard, Environment = environment }, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         return result.Succeeded ? result.Output : throw new DatabaseException($"{program}: {result.Summary}");
     }

@@ -136,10 +136,12 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             "start", "-l", string.Concat(files.Log.Select(c => c is '"' or '$' or '`' or '\\' ? $"\\{c}" : $"{c}")), "-w", "-t", $"{StartPatience.TotalSeconds}",
             "-o", string.Join(' ', options.Select(o => $"'{o.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
         ];
+        var site = new ServerEnvironment(files);
+        if (site.Problem is { } problem) notice?.Invoke(problem);
         try
         {
             await new ClosedStandby(files).StartAsync(
-                token => _programs.RunAsync("pg_ctl", words, StartPatience, token, environment: [OutOfMemory, $"PGDATA={directory}"]), cancellationToken);
+                token => _programs.RunAsync("pg_ctl", words, StartPatience, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: site.Variables), cancellationToken);
             return null;
         }
         catch (DatabaseException e)

@@ -61,6 +61,7 @@ internal static class InitWarnings
         }
         foreach (var question in (string[])[Overridden, Slots]) found.AddRange((await session.AskAsync(question, cancellationToken)).Select(row => row[0]!));
         found.AddRange((await SettingFaults.OfRolesAsync(session, cancellationToken)).Select(clause => char.ToUpperInvariant(clause[0]) + clause[1..]));
+        found.AddRange(new ServerEnvironment(files).Ending(server));
         return found.ToImmutable();
     }
 }
