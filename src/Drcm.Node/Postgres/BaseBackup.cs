@@ -51,24 +51,26 @@ internal sealed partial class BaseBackup(CopySite site)
     /// <summary>Puts the new data in place. The server must be stopped. Until the former data are recorded at the end, nothing deletes
     /// them.</summary>
     /// <param name="until">How long the former data stay; null: until <see cref="RemoveOld"/>.</param>
-    /// <returns>Where the former data are.</returns>
+    /// <returns>Where the former data and their WAL are, for messages; and names of the site's files in them. With such files, they are never deleted.</returns>
     /// <exception cref="IOException">Not all is done; the copy counts as damaged.</exception>
-    public async Task<string> UseAsync((string Data, string? Wal) copied, DateTimeOffset? until)
+    public async Task<(string Former, string[] Left)> UseAsync((string Data, string? Wal) copied, DateTimeOffset? until)
     {
         var ending = KeptData.Replaced + SiblingFolders.Now;
         var (disk, former) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, ending)));
-        _settings.Save();
+        var left = _settings.Save();
+        // The mode of the directory tells PostgreSQL whether the group may read its files.
+        _files.Owner.Do(() => File.SetUnixFileMode(copied.Data, File.GetUnixFileMode(_files.Data)));
         if (copied.Wal is not null) site.Folders.Forget(copied.Wal);
         await SiblingFolders.SwapAsync(_files.Data, copied.Data);
         SiblingFolders.Move(copied.Data, former);
-        if (copied.Wal is { } wal && disk is not null && await disk.ExchangeAsync(wal, former, ending) is { } formerWal) site.Folders.Record(formerWal, until);
+        var wal = copied.Wal is not null && disk is not null ? await disk.ExchangeAsync(copied.Wal, former, ending) : null;
         _settings.Restore();
-        site.Folders.Record(former, until);
-        return former;
+        if (left.Length == 0) site.Folders.Record(former, until, wal);
+        return (wal is null ? former : $"{former} (with its WAL in {wal})", [.. left.Select(path => Path.GetFileName(path))]);
     }
 
     /// <summary>Removes former data that are not kept, and what an interrupted copy has left.</summary>
-    public void RemoveOld() => site.Folders.Remove(f => f.Until is null && !_settings.Needs(f));
+    public void RemoveOld() => site.Folders.Remove(f => f.Until is null && !LocalSettings.IsNeeded(f));
 
     private async Task CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
@@ -93,13 +95,13 @@ internal sealed partial class BaseBackup(CopySite site)
     };
 
     /// <summary>Why the disk has no room for a copy of that size, besides the present data; null: it has.</summary>
-    public static string? WhyNoRoom(DatabaseFiles files, long bytes)
+    public static string? WhyNoRoom(DatabaseFiles files, long bytes, string what = "the data")
     {
         var place = Path.GetDirectoryName(files.Data)!;
         var free = new DriveInfo(place).AvailableFreeSpace;
         return free >= bytes + SpareBytes
             ? null
-            : $"{place} has {DatabaseFindings.Size(free)} free, and a copy of the data needs {DatabaseFindings.Size(bytes + SpareBytes)}; make room there";
+            : $"{place} has {DatabaseFindings.Size(free)} free, and a copy of {what} needs {DatabaseFindings.Size(bytes + SpareBytes)}; make room there";
     }
 
     private static void Hear(string text, Action<double> progress)

@@ -37,11 +37,11 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Maintenan
     public async Task RunAsync(
         PrimaryAddress primary, ImmutableArray<Promotion> history, WalEnd end, CancellationToken cancellationToken)
     {
-        if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From: var fork })
+        if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From: var fork } && CopyRewind.IsChosen(site.Files))
         {
             hold.RefuseChange();
             var rewind = new CopyRewind(site.Files, site.Folders);
-            await rewind.PrepareAsync(primary, fork, cancellationToken);
+            await rewind.PrepareAsync(primary, fork, end, cancellationToken);
             hold.RefuseChange();
             await server.StopAsync(cancellationToken);
             try
@@ -73,9 +73,10 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Maintenan
         new FormerServer(site).Forget();
         site.Memory.Replace();
         var until = isKept && (!File.Exists(site.Files.Untouched) || KeptData.HasUserData(site.Files)) ? KeptData.Until : (DateTimeOffset?)null;
-        var former = await _backup.UseAsync(copied, until);
+        var (former, left) = await _backup.UseAsync(copied, until);
         new RewindMark(site.Files).Remove();
-        site.Notice(until is { } end
+        site.Notice(left.Length > 0 ? $"{site.Database}: the former data of this node stays in {former} until you delete it, because {string.Join(", ", left)} could not be moved out of it"
+            : until is { } end
             ? string.Create(CultureInfo.InvariantCulture, $"{site.Database}: the former data of this node stays in {former} for {KeptData.Age.TotalDays:0} days, until {end:yyyy-MM-dd HH:mm} UTC")
             : $"{site.Database}: {former} has no row that the primary lacks, and is deleted when the new copy receives WAL");
     }

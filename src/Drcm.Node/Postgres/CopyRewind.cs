@@ -13,20 +13,40 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
 
     private readonly LocalSettings _settings = new(files, folders);
 
+    /// <summary>pg_rewind deletes all that the primary lacks, also on other disks.</summary>
+    /// <returns>Null: it would delete none of the site's files.</returns>
+    /// <exception cref="DatabaseException">The WAL is missing.</exception>
+    public static string? WhyNotSafe(DatabaseFiles files) => new SiteEntries(files).WhyNotSaved()
+        ?? (WalDisk.Of(files)?.SiteEntry is { } entry ? $"a rewind would delete {entry}; move it, or give the WAL a folder of its own on that disk" : null);
+
+    /// <summary>Whether a rewind is safe. If it is not, a new copy is possible.</summary>
+    /// <exception cref="DatabaseException">Neither is possible.</exception>
+    public static bool IsChosen(DatabaseFiles files) => WhyNotSafe(files) switch
+    {
+        null => true,
+        _ when BaseBackup.WhyNotExchangeable(files) is null => false,
+        var why => throw new DatabaseException(why),
+    };
+
     /// <summary>Waits until the primary is ready for it, and saves the WAL that will be gone.</summary>
     /// <param name="fork">Where the primary has left the history of this copy.</param>
+    /// <param name="end">End of the WAL of this copy.</param>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     /// <exception cref="IOException">The WAL is not saved.</exception>
-    public async Task PrepareAsync(PrimaryAddress primary, WalEnd fork, CancellationToken cancellationToken)
+    public async Task PrepareAsync(PrimaryAddress primary, WalEnd fork, WalEnd end, CancellationToken cancellationToken)
     {
         await CheckpointAsync(primary, fork.Timeline, cancellationToken);
-        new DivergedWal(files, folders).Save(fork);
+        new DivergedWal(files, folders).Save(fork, end);
     }
 
     /// <exception cref="DatabaseException">The data may be damaged: it needs a base backup.</exception>
     public async Task RunAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        _settings.Save();
+        if (_settings.Save() is [var left, ..])
+        {
+            _settings.Restore();
+            throw new DatabaseException($"{left} cannot be saved before a rewind");
+        }
         string[] words = ["-D", files.Data, "--source-server", $"{primary.PublicInfo("drcm_rewind")} dbname=postgres"];
         _ = await new DatabasePrograms(files).RunAsync("pg_rewind", words, Patience, cancellationToken, environment: primary.Environment);
         // Two histories may have the same timeline number. Then pg_rewind succeeds, and has done nothing.

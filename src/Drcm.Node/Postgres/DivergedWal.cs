@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
@@ -16,14 +17,17 @@ internal sealed class DivergedWal(DatabaseFiles files, OwnFolders folders)
     private const int TimelineChars = 8;
     private const int NameChars = 24;
 
-    /// <summary>Copies the segments of this timeline from the position on into a folder beside the data.</summary>
+    /// <summary>Copies the segments of this timeline from the fork to the end into a folder beside the data. Later ones are recycled, and have old WAL.</summary>
     /// <exception cref="IOException">Not stored.</exception>
-    public void Save(WalEnd fork)
+    public void Save(WalEnd fork, WalEnd end)
     {
-        var segments = new DirectoryInfo(files.Wal).GetFiles().Where(f => f.Name.Length == NameChars && f.Name.All(char.IsAsciiHexDigit) && IsAfter(f, fork))
+        var segments = new DirectoryInfo(files.Wal).GetFiles().Where(f => f.Name.Length == NameChars && f.Name.All(char.IsAsciiHexDigit) && IsBetween(f, fork, end))
             .OrderBy(f => f.Name, StringComparer.Ordinal).Take(SegmentsMax).ToArray();
         if (segments.Length == 0) return;
         var folder = SiblingFolders.Of(files, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
+        var (place, bytes) = (Path.GetDirectoryName(folder)!, segments.Where(s => !File.Exists(Path.Combine(folder, s.Name))).Sum(s => s.Length));
+        if (new DriveInfo(place).AvailableFreeSpace < bytes)
+            throw new IOException($"{place} needs {DatabaseFindings.Size(bytes)} free for the WAL that the primary lacks; make room there");
         // An earlier attempt has left its folder.
         if (!folders.All.Any(f => f.Path == folder)) folder = folders.Make(folder, KeptData.Until);
         files.Owner.Do(() =>
@@ -36,11 +40,12 @@ internal sealed class DivergedWal(DatabaseFiles files, OwnFolders folders)
 
     /// <summary>The name has the timeline, the upper half of the position, and the number of the segment in the lower
     /// half.</summary>
-    private static bool IsAfter(FileInfo segment, WalEnd fork)
+    private static bool IsBetween(FileInfo segment, WalEnd fork, WalEnd end)
     {
         var timeline = Convert.ToInt32(segment.Name[..TimelineChars], 16);
         var upper = Convert.ToInt64(segment.Name[TimelineChars..(2 * TimelineChars)], 16);
         var number = Convert.ToInt64(segment.Name[(2 * TimelineChars)..], 16);
-        return timeline == fork.Timeline && (upper << 32) + ((number + 1) * segment.Length) > fork.Position;
+        var start = (upper << 32) + (number * segment.Length);
+        return timeline == fork.Timeline && start + segment.Length > fork.Position && start <= end.Position;
     }
 }

@@ -6,7 +6,7 @@ namespace Drcm.Node.Postgres;
 
 /// <summary>The only class that deletes data of a database, and only folders that it has recorded in the spool, by path and inode. A folder
 /// that somebody has made, copied or renamed is the site's. Thread-safe.</summary>
-/// <param name="record">A line for each folder: inode, birth, end, and path.</param>
+/// <param name="record">A line for each folder: inode, birth, end, and path; then the same for its WAL, if that is elsewhere.</param>
 /// <param name="deleted">Receives each deleted folder with former data.</param>
 internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
 {
@@ -35,11 +35,12 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
 
     /// <summary>Records a folder that drcm has put there.</summary>
     /// <param name="until">When it is deleted; null: when the work has ended.</param>
+    /// <param name="wal">The WAL of these data on another disk. It is deleted with them, and only with them.</param>
     /// <exception cref="IOException">Not recorded: it is never deleted.</exception>
-    public void Record(string path, DateTimeOffset? until)
+    public void Record(string path, DateTimeOffset? until, string? wal = null)
     {
-        var facts = FileFacts.Of(path, followsLink: false) ?? throw new IOException($"{path} is gone");
-        lock (_lock) Store(All.RemoveAll(f => f.Path == path).Add(new OwnFolder(path, facts.Inode, facts.Birth, until)));
+        var folder = OwnFolder.At(path, until) with { Wal = wal is null ? null : OwnFolder.At(wal, until) };
+        lock (_lock) Store(All.RemoveAll(f => f.Path == path).Add(folder));
     }
 
     /// <summary>The folder is the site's from now on.</summary>
@@ -52,17 +53,27 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     /// <summary>Deletes those of the recorded folders that are chosen. What cannot be deleted stays recorded.</summary>
     public void Remove(Func<OwnFolder, bool> isChosen)
     {
-        foreach (var folder in All.Where(isChosen))
+        // An earlier deletion may have taken long enough for somebody to rename the folder.
+        foreach (var folder in All.Where(f => isChosen(f) && f.IsThere))
         {
-            if (BestEffort.Do(() => Delete(folder.Path)) && folder.HasFormerData) deleted(folder);
+            // The WAL comes first, because its record ends with the data.
+            OwnFolder[] parts = folder.Wal is { IsThere: true } wal ? [wal, folder] : [folder];
+            if (parts.Any(IsInUse)) continue;
+            foreach (var part in parts)
+            {
+                if (!BestEffort.Do(() => Delete(part.Path))) break;
+                if (part.HasFormerData) deleted(part);
+            }
         }
     }
+
+    /// <summary>A disk is mounted in it, or somebody has started a server on it.</summary>
+    private static bool IsInUse(OwnFolder folder) => MountEntry.Within(FileFacts.RealPath(folder.Path)).Any() || Postmaster.Processes(folder.Path).Any();
 
     private void Store(ImmutableArray<OwnFolder> all) => DurableFile.Replace(record, Encoding.UTF8.GetBytes(string.Concat(all.Select(f => $"{f.Line}\n"))));
 
     private void Delete(string path)
     {
-        if (MountEntry.Within(FileFacts.RealPath(path)).FirstOrDefault() is { } point) throw new IOException($"the disk at {point} is the site's");
         owner.Do(() =>
         {
             foreach (var entry in new DirectoryInfo(path).GetFileSystemInfos())
@@ -81,16 +92,25 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
 /// <param name="Until">When it is deleted; null: when the work has ended.</param>
 internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeOffset? Until)
 {
+    /// <summary>Null: it has no WAL elsewhere.</summary>
+    public OwnFolder? Wal { get; init; }
+
     public bool IsThere => FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
 
     /// <summary>False: drcm only worked in it.</summary>
     public bool HasFormerData => Until is not null || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);
 
-    public string Line => string.Create(CultureInfo.InvariantCulture, $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}");
+    public string Line => string.Create(
+        CultureInfo.InvariantCulture, $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}{(Wal is null ? "" : $" {Wal.Line}")}");
+
+    /// <exception cref="IOException">There is no such folder.</exception>
+    public static OwnFolder At(string path, DateTimeOffset? until) =>
+        FileFacts.Of(path, followsLink: false) is { } facts ? new OwnFolder(path, facts.Inode, facts.Birth, until) : throw new IOException($"{path} is gone");
 
     /// <returns>Null: the line is damaged, or from a later release.</returns>
-    public static OwnFolder? Parse(string line) => line.Split(' ') is [var inode, var birth, var until, var path]
+    public static OwnFolder? Parse(string line) => line.Split(' ') is [var inode, var birth, var until, var path, .. var rest]
         && ulong.TryParse(inode, out var number) && long.TryParse(birth, out var born) && uint.TryParse(until, out var end)
-        ? new OwnFolder(Uri.UnescapeDataString(path), number, born, end == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(end))
+        && (rest.Length == 0 ? null : Parse(string.Join(' ', rest))) is var wal && (rest.Length == 0 || wal is not null)
+        ? new OwnFolder(Uri.UnescapeDataString(path), number, born, end == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(end)) { Wal = wal }
         : null;
 }

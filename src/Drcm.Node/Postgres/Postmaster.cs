@@ -25,7 +25,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     {
         var lines = files.Owner.TextOf(FileOf(files)).Split('\n');
         return lines.Length > SocketLine && int.TryParse(lines[0], out var id) && int.TryParse(lines[PortLine], out var port)
-            && IsAtWork(id, files)
+            && IsAtWork(id, files.Data)
             ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary) { IsReady = lines.ElementAtOrDefault(StateLine)?.Trim() is "ready" or "standby" }
             : null;
     }
@@ -51,13 +51,15 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
         int.TryParse(files.Owner.TextOf(FileOf(files)).Split('\n')[0], out var id) && ProcessStat.Of(id) is { IsAlive: false };
 
     /// <summary>All processes of the server, also those whose postmaster has died.</summary>
-    public static IEnumerable<int> Processes(DatabaseFiles files) =>
-        ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, files)).Select(p => p.Id);
+    public static IEnumerable<int> Processes(DatabaseFiles files) => Processes(files.Data);
+
+    /// <summary>All processes of a server on that data directory.</summary>
+    public static IEnumerable<int> Processes(string data) => ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, data)).Select(p => p.Id);
 
     /// <summary>Ends a process that the server has named, if it is one of the server.</summary>
     public static void EndProcess(DatabaseFiles files, int id)
     {
-        if (IsAtWork(id, files)) _ = Posix.Kill(id, Posix.SigTerm);
+        if (IsAtWork(id, files.Data)) _ = Posix.Kill(id, Posix.SigTerm);
     }
 
     /// <summary>After three failures, the archiver would sleep for a minute. PostgreSQL 13 shows it in no view.</summary>
@@ -72,7 +74,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     /// <summary>After a crash, the file may name a process of another program. Each process of PostgreSQL works in the
     /// data directory, by whatever path. The name comes first, because the directory of another program may be on a server that hangs.</summary>
-    private static bool IsAtWork(int id, DatabaseFiles files) =>
+    private static bool IsAtWork(int id, string data) =>
         BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "") is "postgres" or "postmaster"
-        && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(files.Data)) == true;
+        && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(data)) == true;
 }

@@ -28,9 +28,16 @@ internal static partial class SiblingFolders
     /// <exception cref="IOException">It has its former name.</exception>
     public static void Move(string from, string to)
     {
-        if (Rename(CurrentDirectory, from, CurrentDirectory, to, 0) != 0)
-            throw new IOException($"{from} cannot be moved to {to}: {Posix.Describe(Marshal.GetLastPInvokeError())}");
+        if (!TryMove(from, to)) throw new IOException($"{from} cannot be moved to {to}: {Posix.Describe(Marshal.GetLastPInvokeError())}");
+    }
+
+    /// <returns>False: it has its former name.</returns>
+    /// <exception cref="IOException">The new name is not flushed.</exception>
+    public static bool TryMove(string from, string to)
+    {
+        if (Rename(CurrentDirectory, from, CurrentDirectory, to, 0) != 0) return false;
         DurableFile.FlushDirectory(Path.GetDirectoryName(to)!);
+        return true;
     }
 
     /// <summary>Exchanges two folders. At each moment, one of them has the name of the first.</summary>

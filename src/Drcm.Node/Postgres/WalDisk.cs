@@ -1,9 +1,14 @@
+using System.Text.RegularExpressions;
+
 namespace Drcm.Node.Postgres;
 
 /// <summary>A <c>pg_wal</c> that is a link to another disk. A new copy has its WAL there, too.</summary>
 /// <param name="Place">Where the link leads.</param>
-internal sealed record WalDisk(DatabaseFiles Files, string Place)
+internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 {
+    /// <summary>Something that is not PostgreSQL's, if the WAL has no folder of its own on the disk; null: there is nothing.</summary>
+    public string? SiteEntry => IsMountPoint ? Files.Owner.Read(() => Directory.EnumerateFileSystemEntries(Place).FirstOrDefault(e => !IsOfPostgres(e))) : null;
+
     /// <summary>A folder on that disk, with a name of its own. It has to be inside if the disk is mounted at <see cref="Place"/>.</summary>
     public string Beside(string ending) => IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}") : $"{Place}.{ending}";
 
@@ -21,12 +26,22 @@ internal sealed record WalDisk(DatabaseFiles Files, string Place)
     /// <summary>After the data directories are exchanged: the new WAL takes the place of the former, which the former data keep.</summary>
     /// <param name="copied">Folder with the new WAL.</param>
     /// <param name="former">The former data directory.</param>
-    /// <returns>Where the former WAL is now; null: it stays at <see cref="Place"/>, and the new one in its folder there.</returns>
+    /// <returns>Where the former WAL is now.</returns>
     /// <exception cref="IOException">Not all is done.</exception>
-    public async Task<string?> ExchangeAsync(string copied, string former, string ending)
+    public async Task<string> ExchangeAsync(string copied, string former, string ending)
     {
-        if (IsMountPoint) return null;
         var aside = SiblingFolders.Unused(Beside(ending));
+        if (IsMountPoint)
+        {
+            // The new WAL stays in its folder on that disk.
+            Files.Owner.MakeFolder(aside);
+            Files.Owner.Do(() =>
+            {
+                foreach (var entry in Directory.GetFileSystemEntries(Place).Where(IsOfPostgres)) SiblingFolders.Move(entry, Path.Combine(aside, Path.GetFileName(entry)));
+            });
+            Link(former, aside);
+            return aside;
+        }
         await SiblingFolders.SwapAsync(Place, copied);
         Link(Files.Data, Place);
         Link(former, copied);
@@ -34,6 +49,13 @@ internal sealed record WalDisk(DatabaseFiles Files, string Place)
         Link(former, aside);
         return aside;
     }
+
+    private static bool IsOfPostgres(string path) => OwnName().IsMatch(Path.GetFileName(path));
+
+    [GeneratedRegex(
+        @"^([0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|xlogtemp\.\d+|RECOVERYXLOG|RECOVERYHISTORY)$",
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex OwnName();
 
     private void Link(string data, string wal) => Files.Owner.Do(() =>
     {

@@ -31,6 +31,7 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs, string debian =
                 IsStandby = control.IsStandby && $"{control.System}" == needs.System,
             };
             if (differences.OfAccess(files, host.IsStandby) is { } access) host = host with { Warnings = host.Warnings.Add(access) };
+            if (host.IsStandby) host = host with { Warnings = [.. host.Warnings, .. InitWarnings.OfMounts(self.Value, files)] };
             return host with { Problem = ProblemOf(files, host) ?? await LowProblemAsync(files, cancellationToken) ?? "" };
         }
         catch (DatabaseException e)

@@ -64,4 +64,12 @@ internal static class InitWarnings
         found.AddRange(new ServerEnvironment(files).Ending(server));
         return found.ToImmutable();
     }
+
+    /// <summary>For a node that keeps its data at the beginning. It needs a rewind or a new copy only after a failure.</summary>
+    /// <exception cref="DatabaseException">The WAL is missing.</exception>
+    public static string[] OfMounts(string node, DatabaseFiles files) => BaseBackup.WhyNotExchangeable(files) is not { } why
+        ? []
+        : BestEffort.Read(() => CopyRewind.WhyNotSafe(files), null) is { } rewind
+            ? [$"After a crash as the primary, {node} cannot return by itself: {rewind}", $"{node} cannot get a new copy: {why}"]
+            : [$"{node} cannot return by itself if it is away for long, or if a rewind fails: {why}"];
 }

@@ -52,7 +52,7 @@ internal sealed record OwnLook(
                 Access = HostDifferences.NeededAccess(files),
             })
         {
-            Warnings = facts[0] == "t" ? [] : await InitWarnings.FindAsync(server, files, session, cancellationToken),
+            Warnings = facts[0] == "t" ? [] : [.. await InitWarnings.FindAsync(server, files, session, cancellationToken), .. InitWarnings.OfMounts(self, files)],
         };
     }
 

@@ -27,4 +27,21 @@ public sealed class LocalSettingsTests
         Assert.Equal(expected, File.ReadAllText(settings));
         Assert.False(local.AreSaved);
     }
+
+    /// <summary>Status asks for that move if a rewind fails on a mount point.</summary>
+    [Fact]
+    public void Restore_DataWereMovedAfterAnInterruption_FindsTheFiles()
+    {
+        using var directory = new TemporaryDirectory();
+        directory.Make("data");
+        var files = new DatabaseFiles(directory["data"], directory.Write("data/server.key", "mine"), "", 0, FileOwner.Of(directory.Root), "");
+        var folders = new OwnFolders(directory["record"], files.Owner, _ => { });
+        new LocalSettings(files, folders).Save();
+        var moved = new LocalSettings(files with { Data = directory.Make("moved") }, folders);
+
+        Assert.True(moved.AreSaved);
+        moved.Restore();
+
+        Assert.Equal("mine", File.ReadAllText(directory["moved/server.key"]));
+    }
 }

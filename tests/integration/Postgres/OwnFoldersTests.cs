@@ -53,6 +53,21 @@ public sealed class OwnFoldersTests : IDisposable
         Assert.True(Directory.Exists(own) && Directory.Exists(_directory["mine"]));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Remove_WalIsElsewhere_StaysIfTheDataWereRenamed(bool isRenamed)
+    {
+        var (data, wal) = (_directory.Make("main kept"), _directory.Make("wal kept"));
+        Folders.Record(data, KeptData.Until, wal);
+        if (isRenamed) Directory.Move(data, _directory["mine"]);
+
+        Folders.Remove(_ => true);
+
+        Assert.Equal(isRenamed, Directory.Exists(wal));
+        Assert.Equal(isRenamed ? [] : [wal, data], _deleted.Select(f => f.Path).ToArray());
+    }
+
     [Fact]
     [Calm]
     public async Task Remove_DiskIsMountedInside_LeavesItsFiles()

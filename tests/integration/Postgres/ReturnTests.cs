@@ -14,6 +14,9 @@ public sealed class ReturnTests
 
     private const string Rows = "select string_agg(i::text, ' ' order by i) from t";
 
+    /// <summary>More than drcm copies if it can rename.</summary>
+    private const long DumpBytes = 2 << 20;
+
     [Fact]
     public async Task Follow_FormerPrimaryWithRowsOfItsOwn_IsRewoundAndKeepsTheirWalAndItsFiles()
     {
@@ -43,6 +46,56 @@ public sealed class ReturnTests
         Assert.NotEmpty(Directory.GetFiles(folder));
         Assert.All(own, file => Assert.Equal(old.Files.Data, File.ReadAllText($"{old.Files.Data}/{file}")));
         Assert.Equal(old.Beside("wal"), new FileInfo(old.Files.Wal).LinkTarget);
+    }
+
+    [Fact]
+    public async Task Follow_DataDirectoryIsAMountPoint_IsRewoundAndKeepsItsFiles()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await old.MakeStandbyAsync();
+        var end = await ForkAsync(old, next);
+        await using var disk = await old.MountAsync(old.Files.Data, old.Files.Data);
+        var dump = WriteDump(old);
+        var memory = MemoryOf(old);
+        var name = memory.Memory.Name;
+        await next.AskAsync("checkpoint");
+
+        try
+        {
+            await FollowAsync(old, next, memory, end);
+
+            await old.UntilAsync(Rows, "1 3");
+            Assert.Equal((name, DumpBytes), (memory.Memory.Name, new FileInfo(dump).Length));
+            Assert.Empty(old.Siblings("drcm").Concat(Directory.GetDirectories(old.Files.Data, "drcm*")));
+        }
+        finally
+        {
+            // Without the disk, nothing finds the server.
+            old.Kill();
+        }
+    }
+
+    [Fact]
+    public async Task Follow_DiskIsMountedInTheDataDirectory_LeavesItsFilesAndSaysWhatToDo()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await old.MakeStandbyAsync();
+        var end = await ForkAsync(old, next);
+        var dump = WriteDump(old);
+        var backups = Path.GetDirectoryName(dump)!;
+        await using var disk = await old.MountAsync(backups, backups);
+        var memory = MemoryOf(old);
+        await next.AskAsync("checkpoint");
+        await using var driver = Follow(old, next, memory, end);
+
+        await driver.UntilAsync(_ => driver.Problem.StartsWith($"{backups} is a mount point", StringComparison.Ordinal));
+
+        Assert.True(File.Exists(dump));
+        await disk.DisposeAsync();
+        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        Assert.Empty(old.Siblings(KeptData.Replaced));
     }
 
     /// <summary>The history of the database no longer has the place where the primary has left the copy.</summary>
@@ -115,15 +168,28 @@ public sealed class ReturnTests
     /// <returns>Copied part of a base backup.</returns>
     private static async Task<double> FollowAsync(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
     {
+        await using var driver = Follow(old, next, memory, fork);
+        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        return driver.Copied;
+    }
+
+    private static CopyDriver Follow(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
+    {
         memory.Use(First);
-        await using var driver = new CopyDriver(SiteOf(old, next, memory));
+        var driver = new CopyDriver(SiteOf(old, next, memory));
         driver.Take(new Follow(Second, new NodeId("next"))
         {
             History = [new Promotion(First, new NodeId("old"), memory.Memory.Name, new WalEnd(1, long.MaxValue)), new Promotion(Second, new NodeId("next"), "copy", fork)],
         });
-        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
-        return driver.Copied;
+        return driver;
     }
+
+    private static string WriteDump(TestDatabase database) => database.Files.Owner.Read(() =>
+    {
+        var path = Path.Combine(Directory.CreateDirectory($"{database.Files.Data}/backups").FullName, "monday");
+        File.WriteAllBytes(path, new byte[DumpBytes]);
+        return path;
+    });
 
     private static CopyFile MemoryOf(TestDatabase database) => new(database.Beside("copy"), new NodeId("old"));
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Drcm.Node.Native;
 using Drcm.Node.Postgres;
 using Drcm.StateMachine;
@@ -11,6 +12,8 @@ namespace Drcm.Integration.Tests.Postgres;
 public sealed class SiteFilesTests
 {
     private static readonly LogIndex Begin = new(1);
+
+    private readonly ConcurrentQueue<string> _notices = [];
 
     [Fact]
     public async Task Follow_HostWithAPast_LosesNoFolderNoFileAndNotItsWalDisk()
@@ -39,9 +42,76 @@ public sealed class SiteFilesTests
         Assert.All((string[])["conf.d/host.conf", "server.key"], name => Assert.Equal("mine", File.ReadAllText($"{data}/{name}")));
         Assert.Equal(Posix.EffectiveUser(), FileFacts.Of($"{data}/of-root")?.User);
         Assert.Equal(wal, FileFacts.RealPath(own.Files.Wal));
-        Assert.Equal(2, site.Folders.All.Count(f => f.Until > DateTimeOffset.UtcNow.AddDays(6)));
-        var kept = Assert.Single(site.Folders.All, f => f.Path.StartsWith($"{data}.", StringComparison.Ordinal)).Path;
-        Assert.Equal("f", await AskKeptAsync(own, kept, "select pg_is_in_recovery()"));
+        var kept = Assert.Single(site.Folders.All, f => f.Until > DateTimeOffset.UtcNow.AddDays(6));
+        Assert.Contains(_notices, n => n.Contains($"stays in {kept.Path} (with its WAL in {kept.Wal?.Path}) for 7 days", StringComparison.Ordinal));
+        Directory.Move(kept.Path, own.Beside("mine"));
+        site.Folders.Remove(_ => true);
+        Assert.Equal("f", await AskKeptAsync(own, own.Beside("mine"), "select pg_is_in_recovery()"));
+    }
+
+    [Fact]
+    public async Task Follow_FolderOfRootCannotBeMoved_NeverDeletesTheFormerData()
+    {
+        Assert.SkipUnless(Posix.EffectiveUser() == 0, "needs a folder of another account");
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var own = await TestDatabase.MakeAsync();
+        Write($"{own.Files.Data}/of-root/dumps/monday", "mine");
+        FileOwner.Give($"{own.Files.Data}/of-root/dumps", own.Files.Owner);
+
+        (await FollowAsync(own, primary)).Folders.Remove(_ => true);
+
+        Assert.True(File.Exists($"{Assert.Single(own.Siblings(KeptData.Replaced))}/of-root/dumps/monday"));
+        Assert.Contains(_notices, n => n.Contains("until you delete it, because of-root", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Follow_GroupMayReadTheData_MayReadAllButThePassword()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var own = await TestDatabase.MakeAsync();
+        File.SetUnixFileMode(own.Files.Data, (UnixFileMode)0b111_101_000);
+        await File.AppendAllTextAsync($"{own.Files.Data}/postgresql.auto.conf", "restore_command = 'false'\n", TestContext.Current.CancellationToken);
+
+        await FollowAsync(own, primary);
+
+        string[] paths = [own.Files.Data, own.Files.OwnSettings, own.Files.OwnAccess, own.Files.StandbySignal, $"{own.Files.Data}/postgresql.auto.conf", own.Files.OwnPassword];
+        Assert.Equal([own.Files.OwnPassword], paths.Where(p => !File.GetUnixFileMode(p).HasFlag(UnixFileMode.GroupRead)));
+    }
+
+    [Fact]
+    public async Task Follow_WalIsAtAMountPoint_DeletesOnlyTheFormerWalWithTheFormerData()
+    {
+        Assert.SkipUnless(Posix.EffectiveUser() == 0, "only root can mount");
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var own = await TestDatabase.MakeAsync();
+        var wal = own.Beside("wal");
+        await using var disk = await own.MountAsync(own.Files.Wal, wal);
+        Directory.CreateSymbolicLink(own.Files.Wal, wal);
+        own.Files.Owner.Do(() => Write($"{wal}/dumps/monday", "mine"));
+        Assert.False(CopyRewind.IsChosen(own.Files));
+
+        var site = await FollowAsync(own, primary);
+
+        var kept = Assert.Single(site.Folders.All);
+        Assert.NotEmpty(Directory.GetFiles($"{kept.Path}/pg_wal", "0*"));
+        site.Folders.Remove(_ => true);
+        Assert.Equal([$"{wal}/dumps", FileFacts.RealPath(own.Files.Wal)], Directory.GetFileSystemEntries(wal).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Remove_ServerRunsOnKeptData_WaitsForItsEnd()
+    {
+        await using var kept = await TestDatabase.MakeAsync();
+        var folders = SiteOf(kept, kept).Folders;
+        folders.Record(kept.Files.Data, KeptData.Until);
+        await kept.StartPlainAsync();
+
+        folders.Remove(_ => true);
+
+        Assert.Equal("1", await kept.AskAsync("select 1"));
+        await kept.Server.StopAsync(TestContext.Current.CancellationToken);
+        folders.Remove(_ => true);
+        Assert.False(Directory.Exists(kept.Files.Data));
     }
 
     /// <summary>A new cluster has begun with the wrong data, and this node has the real ones.</summary>
@@ -97,10 +167,10 @@ public sealed class SiteFilesTests
 
     private static Follow FollowOrder() => new(Begin, new NodeId("n1")) { History = [new Promotion(Begin, new NodeId("n1"), "first", new WalEnd(1, long.MaxValue))] };
 
-    private static CopySite SiteOf(TestDatabase own, TestDatabase primary) => new(
-        "shop", own.Files, new CopyFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage);
+    private CopySite SiteOf(TestDatabase own, TestDatabase primary) => new(
+        "shop", own.Files, new CopyFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address, TimeSpan.FromSeconds(3), _notices.Enqueue);
 
-    private static async Task<CopySite> FollowAsync(TestDatabase own, TestDatabase primary)
+    private async Task<CopySite> FollowAsync(TestDatabase own, TestDatabase primary)
     {
         var site = SiteOf(own, primary);
         await using var driver = new CopyDriver(site);

@@ -1,4 +1,5 @@
 using Drcm.Chaos.Databases;
+using Drcm.Integration.Tests.Membership;
 using Drcm.Integration.Tests.Scripts;
 using Drcm.Node.Native;
 using Drcm.Node.Postgres;
@@ -43,6 +44,18 @@ internal sealed class TestDatabase : IAsyncDisposable
 
     /// <summary>A file outside of the data.</summary>
     public string Beside(string name) => _directory[name];
+
+    /// <summary>Moves a folder onto a disk of its own; needs root.</summary>
+    /// <param name="point">Where the disk is mounted. It may be the folder.</param>
+    public async Task<SmallDisk> MountAsync(string folder, string point)
+    {
+        const int mebibytes = 512;
+        Directory.Move(folder, Beside("moved"));
+        Files.Owner.MakeFolder(point);
+        var disk = await SmallDisk.MountAsync(point, mebibytes, CancellationToken.None);
+        _ = await DatabasePrograms.RunHereAsync(["cp", "-aT", Beside("moved"), point], TimeSpan.FromMinutes(2), CancellationToken.None);
+        return disk;
+    }
 
     /// <summary>Account of the servers, because PostgreSQL refuses to run as root.</summary>
     private static Account Owner { get; } = Accounts.TryFindUser(

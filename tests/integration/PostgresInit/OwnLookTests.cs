@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Membership;
 using Drcm.Integration.Tests.Postgres;
 using Drcm.Node.Postgres;
 using Drcm.Node.PostgresInit;
@@ -38,6 +39,18 @@ public sealed class OwnLookTests
         await database.AskAsync("alter role drcm rename to application");
         await using (var session = await database.OpenAsync()) await NodeRole.EnsureAsync(session, "of a former key", Test);
         Assert.DoesNotContain((await TakeAsync(database)).Problems, IsAboutTheRole);
+    }
+
+    [Fact]
+    public async Task TakeAsync_DiskIsMountedInTheDataDirectory_WarnsThatTheNodeCannotReturn()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await using var disk = await SmallDisk.MountAsync($"{database.Files.Data}/backups", 1, Test);
+
+        Assert.Contains(
+            (await TakeAsync(database)).Warnings, w => w.Contains($"n1 cannot return by itself: {database.Files.Data}/backups is a mount point", StringComparison.Ordinal));
     }
 
     private static bool IsAboutTheRole(string problem) => problem.Contains("ALTER ROLE drcm RENAME TO", StringComparison.Ordinal);
