@@ -67,7 +67,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     public string ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : "";
 
     /// <summary>What clients of the primary would miss here; empty: nothing is known, or this is the primary.</summary>
-    public string SettingsProblem => _care.Unlike;
+    public string SettingsProblem => _order is Follow && _work.ReplayProblem is [_, ..] why ? why : _care.Unlike;
 
     /// <summary>The last report has got no answer of the server yet.</summary>
     public bool IsAsking => _watch.IsAsking;

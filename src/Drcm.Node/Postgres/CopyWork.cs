@@ -23,6 +23,9 @@ internal sealed class CopyWork
         _primary = new PrimaryOrders(site, local, care, _own, state);
     }
 
+    /// <summary>See <see cref="ReplayHolds.Left"/>.</summary>
+    public string ReplayProblem => _own.Holds.Left;
+
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task RunAsync(CopyOrder order, CancellationToken cancellationToken)
@@ -63,6 +66,7 @@ internal sealed class CopyWork
             await _own.StopAtOnceAsync();
             return;
         }
+        if (order is Follow or FallSilent) await _own.Holds.EndAsync(session, cancellationToken);
         await _care.KeepAccessAsync(session, cancellationToken);
         if (order is Follow follow) await _standby.StreamAsync(follow, cancellationToken);
         var faults = await _care.RunAsync(order, session, cancellationToken);

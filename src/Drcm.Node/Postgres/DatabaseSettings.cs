@@ -69,6 +69,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
         restart_after_crash = off
         wal_retrieve_retry_interval = '100ms'
         recovery_target_timeline = 'latest'{(files.Version < FirstWithoutTrigger ? "\npromote_trigger_file = ''" : "")}
+        {ReplayHolds.Delay} = 0
         {string.Join('\n', OverridingSettings.OfRestores.Select(name => $"{name} = ''"))}
         primary_conninfo = {Quote(primary)}
         primary_slot_name = {Quote(slot)}

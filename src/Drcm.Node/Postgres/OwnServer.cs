@@ -13,6 +13,8 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
 
     public ServerLimits Limits { get; } = new(site.Files);
 
+    public ReplayHolds Holds { get; } = new(site, hold);
+
     public DatabaseSettings Settings { get; } = new(site.Files, site.Nodes);
 
     public RewindMark Rewound { get; } = new(site.Files);
@@ -51,6 +53,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
         hold.MayStart = false;
         var isClosed = isStartedSilent && !Running.IsReady;
         if (isClosed && Rewound.IsSet) throw new DatabaseException(Incomplete);
+        if (!isClosed) await Holds.EndAsync(await local.GetAsync(cancellationToken), cancellationToken);
         var end = isClosed
             ? await Closed.EndAsync(cancellationToken)
             : await new StandbySilence(site.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);

@@ -85,7 +85,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             {
                 own.Rewound.Remove();
                 state.Progress = state.Progress with { Followed = primary, IsReturning = false };
-                if (await stream.ReachAsync(primary, local, text => state.Trouble = text, cancellationToken)) break;
+                if (await stream.ReachAsync(primary, local, own.Holds, text => state.Trouble = text, cancellationToken)) break;
             }
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
             state.Progress = state.Progress with { Followed = null, IsReturning = true };

@@ -81,7 +81,8 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     /// <returns>False: the primary has removed WAL that the copy needs.</returns>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
     public async Task<bool> ReachAsync(
-        PrimaryAddress primary, LocalSession local, Action<string> tell, CancellationToken cancellationToken)
+        PrimaryAddress primary, LocalSession local, ReplayHolds holds, Action<string> tell,
+        CancellationToken cancellationToken)
     {
         var asked = Stopwatch.GetTimestamp();
         while (true)
@@ -90,6 +91,8 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
             if ((await CopyLook.TakeAsync(session, primary, cancellationToken)).IsStreaming) return true;
             if (Stopwatch.GetElapsedTime(asked) >= AskInterval)
             {
+                // The process that replays is also the one that starts a receiver.
+                await holds.EndAsync(session, cancellationToken);
                 var position = WalText.Position(await session.OneAsync(Position, cancellationToken));
                 if (position is not null && await IsGoneAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)) return false;
                 asked = Stopwatch.GetTimestamp();

@@ -23,7 +23,8 @@ internal static class InitWarnings
     /// <summary>What drcm would set in the same way, and what it passes on.</summary>
     private const string Unchanged = """
         (name in ('hba_file', 'config_file', 'data_directory') or (name, setting) in (('hot_standby', 'on'), ('wal_log_hints', 'on'),
-          ('restart_after_crash', 'off'), ('wal_retrieve_retry_interval', '100'), ('recovery_target_timeline', 'latest')))
+          ('restart_after_crash', 'off'), ('wal_retrieve_retry_interval', '100'), ('recovery_target_timeline', 'latest'),
+          ('recovery_min_apply_delay', '0')))
         """;
 
     /// <summary>The site's values that end. <c>primary_conninfo</c> may have a password.</summary>

@@ -153,6 +153,8 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
         public string Problem => _driver?.Problem ?? "";
 
+        public string SettingsProblem => _driver?.SettingsProblem ?? "";
+
         public string ArchiveProblem => _driver?.ArchiveProblem ?? "";
 
         public void Start(DatabaseTrio trio, CancellationToken cancellationToken)
