@@ -28,7 +28,6 @@ internal sealed class CopyDriver : IAsyncDisposable
     private CancellationTokenSource _cancel = new();
     private Task _running = Task.CompletedTask;
     private readonly ReplayDelay _delay = new();
-    private volatile string _failure = "";
     private volatile CopyOrder? _done;
     private volatile bool _hasFailedToBegin;
     private long? _firstFailure;
@@ -58,7 +57,7 @@ internal sealed class CopyDriver : IAsyncDisposable
 
     /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
     public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
-        : WalRoom.WhyFull(_site.Files) ?? (_failure.Length > 0 ? _failure : _state.Trouble);
+        : WalRoom.WhyFull(_site.Files) ?? (_state.Failure.Length > 0 ? _state.Failure : _state.Trouble);
 
     /// <summary>What has to be corrected in the settings, also while an order is carried out; empty: nothing is known.</summary>
     public string Faults => _state.Faults;
@@ -203,7 +202,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     private async Task RunAsync(Task former, CopyOrder order, CancellationToken cancellationToken)
     {
         await former;
-        if (!HasGivenUp) _failure = "";
+        if (!HasGivenUp) _state.Failure = "";
         while (!cancellationToken.IsCancellationRequested)
         {
             try
@@ -224,13 +223,13 @@ internal sealed class CopyDriver : IAsyncDisposable
     {
         if (!ReferenceEquals(_done, order)) await _work.RunAsync(order, cancellationToken);
         _done = order;
-        _failure = "";
+        _state.Failure = "";
         if (order is not (StopCopy or StayStopped)) await _work.LookAfterAsync(order, cancellationToken);
     }
 
     private void Fail(string why)
     {
-        _failure = why;
+        _state.Failure = why;
         _firstFailure = IsBeginning && !_hold.IsOn && _site.MayGiveUp() ? _firstFailure ?? Stopwatch.GetTimestamp() : null;
         _hasFailedToBegin = _firstFailure is { } first && Stopwatch.GetElapsedTime(first) >= _site.BeginPatience;
     }

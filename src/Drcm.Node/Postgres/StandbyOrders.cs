@@ -61,7 +61,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         var server = own.Running;
         while (await own.Origin.WhyNotComparedAsync(order, site.Addresses(order.Primary), end, cancellationToken) is { } why)
         {
-            state.Trouble = $"the primary cannot be reached: {why}";
+            state.WaitsFor($"the primary cannot be reached: {why}");
             await Task.Delay(CompareInterval, cancellationToken);
             if (own.Running != server) throw new DatabaseException(state.Trouble);
         }
@@ -81,11 +81,11 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             var stream = new StandbyStream(site, own.Settings);
             if (site.LacksSlot) state.Progress = state.Progress with { Followed = null };
             if (state.Progress.Followed != primary) await stream.ConnectAsync(primary, own.Server, cancellationToken);
-            if (await stream.OpenAsync(primary, own, text => state.Trouble = text, cancellationToken))
+            if (await stream.OpenAsync(primary, own, state.WaitsFor, cancellationToken))
             {
                 own.Rewound.Remove();
                 state.Progress = state.Progress with { Followed = primary, IsReturning = false };
-                if (await stream.ReachAsync(primary, local, own.Holds, text => state.Trouble = text, cancellationToken)) break;
+                if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken)) break;
             }
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
             state.Progress = state.Progress with { Followed = null, IsReturning = true };

@@ -20,6 +20,9 @@ internal sealed class WorkState(Action progressed)
     /// <summary>Why an order takes so long, or what has to be corrected, with the remedy; empty: nothing is known.</summary>
     public string Trouble { get; set; } = "";
 
+    /// <summary>Why the last try has failed; empty: it has not, or the next one has come further.</summary>
+    public string Failure { get; set; } = "";
+
     /// <summary>What the last look at the settings has found. Unlike <see cref="Trouble"/>, it lasts through the next order.</summary>
     public string Faults { get; set; } = "";
 
@@ -33,4 +36,11 @@ internal sealed class WorkState(Action progressed)
     public string FailedPromotion { get; set; } = "";
 
     public PromotionFailure LastFailure { get; } = new();
+
+    /// <summary>The present try waits, so the failure of the one before is out of date.</summary>
+    public void WaitsFor(string why)
+    {
+        Trouble = why;
+        Failure = "";
+    }
 }
