@@ -11,6 +11,9 @@ internal readonly record struct ProcessStat(int Id, char State, int Parent, int 
     /// <summary>Place of the last field that is read. The state, the first field after the name, has place 0.</summary>
     private const int StartTimeField = 19;
 
+    /// <summary>Processor time in clock ticks, with that of the children that have ended.</summary>
+    public long Ticks { get; init; }
+
     /// <summary>A zombie is dead, unless it is only the first thread of a process whose other threads still run.</summary>
     public bool IsAlive => State is not ('Z' or 'X' or 'x') || Threads > 1;
 
@@ -53,6 +56,9 @@ internal readonly record struct ProcessStat(int Id, char State, int Parent, int 
             var blank = text.IndexOf((byte)' ');
             text = blank < 0 ? default : text[(blank + 1)..];
         }
-        return new ProcessStat(id, state, (int)fields[1], (int)fields[2], (int)fields[3], fields[17], fields[19]);
+        return new ProcessStat(id, state, (int)fields[1], (int)fields[2], (int)fields[3], fields[17], fields[19])
+        {
+            Ticks = fields[11] + fields[12] + fields[13] + fields[14],
+        };
     }
 }

@@ -31,6 +31,9 @@ internal sealed record CopySite(
     /// <summary>How long the first start as a primary may keep failing.</summary>
     public TimeSpan BeginPatience { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long PostgreSQL may do no work before its first promotion has ended.</summary>
+    public TimeSpan IdlePatience { get; init; } = TimeSpan.FromMinutes(1);
+
     /// <summary>Time without an answer after which the server counts as hung, and a standby as stalled.</summary>
     public Func<TimeSpan> HungAfter { get; init; } = () => TimeSpan.MaxValue;
 

@@ -1,3 +1,4 @@
+using Drcm.Node.Native;
 using Drcm.Node.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
@@ -40,6 +41,48 @@ public sealed class OwnCopyTests
         Assert.Equal("1", await database.AskAsync("insert into t select * from t returning i"));
         Assert.False(database.Server.Running!.IsOwn(database.Files));
         Assert.Equal(before, Files(database));
+    }
+
+    [Fact]
+    public async Task Withdrawal_FirstPromotionHangsWithoutAnError_RunsAsBefore()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await database.AskAsync("create table t as select 1 as i");
+        using var frozen = new ManualResetEventSlim();
+        var site = SiteOf(database) with { MayGiveUp = () => frozen.IsSet, IdlePatience = TimeSpan.FromSeconds(2) };
+        var begun = Begun(site);
+        await using var copy = Run(site, begun with { TakeoverAt = new LogIndex(2) });
+        await Wait.UntilAsync(() => copy.Report is { IsSilent: true }, Test);
+        _ = Posix.Kill(Postmaster.Named(database.Files, "startup").Single(), DatabaseServer.Halt);
+        frozen.Set();
+
+        copy.Follow(begun, isMaintained: false);
+
+        await Wait.UntilAsync(() => copy.Report is { HasGivenUp: true }, Test);
+        Assert.Empty(Postmaster.Processes(database.Files));
+        copy.Follow(null, isMaintained: false);
+        await Wait.UntilAsync(() => copy.Report is { HasGivenUp: false }, Test);
+        Assert.Equal("1", await database.AskAsync("insert into t select * from t returning i"));
+        Assert.False(database.Server.Running!.IsOwn(database.Files));
+    }
+
+    [Fact]
+    public async Task Withdrawal_CheckpointBeforeTheRestartHangs_ServerGoesOnServing()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await database.UntilAsync("select count(*) from pg_stat_activity where backend_type = 'checkpointer'", "1");
+        var server = database.Server.Running!.Id;
+        _ = Posix.Kill(Postmaster.Named(database.Files, "checkpointer").Single(), DatabaseServer.Halt);
+        var site = SiteOf(database) with { MayGiveUp = () => true, IdlePatience = TimeSpan.FromSeconds(2) };
+
+        await using var copy = Run(site, Begun(site));
+
+        await Wait.UntilAsync(() => copy.Report is { HasGivenUp: true }, Test);
+        copy.Follow(null, isMaintained: false);
+        await Wait.UntilAsync(() => copy.Report is { HasGivenUp: false }, Test);
+        Assert.Equal((server, "1"), (database.Server.Running!.Id, await database.AskAsync("select 1")));
     }
 
     /// <summary>Otherwise the host would kill it, and the next start would be one after a crash.</summary>
