@@ -29,6 +29,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
     public bool IsHasty { get; private set; }
 
+    /// <summary>See <see cref="CopyReport.SiteSlots"/>.</summary>
+    public string SiteSlots { get; private set; } = "";
+
     /// <summary>Follows changes of the nodes, and of the administrator's <c>pg_hba.conf</c>.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     /// <exception cref="IOException">The disk refuses.</exception>
@@ -51,6 +54,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         if (order is Serve serve)
         {
             await LetNodesInAsync(session, cancellationToken);
+            SiteSlots = await CopySlots.OfSiteAsync(session, cancellationToken);
             await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
         }

@@ -147,6 +147,7 @@ internal sealed class CopyDriver : IAsyncDisposable
             Stalled = isPrimary ? _watch.Stalled : [],
             Late = isPrimary ? _watch.Late : [],
             IsHasty = isPrimary && _care.IsHasty,
+            SiteSlots = isPrimary ? _care.SiteSlots : "",
             HasGivenUp = HasGivenUp,
             Archive = _care.Archive.Mark,
             IsArchiveBehind = isPrimary && _care.Archive.IsBehind,

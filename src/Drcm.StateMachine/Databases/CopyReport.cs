@@ -66,6 +66,9 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>A primary: so much WAL waits for the archive that standbys may no longer have all of it.</summary>
     public bool IsArchiveBehind { get; init; }
 
+    /// <summary>A primary: the site's own replication slots, as a list for people; empty: it has none.</summary>
+    public string SiteSlots { get; init; } = "";
+
     /// <summary>End of the WAL that queries see; 0: PostgreSQL does not show it.</summary>
     public long Replayed { get; init; }
 
@@ -89,6 +92,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
             == (other.IsSilent, other.IsUnable, other.Receipt, other.IsInForce, other.InForceSince)
         && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
         && (IsHasty, HasGivenUp, Archive, IsArchiveBehind) == (other.IsHasty, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
+        && SiteSlots == other.SiteSlots
         && IsLate == other.IsLate && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 

@@ -6,7 +6,8 @@ namespace Drcm.StateMachine.Decisions;
 /// <summary>What an operator has to know before a command moves the primary of a database. A gap in the WAL archive cannot be repaired, so the
 /// operator has to accept it.</summary>
 /// <param name="Behind">The database whose archive may get a gap; null: there is none.</param>
-/// <param name="Unlike">A clause for each database that clients would find changed on the target.</param>
+/// <param name="Unlike">A clause for each database that clients would find changed on the target, and for each
+/// whose replication slots stay behind.</param>
 internal sealed record MoveRisks(DatabaseState? Behind, ImmutableArray<string> Unlike)
 {
     /// <param name="target">Null: no node can take the unit yet.</param>
@@ -18,6 +19,11 @@ internal sealed record MoveRisks(DatabaseState? Behind, ImmutableArray<string> U
                let known = target is { } node ? state.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(what) : null
                where known is not null
                select UnfitNode.ProblemOf($"{target}", what, known.Why),
+            .. from database in board.Primaries.ToMove(unit, target)
+               let slots = board.Primaries.ReportOf(database.Last.Node, database.Name)?.SiteSlots
+               where !string.IsNullOrEmpty(slots)
+               select $"replication slots of {database.FullName} stay on {database.Last.Node}: {slots}. "
+                   + "Create them on the next primary for their consumers, and drop the old ones, which keep WAL",
         ]);
 
     /// <summary>For each unit that leaves the node when it stands by.</summary>

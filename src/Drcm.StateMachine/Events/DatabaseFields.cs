@@ -55,6 +55,7 @@ internal static class DatabaseFields
         IsArchiveBehind = f.HasMore(r?.IsArchiveBehind == true) && f.Flag(r?.IsArchiveBehind),
         IsLate = f.HasMore(r?.IsLate == true) && f.Flag(r?.IsLate),
         Late = f.HasMore(r?.Late.IsEmpty == false) ? Copies(ref f, r?.Late) : [],
+        SiteSlots = f.HasMore(r?.SiteSlots.Length > 0) ? f.Text(r?.SiteSlots) : "",
     };
 
     private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) => new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))

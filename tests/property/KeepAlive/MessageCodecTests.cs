@@ -292,6 +292,7 @@ public sealed class MessageCodecTests
         Replayed = AnyNumber(random),
         DelayMs = random.Chance(0.5) ? AnyNumber(random) : null,
         Copied = random.Chance(0.5) ? random.Below(101) : null,
+        SiteSlots = AnyText(random, 9),
     };
 
     private static ImmutableArray<Expiry> AnyExpiries(SplitMix64 random) =>

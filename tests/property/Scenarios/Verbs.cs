@@ -83,6 +83,8 @@ internal static class Verbs
         ["confirmed-late"] = (run, words) => Copies(run, words[..3], copy => copy.Say(r => r with { Late = [.. words.Skip(4)] })),
         ["gap"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { Archive = new(r.Used, 1, default) { GapBefore = 2 } })),
         ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHasty = true })),
+        ["site-slots"] = (run, words) =>
+            Copies(run, words[..3], copy => copy.Say(r => r with { SiteSlots = string.Join(' ', words.Skip(3)) })),
         ["backlog"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsArchiveBehind = true })),
         ["archived"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsArchiveBehind = false })),
         ["unproved"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsInForce = false })),
