@@ -42,6 +42,8 @@ internal static class OperatorCommands
         ControlProtocol.DiskAcceptLoss => OfNode(request, node => new AcceptLoss(request.Name ?? "", node)),
         ControlProtocol.PostgresBegin => ReadBegin(request),
         ControlProtocol.PostgresDeleted => OfNode(request, node => new ReportDeletion(request.Name ?? "", node, request.Words?.FirstOrDefault() ?? "")),
+        ControlProtocol.PostgresSetAside => OfNode(
+            request, node => new ReportStrayCopy(request.Name ?? "", node, request.Words?.FirstOrDefault() ?? "")),
         ControlProtocol.PostgresAcceptLoss => OfNode(request, node => new AcceptRowLoss(request.Name ?? "", node)),
         ControlProtocol.SyncReport => ReadPush(request.Push),
         ControlProtocol.AlertsSilence => ReadSilence(actor, request),

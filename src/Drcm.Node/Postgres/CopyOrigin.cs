@@ -101,6 +101,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
     {
         if (site.Memory.Memory.IsStray) return;
         site.Memory.MarkStray();
+        site.SetAside(why);
         site.Notice($"{site.Database}: the copy of this node {why}. It counts for nothing, and is replaced; its data will be kept");
     }
 }

@@ -22,6 +22,9 @@ internal sealed record CopySite(
     /// <summary>Receives the path of each folder with former data that was deleted.</summary>
     public Action<string> Deleted { get; init; } = _ => { };
 
+    /// <summary>Receives why the copy has become stray, as what follows "the copy" in a sentence.</summary>
+    public Action<string> SetAside { get; init; } = _ => { };
+
     /// <summary>What the nodes report about their copies.</summary>
     public Func<Task<CopyReport[]>> HeardCopies { get; init; } = () => Task.FromResult<CopyReport[]>([]);
 

@@ -24,12 +24,14 @@ internal sealed class CopySites(
     /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
 
-    /// <summary>These three are as in <see cref="CopySite"/>, with the nickname of the database first.</summary>
+    /// <summary>These four are as in <see cref="CopySite"/>, with the nickname of the database first.</summary>
     public Func<string, bool> MayGiveUp { get; init; } = _ => false;
 
     public Func<string, Task<CopyReport[]>> HeardCopies { get; init; } = _ => Task.FromResult<CopyReport[]>([]);
 
     public Action<string, string> Deleted { get; init; } = (_, _) => { };
+
+    public Action<string, string> SetAside { get; init; } = (_, _) => { };
 
     /// <summary>Finds the PostgreSQL of the row on this node. Changes nothing there, but creates one if it is missing and the first copy
     /// will replace it.</summary>
@@ -54,6 +56,7 @@ internal sealed class CopySites(
             MayGiveUp = () => MayGiveUp(name),
             HeardCopies = () => HeardCopies(name),
             Deleted = folder => Deleted(name, folder),
+            SetAside = why => SetAside(name, why),
             Nodes = () => NodesOf(row.Id),
             HasSlots = () => configured().Resources.OfType<PostgresDefinition>().Any(r => r.Id == row.Id && r.SyncCopies > 1),
         };

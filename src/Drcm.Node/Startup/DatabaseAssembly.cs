@@ -25,11 +25,16 @@ internal static class DatabaseAssembly
         MayGiveUp = name => loop.State is { Level: >= FeatureLevel.Fourth } state
             && (!state.Databases.TryGetValue(name, out var database) || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
         HeardCopies = name => HeardCopiesAsync(loop, name),
-        // Without a leader, only the node's log has it.
-        Deleted = (name, folder) => _ = commands.RunAsync(
-            $"node:{identity.Id}", new ControlRequest(ControlProtocol.Version, ControlProtocol.PostgresDeleted, Name: name, Node: identity.Id.Value, Words: [folder]),
-            CancellationToken.None),
+        Deleted = (name, folder) => Tell(commands, identity.Id, ControlProtocol.PostgresDeleted, name, folder),
+        SetAside = (name, why) => Tell(commands, identity.Id, ControlProtocol.PostgresSetAside, name, why),
     };
+
+    /// <summary>Asks for an event. Without a leader, only the node's log has it.</summary>
+    private static void Tell(CommandForwarder commands, NodeId self, string command, string database, string text) =>
+        _ = commands.RunAsync(
+            $"node:{self}",
+            new ControlRequest(ControlProtocol.Version, command, Name: database, Node: self.Value, Words: [text]),
+            CancellationToken.None);
 
     private static async Task<CopyReport[]> HeardCopiesAsync(NodeLoop loop, string name)
     {

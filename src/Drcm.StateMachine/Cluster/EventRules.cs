@@ -86,7 +86,7 @@ internal static class EventRules
         DatabaseWithdrawn e => DatabaseRecords.Apply(state, e),
         DatabaseStopped e => DatabaseRecords.Apply(state, e),
         DatabaseStarted e => DatabaseRecords.Apply(state, context, e),
-        DatabaseDataDeleted => state,
+        DatabaseDataDeleted or DatabaseCopySetAside => state,
         DiskGuarded e => DiskRecords.Apply(state, e),
         DiskOutdated e => DiskRecords.Apply(state, context, e),
         DiskCurrent e => DiskRecords.Apply(state, e),

@@ -128,6 +128,9 @@ public static class ControlProtocol
     /// <summary>Between nodes only: a node reports to the leader that it has deleted former data of a database.</summary>
     public const string PostgresDeleted = "postgres_deleted";
 
+    /// <summary>Between nodes only: a node reports to the leader why its copy of a database counts for nothing.</summary>
+    public const string PostgresSetAside = "postgres_set_aside";
+
     /// <summary>Between nodes only: the owner of a disk reports to the leader what DRBD does.</summary>
     public const string DiskReport = "disk_report";
 

@@ -129,6 +129,10 @@ public sealed record ReportDisk(DiskNews News, string Disk, NodeId Node, SlotId 
 /// <summary>A node reports that it has deleted former data of a replicated database.</summary>
 public sealed record ReportDeletion(string Database, NodeId Node, string Folder) : Command;
 
+/// <summary>A node reports that its copy of a replicated database has a history of its own.</summary>
+/// <param name="Why">What follows "the copy" in a sentence.</param>
+public sealed record ReportStrayCopy(string Database, NodeId Node, string Why) : Command;
+
 /// <summary>An operator gives up rows of a replicated database that only lost copies have.</summary>
 /// <param name="Node">The node that continues with its copy.</param>
 public sealed record AcceptRowLoss(string Database, NodeId Node) : Command

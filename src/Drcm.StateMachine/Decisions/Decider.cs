@@ -68,6 +68,7 @@ public static class Decider
             case AdvanceKeyRotation c: KeyRotationCommand.Run(plan, c); break;
             case ConfirmFenced or ConfirmCutOff or ReportFencing: FenceReports.Run(plan, command); break;
             case AcceptRowLoss c: ReplicatedDatabases.Run(plan, c); break;
+            case ReportStrayCopy c: ReplicatedDatabases.Run(plan, c); break;
             case ReportDeletion c: ReplicatedDatabases.Run(plan, c); break;
             case AcceptLoss c: ReplicatedDisks.Run(plan, c); break;
             case ReportDisk c: ReplicatedDisks.Run(plan, c); break;

@@ -45,6 +45,18 @@ internal static class ReplicatedDatabases
         $"{Words.List(others)} will copy the data of {chosen}; the former data stay there for 7 days, "
         + $"beside the data directory in {postgres.Cluster.TrimEnd('/').Split('/')[^1]}.replaced-DATE";
 
+    public static void Run(Plan plan, ReportStrayCopy command)
+    {
+        if (plan.State.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        else
+        {
+            plan.EmitTold(
+                new DatabaseCopySetAside(command.Database, command.Node),
+                $"the copy of postgres:{command.Database} on {command.Node} {Words.Clip(command.Why)}: "
+                    + "it counts for nothing, and is replaced; its data will be kept");
+        }
+    }
+
     public static void Run(Plan plan, ReportDeletion command)
     {
         if (plan.State.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);

@@ -47,6 +47,9 @@ public sealed record DatabaseWithdrawn(string Database, LogIndex After) : Cluste
 /// <summary>The node has deleted a folder with former data of the database.</summary>
 public sealed record DatabaseDataDeleted(string Database, NodeId Node, string Folder) : ClusterEvent(EventTable.DatabaseDataDeleted);
 
+/// <summary>The copy of a node has a history of its own, and counts for nothing (rule 9). Changes no state.</summary>
+public sealed record DatabaseCopySetAside(string Database, NodeId Node) : ClusterEvent(EventTable.DatabaseCopySetAside);
+
 /// <summary>The DRBD of the slot's owner acknowledges no write without its peer before the log has <see cref="DiskOutdated"/> (docs/drbd.md).</summary>
 /// <param name="Disk">Name of the DRBD resource.</param>
 public sealed record DiskGuarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskGuarded);

@@ -296,6 +296,10 @@ internal static class EventTable
         "database.data_deleted", (ref f, e) => new(f.Name(e?.Database), f.Node(e?.Node), f.Text(e?.Folder)),
         (e, _) => EventAbout.Of(e.Database, e.Node) with { Detail = e.Folder }, FeatureLevel.Fourth);
 
+    public static readonly EventType DatabaseCopySetAside = Add<DatabaseCopySetAside>(
+        "database.copy_set_aside", (ref f, e) => new(f.Name(e?.Database), f.Node(e?.Node)),
+        (e, _) => EventAbout.Of(e.Database, e.Node), FeatureLevel.Fourth);
+
     public static readonly EventType DatabaseStopped = Add<DatabaseStopped>(
         "database.stopped", (ref f, e) => new(f.Name(e?.Database)), (e, _) => EventAbout.Of(e.Database), FeatureLevel.Fourth);
 

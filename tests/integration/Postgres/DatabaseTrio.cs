@@ -153,6 +153,9 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
         public string Problem => _driver?.Problem ?? "";
 
+        /// <summary>Why the copy has become stray, each time.</summary>
+        public ConcurrentQueue<string> SetAside { get; } = [];
+
         public string SettingsProblem => _driver?.SettingsProblem ?? "";
 
         public string ArchiveProblem => _driver?.ArchiveProblem ?? "";
@@ -161,7 +164,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         {
             _driver = new CopyDriver(new CopySite("shop", database.Files, Memory, n => trio[n].Database.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage)
             {
-                Self = name, HasSlots = () => trio.HasSlots, HungAfter = () => trio.HungAfter,
+                Self = name, HasSlots = () => trio.HasSlots, HungAfter = () => trio.HungAfter, SetAside = SetAside.Enqueue,
                 HeardCopies = () => Task.FromResult<CopyReport[]>([.. Names.Select(n => trio._nodes.GetValueOrDefault(n)?.Report).OfType<CopyReport>()]),
             });
             _power = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

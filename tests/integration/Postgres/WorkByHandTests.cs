@@ -38,6 +38,7 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, IsStray: false });
         await trio[C].Database.UntilAsync(Rows, "1");
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
+        Assert.StartsWith("has run as a primary", Assert.Single(trio[C].SetAside), StringComparison.Ordinal);
     }
 
     /// <summary>Such a server stays on the timeline of the primary.</summary>

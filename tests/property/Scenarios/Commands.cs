@@ -39,6 +39,8 @@ internal static class Commands
         ["accept-loss", var database, var node] => new AcceptRowLoss(database, new(node)),
         ["accept-loss", var database, var node, "heard", var by] => new AcceptRowLoss(database, new(node)) { HeardBy = [new(by)] },
         ["accept-disk-loss", var disk, var node] => new AcceptLoss(disk, new(node)),
+        ["stray", var database, "on", var node, .. var why] =>
+            new ReportStrayCopy(database, new(node), string.Join(' ', why)),
         ["deleted", var database, "on", var node, var folder] => new ReportDeletion(database, new(node), folder),
         ["begin", var database, "on", var node] => new BeginDatabase(database, new(node), $"{node}.1", 1),
         ["rotate", var key, .. var live] => new AdvanceKeyRotation(KeyStep.AcceptBoth, key, [.. live.Select(n => new NodeId(n))], [.. live.Select(n => new NodeId(n))]),

@@ -60,6 +60,7 @@ internal static class EventText
         DatabasePromoted e => $" {e.Database} {e.Copy} on {e.Node} list={e.List}",
         DatabaseListChanged e => $" {e.Database} list={e.List}",
         DatabaseWithdrawn e => $" {e.Database}",
+        DatabaseCopySetAside e => $" {e.Database} on {e.Node}",
         DatabaseDataDeleted e => $" {e.Database} {e.Folder} on {e.Node}",
         DatabaseStopped e => $" {e.Database}",
         DatabaseStarted e => $" {e.Database}",
