@@ -28,8 +28,7 @@ internal sealed record DrillPlan(
         var standby = options.OfNode(ControlProtocol.NodeStandby);
         var ending = await foretell(options.Ending(standby));
         if (!ending.Refused.IsEmpty)
-            return new DrillPlan(
-                status, null, [.. ending.Refused.Select(r => $"A drill needs a standby that ends: {r}.")], []);
+            return new DrillPlan(status, null, [.. ending.Refused.Select(Obstacle)], []);
         var forecast = await foretell(standby);
         var findings = health.Level == HealthLevel.Good ? [] : health.Sentences;
         return new DrillPlan(
@@ -39,6 +38,10 @@ internal sealed record DrillPlan(
 
     /// <summary>Why the drill is refused; empty: it is not.</summary>
     public ImmutableArray<string> Refusals(bool isForced) => isForced ? Obstacles : [.. Obstacles, .. Warnings];
+
+    private static string Obstacle(string refusal) => GapRefusal.Is(refusal)
+        ? $"The standby is refused: {GapRefusal.BeforeDrill(refusal)}"
+        : $"A drill needs a standby that ends: {refusal}.";
 
     private static ImmutableArray<ForecastOwnerLine> Stopped(ForecastAnswer forecast)
     {

@@ -91,7 +91,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
         else
         {
             var why = string.Join("; ", answer.Lines);
-            if (!_refusals.ContainsKey(moving.Slot)) say($"Waiting: {why}");
+            if (!_refusals.ContainsKey(moving.Slot)) say($"Waiting: {GapRefusal.OnWayBack(why)}");
             _refusals[moving.Slot] = why;
         }
     }
@@ -179,5 +179,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
 
     private string WhyNotBack(DrillView view, ForecastOwnerLine moving) =>
         new Goal(moving.Slot, moving.Before, 0).WhyMissed(view.Now(moving))
-        + (_refusals.TryGetValue(moving.Slot, out var why) ? $". Its move was refused: {why}." : ".");
+        + (_refusals.TryGetValue(moving.Slot, out var why)
+            ? $". Its move was refused: {GapRefusal.AfterDrill(why)}."
+            : ".");
 }

@@ -7,6 +7,10 @@ public static class DatabaseRemarks
 
     public const string ArchiveBehind = "over half of wal_keep_size waits for the archive, so a takeover may leave a gap in it; see PostgreSQL's log";
 
+    /// <summary>Ends the refusal of a move that may leave a gap. A drill has another remedy.</summary>
+    public const string AcceptGap = "and repeat the command. "
+        + "Or add --accept-gap to drcm resource move or drcm node standby, and take a new backup afterwards";
+
     private const string OfArchive = "archive";
     private const string OfSettings = "settings";
     private const string OfPromotion = "promotion";

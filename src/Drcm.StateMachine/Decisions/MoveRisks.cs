@@ -43,8 +43,8 @@ internal sealed record MoveRisks(DatabaseState? Behind, ImmutableArray<string> U
     /// <summary>Null: the command may go ahead.</summary>
     public Refusal? Refused(bool acceptsGap) => Behind is null || acceptsGap ? null : new(
         RefusalCode.NotYet,
-        $"{Gap(Behind)}. Make the archive work (PostgreSQL's log on {Behind.Last.Node} has its errors), and repeat the command. "
-        + "Or add --accept-gap to drcm resource move or drcm node standby, and take a new backup afterwards");
+        $"{Gap(Behind)}. Make the archive work (PostgreSQL's log on {Behind.Last.Node} has its errors), "
+        + DatabaseRemarks.AcceptGap);
 
     /// <summary>Adds the warnings to the answer of a command that is carried out.</summary>
     public void Warn(Plan plan)

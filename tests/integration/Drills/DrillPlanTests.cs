@@ -2,6 +2,7 @@ using Drcm.Cli.Drills;
 using Drcm.Integration.Tests.Cli;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Databases;
 using Drcm.StateMachine.Events;
 using Xunit;
 
@@ -62,6 +63,18 @@ public sealed class DrillPlanTests
         var plan = await PlanAsync(status, forecast);
 
         Assert.StartsWith(why, Assert.Single(plan.Refusals(isForced: true)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Plan_MoveMayLeaveAGapInTheArchive_IsRefusedWithTheRemedyOfADrill()
+    {
+        const string why = "a move may leave a gap. Make the archive work, ";
+
+        var plan = await PlanAsync(Healthy, Moves with { Refused = [why + DatabaseRemarks.AcceptGap] });
+
+        Assert.Equal(
+            $"The standby is refused: {why}and repeat the drill. A drill accepts no gap, also with --force.",
+            Assert.Single(plan.Refusals(isForced: true)));
     }
 
     private static Task<DrillPlan> PlanAsync(ClusterStatus status, ForecastAnswer forecast)
