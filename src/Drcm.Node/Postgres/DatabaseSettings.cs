@@ -22,11 +22,12 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     public void Write(string primary, SyncList list, string slot = "") => Write(TextOf(list, NamesFor(list), primary, slot));
 
     /// <summary>Stores the settings of a standby of that primary, and its password.</summary>
+    /// <param name="emptied">A setting of the site that has no effect until the next write; null: none.</param>
     /// <exception cref="IOException">Not stored.</exception>
-    public void Follow(PrimaryAddress primary, string copy, string slot = "")
+    public void Follow(PrimaryAddress primary, string copy, string slot = "", string? emptied = null)
     {
         if (files.Owner.TextOf(files.OwnPassword) != primary.PasswordLine) files.Owner.StoreSecret(files.OwnPassword, primary.PasswordLine);
-        Write(primary.ConnInfo(copy, files.OwnPassword), SyncList.Closed, slot);
+        Write(TextOf(SyncList.Closed, NamesFor(SyncList.Closed), primary.ConnInfo(copy, files.OwnPassword), slot) + (emptied is null ? "" : $"{emptied} = ''\n"));
     }
 
     /// <summary>Stores a list that counts like <paramref name="list"/>, but shows priorities above 1. So a change of

@@ -85,6 +85,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             {
                 own.Rewound.Remove();
                 state.Progress = state.Progress with { Followed = primary, IsReturning = false };
+                await stream.KeepFromArchiveAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
                 if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken)) break;
             }
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");

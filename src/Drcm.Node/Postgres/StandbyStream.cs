@@ -28,6 +28,12 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     /// <summary>The sender to a host that has lost power stays for a minute, without replies.</summary>
     private const string Receives = "select 1 from pg_stat_replication where application_name = $1 and flush_lsn is not null and reply_time > now() - interval '30 s'";
 
+    /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a standby archives on purpose.</summary>
+    private const string Archiver = """
+        select name from pg_settings where name in ('archive_command', 'archive_library') and setting <> ''
+          and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
+        """;
+
     private string Slot => CopySlots.Of(site.Memory.Memory.Name);
 
     /// <summary>Starts the server as a standby of that primary. A rewound copy accepts no session before it has received WAL, so
@@ -99,6 +105,15 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
             }
             await Task.Delay(LookInterval, cancellationToken);
         }
+    }
+
+    /// <summary>A standby that somebody promotes would put its timeline into the archive, and restores follow the newest one.</summary>
+    /// <exception cref="DatabaseException">The local server does not answer.</exception>
+    public async Task KeepFromArchiveAsync(PrimaryAddress primary, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (await session.OneAsync(Archiver, cancellationToken) is not { } setting) return;
+        settings.Follow(primary, site.Memory.Memory.Name, Slot, setting);
+        await DatabaseSettings.ReloadAsync(session, cancellationToken);
     }
 
     private void Write(PrimaryAddress primary)

@@ -145,6 +145,19 @@ public sealed class WalArchiveTests : IDisposable
     }
 
     [Fact]
+    public async Task Follow_StandbyIsPromotedByHand_ItArchivesNothing()
+    {
+        await using var trio = await StartAsync();
+        await trio[C].Database.UntilAsync("show archive_command", "");
+        await trio[C].StopAsync();
+
+        await trio[C].Database.AskAsync("select pg_promote()");
+
+        await Wait.UntilAsync(() => trio[C].Database.Files.Owner.TextOf(trio[C].Database.Files.Log).Contains("archive_mode enabled, yet", StringComparison.Ordinal), Test);
+        Assert.False(File.Exists(_archive["00000003.history"]));
+    }
+
+    [Fact]
     public async Task Report_MoreWaitsThanStandbysKeep_SaysSoUntilItIsArchived()
     {
         await using var trio = await StartAsync("wal_keep_size = 0");
