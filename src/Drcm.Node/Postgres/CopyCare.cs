@@ -29,6 +29,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
     public bool IsHasty { get; private set; }
 
+    /// <summary>See <see cref="CopyReport.IgnoresSettings"/>.</summary>
+    public bool IgnoresSettings { get; private set; }
+
     /// <summary>See <see cref="CopyReport.SiteSlots"/>.</summary>
     public string SiteSlots { get; private set; } = "";
 
@@ -74,6 +77,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
         ];
         IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
+        IgnoresSettings = faults.Any(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal));
         return faults;
     }
 

@@ -146,6 +146,7 @@ internal sealed class CopyDriver : IAsyncDisposable
             Flushed = answer?.Flushed ?? [],
             Stalled = isPrimary ? _watch.Stalled : [],
             Late = isPrimary ? _watch.Late : [],
+            IgnoresSettings = _care.IgnoresSettings,
             IsHasty = isPrimary && _care.IsHasty,
             SiteSlots = isPrimary ? _care.SiteSlots : "",
             HasGivenUp = HasGivenUp,

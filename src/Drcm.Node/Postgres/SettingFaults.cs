@@ -8,9 +8,11 @@ internal static class SettingFaults
     /// <summary>Is in each sentence about commits that do not wait for a standby.</summary>
     public const string LosesRows = "a takeover loses rows";
 
-    /// <summary>One fault in any file, and a reload applies nothing.</summary>
-    private const string Broken = """
-        select 'correct ' || sourcefile || ':' || sourceline || ' (' || error || '): until then, PostgreSQL ignores all changes'
+    /// <summary>Ends the sentence about a fault with which a reload applies nothing.</summary>
+    public const string IgnoresAll = "PostgreSQL ignores all changes";
+
+    private const string Broken = $"""
+        select 'correct ' || sourcefile || ':' || sourceline || ' (' || error || '): until then, {IgnoresAll}'
         from pg_file_settings where error is not null and not exists (select from pg_file_settings where applied)
         union all
         select 'correct ' || coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) || ':' || line_number

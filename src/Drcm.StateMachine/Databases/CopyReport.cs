@@ -57,6 +57,9 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>A primary: a setting lets commits of some clients end before a standby has them.</summary>
     public bool IsHasty { get; init; }
 
+    /// <summary>A file of the settings has an error, so the server reads none of them. A standby could not fall silent.</summary>
+    public bool IgnoresSettings { get; init; }
+
     /// <summary>The copy with which the database began does not become a primary, and the node has stopped trying.</summary>
     public bool HasGivenUp { get; init; }
 
@@ -92,7 +95,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
             == (other.IsSilent, other.IsUnable, other.Receipt, other.IsInForce, other.InForceSince)
         && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
         && (IsHasty, HasGivenUp, Archive, IsArchiveBehind) == (other.IsHasty, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
-        && SiteSlots == other.SiteSlots
+        && (SiteSlots, IgnoresSettings) == (other.SiteSlots, other.IgnoresSettings)
         && IsLate == other.IsLate && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 

@@ -56,6 +56,7 @@ internal static class DatabaseFields
         IsLate = f.HasMore(r?.IsLate == true) && f.Flag(r?.IsLate),
         Late = f.HasMore(r?.Late.IsEmpty == false) ? Copies(ref f, r?.Late) : [],
         SiteSlots = f.HasMore(r?.SiteSlots.Length > 0) ? f.Text(r?.SiteSlots) : "",
+        IgnoresSettings = f.HasMore(r?.IgnoresSettings == true) && f.Flag(r?.IgnoresSettings),
     };
 
     private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) => new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))

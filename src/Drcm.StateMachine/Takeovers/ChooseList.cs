@@ -9,8 +9,10 @@ internal static class ChooseList
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
         if (view.Serving(database) is not { } primary) return null;
-        var list = view.ListOf(
-            view.Copies.Where(c => IsReady(database, view, primary, c)).Select(c => c.Report.Copy).Union(Awaited(database, view)).Except(primary.Stalled));
+        string[] all = [.. view.Copies.Where(c => IsReady(database, view, primary, c)).Select(c => c.Report.Copy).Union(Awaited(database, view)).Except(primary.Stalled)];
+        // A takeover would wait for a standby that cannot fall silent. It still protects the rows if no other one does.
+        string[] able = [.. all.Except(view.Copies.Where(c => c.Report.IgnoresSettings).Select(c => c.Report.Copy))];
+        var list = view.ListOf(able.Length >= view.Needed ? able : all);
         if (list == database.List || (view.IsAlways && list.Needed < view.Needed)) return null;
         return new ReasonedEvent(
             new DatabaseListChanged(database.Name, database.ListAt, list), $"commits of {database.FullName} on {database.Last.Node} wait for {list}");

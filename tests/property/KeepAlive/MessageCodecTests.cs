@@ -293,6 +293,7 @@ public sealed class MessageCodecTests
         DelayMs = random.Chance(0.5) ? AnyNumber(random) : null,
         Copied = random.Chance(0.5) ? random.Below(101) : null,
         SiteSlots = AnyText(random, 9),
+        IgnoresSettings = random.Chance(0.5),
     };
 
     private static ImmutableArray<Expiry> AnyExpiries(SplitMix64 random) =>
