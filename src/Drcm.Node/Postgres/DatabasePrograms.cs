@@ -17,7 +17,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     /// <param name="heard">Receives the output while the program runs.</param>
     /// <param name="environment">Secrets, because every user of the host can see the arguments.</param>
     /// <param name="ofOwner">Variables that the owner of the data has chosen, as <c>NAME=VALUE</c>. They override all others.</param>
-    /// <exception cref="DatabaseException">The program failed. The message has its last line.</exception>
+    /// <exception cref="DatabaseException">The program failed. The message has its first error, or its last line.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The program has been ended.</exception>
     /// <returns>Its output.</returns>
     public async Task<string> RunAsync(
@@ -33,7 +33,10 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
         var call = Call([.. As(files.Owner), .. shell, Path.Combine(files.Programs, program), .. arguments], patience);
         var result = await Runner.RunAsync(call with { OnOutput = heard, Environment = environment }, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        return result.Succeeded ? result.Output : throw new DatabaseException($"{program}: {result.Summary}");
+        if (result.Succeeded) return result.Output;
+        // After an error, pg_basebackup says how it has tidied up.
+        throw new DatabaseException(
+            result.Output.Split('\n', '\r').FirstOrDefault(l => l.StartsWith($"{program}: error: ", StringComparison.Ordinal)) ?? $"{program}: {result.Summary}");
     }
 
     /// <summary>Runs a program as the account of the daemon.</summary>

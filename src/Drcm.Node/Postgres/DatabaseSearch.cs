@@ -48,7 +48,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         {
             throw new DatabaseException(version.Length > 0
                 ? $"{data} belongs to PostgreSQL {version}; drcm needs {OldestVersion} or newer"
-                : $"{data} has no PostgreSQL database; create one, or correct the row in cm.cfg");
+                : $"{data} has no PostgreSQL database; mount its disk, create one, or correct the row in cm.cfg");
         }
         if (major < OldestVersion)
             throw new DatabaseException($"{data} belongs to PostgreSQL {major}; drcm needs {OldestVersion} or newer");

@@ -44,6 +44,8 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
                 ["pg_createcluster", "--start-conf=manual", .. Cluster.Split('/')], Patience, cancellationToken);
             return;
         }
+        if (new FileInfo(Data).LinkTarget is { } target && !Directory.Exists(Data))
+            throw new DatabaseException($"{Data} is a link to {target}, which does not exist; mount its disk, or create that directory");
         // Everybody may enter what is above.
         Directory.CreateDirectory(Path.GetDirectoryName(Data)!);
         Directory.CreateDirectory(Data, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

@@ -60,7 +60,7 @@ internal static class SettingFaults
 
     /// <summary>Each change of them reaches the standbys, but a base backup does not.</summary>
     private const string Tablespaces = """
-        select 'move the tables in ' || string_agg(pg_tablespace_location(oid), ', ') || ' to pg_default, and drop their tablespaces: drcm cannot copy them to another node'
+        select 'move the tables in ' || string_agg(pg_tablespace_location(oid), ', ') || ' to pg_default, and drop their tablespaces: drcm cannot copy them, and a standby without the directory stops'
         from pg_tablespace where oid >= 16384 and not pg_is_in_recovery() having count(*) > 0
         """;
 

@@ -67,6 +67,6 @@ internal sealed class StandbyLikeness(CopySite site)
     private static async Task<HashSet<string>> SettingsAsync(DatabaseSession session, CancellationToken cancellationToken) =>
     [
         .. (await session.OneAsync(Altered, cancellationToken) ?? "").Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .Where(line => !line.StartsWith('#') && !OverridingSettings.Names.Contains(OverridingSettings.NameOf(line))),
+            .Where(line => !line.StartsWith('#') && !line.StartsWith("recovery_target", StringComparison.Ordinal) && !OverridingSettings.Names.Contains(OverridingSettings.NameOf(line))),
     ];
 }

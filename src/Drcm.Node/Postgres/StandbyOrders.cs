@@ -32,9 +32,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             // Its first start was interrupted. The WAL that it needs may be in the history of no later promotion.
             await (own.Rewound.IsFor(order.Entry) ? own.StopAtOnceAsync() : way.ReplaceAsync(primary, IsGivenUp(order), cancellationToken));
         }
-        else if (!way.IsNew)
+        else if (!way.IsNew && await ReachSilenceOrReplaceAsync(order, cancellationToken) is { } end)
         {
-            var end = await own.ReachSilenceAsync(order, cancellationToken);
             await CompareAsync(order, end, cancellationToken);
             if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
             {
@@ -53,6 +52,24 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         _former.Forget();
         state.Trouble = "";
         await removal.RunAsync(way.Complete, cancellationToken);
+    }
+
+    /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator asks for it, by removing the file
+    /// of the copy from the spool.</summary>
+    /// <returns>The end of the WAL; null: the server did not start, and its data are replaced.</returns>
+    private async Task<WalEnd?> ReachSilenceOrReplaceAsync(Follow order, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await own.ReachSilenceAsync(order, cancellationToken);
+        }
+        catch (Exception e) when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
+        {
+            if (File.Exists(site.Memory.Path)) throw new DatabaseException($"{e.Message}; if the data are damaged, remove {site.Memory.Path} for a new copy", e);
+        }
+        state.Progress = state.Progress with { IsReturning = true };
+        await Return().ReplaceAsync(site.Addresses(order.Primary), isKept: true, cancellationToken);
+        return null;
     }
 
     /// <summary>The server stays silent until the primary has answered.</summary>

@@ -41,6 +41,21 @@ public sealed class WorkByHandTests
         Assert.StartsWith("has run as a primary", Assert.Single(trio[C].SetAside), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Follow_StandbyHasLostItsWal_AdviceLeadsToANewCopy()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio.CutAsync(C);
+        foreach (var segment in Directory.GetFiles(trio[C].Database.Files.Wal, new string('?', 24))) File.Delete(segment);
+
+        trio.Boot(C);
+        await trio.UntilAsync(C, _ => trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal));
+        File.Delete(trio[C].Memory.Path);
+
+        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming);
+        Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
+    }
+
     /// <summary>Such a server stays on the timeline of the primary.</summary>
     [Fact]
     public async Task Follow_StandbyWasStartedAsAPrimary_IsReplacedAndKept()
