@@ -37,6 +37,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     private volatile bool _isAnotherHistory;
     private volatile TaskCompletionSource _looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CopyDriver? _driver;
+
+    /// <summary>The driver has the files as they were before the database began.</summary>
+    private bool _isFoundEarly;
     private long _changedAt = Stopwatch.GetTimestamp();
     private int _server;
 
@@ -184,8 +187,8 @@ internal sealed class OwnCopy : IAsyncDisposable
     private async Task<CopyDriver> DriverAsync()
     {
         var isMaintained = _isMaintained;
-        // The administrator may have moved the data, or the log has withdrawn the database.
-        if (_driver is { } idle && !isMaintained && ((idle.IsMaintained && MayHaveMoved(idle)) || (_database is null && idle.IsBeginning)))
+        // The administrator may have moved the data, or changed the port before the beginning. Or the log has withdrawn the database.
+        if (_driver is { } idle && !isMaintained && ((idle.IsMaintained && MayHaveMoved(idle)) || (_database is null ? idle.IsBeginning : _isFoundEarly)))
         {
             _driver = null;
             await idle.DisposeAsync();
@@ -196,7 +199,8 @@ internal sealed class OwnCopy : IAsyncDisposable
             return driver;
         }
         var site = await _siteOf(Row, _end.Token);
-        if (_database is null)
+        _isFoundEarly = _database is null;
+        if (_isFoundEarly)
         {
             if (!isMaintained) await new FormerServer(site).PutBackAsync(_end.Token);
             // What the node remembers is about a former database of that name.
@@ -229,7 +233,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     {
         if (_isAnotherHistory) driver.Forget();
         _isAnotherHistory = false;
-        if (_database is not { } database) return;
+        if (_database is not { } database || (_isFoundEarly && !_isMaintained)) return;
         driver.Take(CopyOrders.Of(_isStopping ? null : StopsFirst ? database with { IsStopped = true } : database, _self, report));
     }
 

@@ -143,6 +143,24 @@ public sealed class OwnCopyTests
         await Wait.UntilAsync(() => Volatile.Read(ref searches) == 2, Test);
     }
 
+    /// <summary><c>init</c> may have asked for another port.</summary>
+    [Fact]
+    public async Task Follow_DatabaseBegins_ReadsTheSettingsAgainBeforeItsFirstOrder()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var site = SiteOf(database);
+        var searches = 0;
+        await using var copy = new OwnCopy(
+            Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, null, isMaintained: false,
+            (_, _) => Task.FromResult(Interlocked.Increment(ref searches) == 1 ? site with { Files = site.Files with { Programs = "/missing" } } : site), () => { }, _ => { });
+        await Wait.UntilAsync(() => copy.Report is not null, Test);
+
+        copy.Follow(Begun(site), isMaintained: false);
+
+        await Wait.UntilAsync(() => copy.Report is { IsInForce: true }, Test);
+        Assert.Equal(2, Volatile.Read(ref searches));
+    }
+
     private static CopySite SiteOf(TestDatabase database) =>
         new("shop", database.Files, new CopyFile(database.Beside("copy"), Self), _ => database.Address, TimeSpan.FromSeconds(3), _ => { }) { Self = Self };
 
