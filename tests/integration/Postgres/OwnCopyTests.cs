@@ -51,6 +51,10 @@ public sealed class OwnCopyTests
         await database.AskAsync("create table t as select 1 as i");
         using var frozen = new ManualResetEventSlim();
         var site = SiteOf(database) with { MayGiveUp = () => frozen.IsSet, IdlePatience = TimeSpan.FromSeconds(2) };
+        // The first steps of an init, so that the server can be frozen between its start and its promotion.
+        new FormerServer(site).Note(database.Server.Running!);
+        await database.Server.StopAsync(Test);
+        await database.StartAsync();
         var begun = Begun(site);
         await using var copy = Run(site, begun with { TakeoverAt = new LogIndex(2) });
         await Wait.UntilAsync(() => copy.Report is { IsSilent: true }, Test);
