@@ -123,8 +123,9 @@ internal sealed class CopyDriver : IAsyncDisposable
         // The name comes after the progress: what is said of a former copy must not count for its successor, nor the reverse.
         var progress = _state.Progress;
         var copy = _site.Memory.Memory.Name;
-        var answer = await _watch.LookAsync(_server.Running is { } server && server.IsOwn(_site.Files) ? server : null, progress, cancellationToken);
-        var look = answer?.Look;
+        var server = _server.Running is { } running && running.IsOwn(_site.Files) ? running : null;
+        var answer = await _watch.LookAsync(server, progress, cancellationToken);
+        var look = answer?.Look ?? (server is { IsReady: false } ? progress.Closed : null);
         if (look is not null) _site.Memory.Know(copy, look.Known);
         var memory = _site.Memory.Memory;
         if (look is { IsStreaming: true }) _streamedAt = Stopwatch.GetTimestamp();

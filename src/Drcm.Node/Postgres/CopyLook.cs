@@ -29,6 +29,9 @@ internal sealed record CopyLook(
 
     private const string Senders = "select application_name, flush_lsn, state = 'streaming' from pg_stat_replication where flush_lsn is not null";
 
+    /// <summary>Of a <see cref="ClosedStandby"/>, which shows nothing itself.</summary>
+    public static CopyLook OfClosed(WalEnd end) => new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
+
     /// <param name="followed">The server that a standby has to follow; null: none.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<CopyLook> TakeAsync(

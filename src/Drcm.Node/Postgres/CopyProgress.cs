@@ -9,6 +9,9 @@ internal sealed record CopyProgress(LogIndex Entry)
     /// <summary>End of the WAL since the copy receives none (rule 4); null: it may still receive some.</summary>
     public WalEnd? Silent { get; init; }
 
+    /// <summary>Stands for the answers of a <see cref="ClosedStandby"/>; null: nothing is known of one.</summary>
+    public CopyLook? Closed { get; init; }
+
     public bool IsPromoting { get; init; }
 
     /// <summary>A primary has handed over, and is being stopped.</summary>

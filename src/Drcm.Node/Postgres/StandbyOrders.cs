@@ -17,27 +17,28 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         if (own.Server.Running is null) hold.RefuseStart();
         if (way.IsDamaged || (way.IsNew && IsGivenUp(order)))
         {
-            state.Progress = state.Progress with { IsReturning = true };
+            BeginReturn();
             await way.ReplaceAsync(primary, isKept: true, cancellationToken);
         }
         else if (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken))
         {
             if (site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
-            state.Progress = state.Progress with { IsReturning = true };
+            BeginReturn();
             await way.ReplaceAsync(primary, isKept: true, cancellationToken);
         }
         else if (own.Rewound.IsSet)
         {
-            state.Progress = state.Progress with { IsReturning = true };
+            BeginReturn();
             // Its first start was interrupted. The WAL that it needs may be in the history of no later promotion.
             await (own.Rewound.IsFor(order.Entry) ? own.StopAtOnceAsync() : way.ReplaceAsync(primary, IsGivenUp(order), cancellationToken));
         }
         else if (!way.IsNew && await ReachSilenceOrReplaceAsync(order, cancellationToken) is { } end)
         {
+            if (!own.Running.IsReady) state.Progress = state.Progress with { Closed = CopyLook.OfClosed(end) };
             await CompareAsync(order, end, cancellationToken);
             if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
             {
-                state.Progress = state.Progress with { IsReturning = true };
+                BeginReturn();
                 await (IsGivenUp(order) || site.Memory.Memory.HasRunByHand
                     ? way.ReplaceAsync(primary, isKept: true, cancellationToken)
                     : way.RunAsync(primary, order.History, end, cancellationToken));
@@ -67,7 +68,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         {
             if (File.Exists(site.Memory.Path)) throw new DatabaseException($"{e.Message}; if the data are damaged, remove {site.Memory.Path} for a new copy", e);
         }
-        state.Progress = state.Progress with { IsReturning = true };
+        BeginReturn();
         await Return().ReplaceAsync(site.Addresses(order.Primary), isKept: true, cancellationToken);
         return null;
     }
@@ -84,6 +85,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         }
     }
 
+    private void BeginReturn() => state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };
+
     private CopyReturn Return() => new(site, own.Server, hold, part => state.Copied = part) { Removal = removal.Ended };
 
     /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
@@ -98,15 +101,15 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             var stream = new StandbyStream(site, own.Settings);
             if (site.LacksSlot) state.Progress = state.Progress with { Followed = null };
             if (state.Progress.Followed != primary) await stream.ConnectAsync(primary, own.Server, cancellationToken);
-            if (await stream.OpenAsync(primary, own, state.WaitsFor, cancellationToken))
+            if (await stream.OpenAsync(primary, own, state, cancellationToken))
             {
                 own.Rewound.Remove();
-                state.Progress = state.Progress with { Followed = primary, IsReturning = false };
+                state.Progress = state.Progress with { Followed = primary, IsReturning = false, Closed = null };
                 await stream.KeepFromArchiveAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
                 if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken)) break;
             }
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
-            state.Progress = state.Progress with { Followed = null, IsReturning = true };
+            BeginReturn();
             await Return().ReplaceAsync(primary, isKept: !own.Origin.IsCompared, cancellationToken);
             own.Origin.IsCompared = true;
             await stream.StartAsync(primary, own.Server, cancellationToken);

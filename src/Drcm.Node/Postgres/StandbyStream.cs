@@ -25,9 +25,6 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         where not exists (select from pg_ls_dir('pg_wal', true, false) f where length(f) = 24 and right(f, 16) <= needed)
         """;
 
-    /// <summary>The sender to a host that has lost power stays for a minute, without replies.</summary>
-    private const string Receives = "select 1 from pg_stat_replication where application_name = $1 and flush_lsn is not null and reply_time > now() - interval '30 s'";
-
     /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a standby archives on purpose.</summary>
     private const string Archiver = """
         select name from pg_settings where name in ('archive_command', 'archive_library') and setting <> ''
@@ -58,28 +55,22 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         server.Reload();
     }
 
-    /// <summary>Waits until the standby accepts sessions, see <see cref="ClosedStandby"/>.</summary>
-    /// <param name="tell">Receives why it does not.</param>
+    /// <summary>Waits until the standby accepts sessions, see <see cref="ClosedStandby"/>. Meanwhile, the primary tells what it receives.</summary>
     /// <returns>False: the primary has removed WAL that the copy needs.</returns>
     /// <exception cref="DatabaseException">The local server has ended.</exception>
-    public async Task<bool> OpenAsync(PrimaryAddress primary, OwnServer own, Action<string> tell, CancellationToken cancellationToken)
+    public async Task<bool> OpenAsync(PrimaryAddress primary, OwnServer own, WorkState state, CancellationToken cancellationToken)
     {
-        var asked = Stopwatch.GetTimestamp();
+        var (asked, receipt) = (Stopwatch.GetTimestamp(), new ClosedReceipt(site, own, state));
         while (!own.Running.IsReady)
         {
             await Task.Delay(LookInterval, cancellationToken);
             if (Stopwatch.GetElapsedTime(asked) < AskInterval) continue;
-            if (await IsGoneAsync(primary, NeededAsync, tell, cancellationToken)) return false;
+            var isGone = await IsGoneAsync(primary, session => receipt.NeededAsync(session, cancellationToken), state.WaitsFor, cancellationToken);
+            receipt.Report();
+            if (isGone) return false;
             asked = Stopwatch.GetTimestamp();
         }
         return true;
-
-        async Task<long?> NeededAsync(DatabaseSession session)
-        {
-            if (await session.OneAsync(Receives, cancellationToken, site.Memory.Memory.Name) is null) return await own.Closed.NeededAsync(cancellationToken);
-            tell("PostgreSQL receives WAL, and accepts no session yet; a transaction with over 64 subtransactions on the primary delays that until it ends");
-            return null;
-        }
     }
 
     /// <summary>Waits until the standby receives WAL.</summary>

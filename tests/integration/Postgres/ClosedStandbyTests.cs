@@ -35,13 +35,13 @@ public sealed class ClosedStandbyTests
         trio.PromoteTo(A, (await trio.UntilAsync(A, r => r.IsSilent)).End, SyncList.Nobody);
 
         await trio.UntilAsync(A, r => r.IsInForce);
-        await trio.SecureAsync();
+        foreach (var node in DatabaseTrio.Names[1..]) await trio.UntilAsync(node, r => r is { Receipt: WalReceipt.Streaming, Replayed: > 0 });
         foreach (var node in DatabaseTrio.Names) await trio[node].Database.UntilAsync("select string_agg(i::text, ' ') from t", "1");
         Assert.Equal(names, DatabaseTrio.Names.Select(n => trio[n].Memory.Memory.Name));
     }
 
     [Fact]
-    public async Task Follow_StandbyBootsDuringTheTransaction_SaysWhyItWaitsAndOpensAfterIt()
+    public async Task Follow_StandbyBootsDuringTheTransaction_CountsAsAStandbyAndOpensAfterIt()
     {
         await using var trio = await DatabaseTrio.StartAsync();
         await using var batch = await BeginBatchAsync(trio);
@@ -49,11 +49,29 @@ public sealed class ClosedStandbyTests
 
         trio.Boot(B);
         await Wait.UntilAsync(() => trio[B].Problem.Contains("subtransactions", StringComparison.Ordinal), Test);
+        await trio.SecureAsync();
+        await Assert.ThrowsAsync<DatabaseException>(() => trio[B].Database.AskAsync("select 1"));
         await batch.AskAsync("commit", Test);
         await trio[A].Database.AskAsync("checkpoint");
 
-        await trio.UntilAsync(B, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(B, r => r is { Receipt: WalReceipt.Streaming, Replayed: > 0 });
         await trio[B].Database.UntilAsync("select count(*) from t", "101");
+    }
+
+    /// <summary>A recovery of the cluster compares these reports.</summary>
+    [Fact]
+    public async Task Follow_PrimaryIsLostForGood_ReportsAllItsWal()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var batch = await BeginBatchAsync(trio);
+        await trio[B].StopAsync();
+        var end = await trio[A].Database.AskAsync("insert into t values (2) returning pg_current_wal_insert_lsn()");
+        await trio[B].Database.UntilAsync("select count(*) from t", "2");
+        foreach (var node in DatabaseTrio.Names) await trio.CutAsync(node);
+
+        trio.Boot(B);
+
+        Assert.InRange((await trio.UntilAsync(B, r => r.Role == CopyRole.Standby)).End.Position, WalText.Position(end)!.Value, long.MaxValue);
     }
 
     /// <summary>All servers would start at a checkpoint of its time. The row 1 is acknowledged after that.</summary>

@@ -30,6 +30,8 @@ public sealed class WalReaderTests
     public async Task EndOf_PowerCutHasLeftAHoleInARecord_IsBeforeThatRecord()
     {
         await using var database = await TestDatabase.MakePrimaryAsync();
+        // The checkpoint of the promotion must not end behind the hole.
+        await database.AskAsync("checkpoint");
         var after = WalText.Position(await database.AskAsync(OverSegments))!.Value;
         database.Kill();
         var (segments, hole) = (new WalSegments(database.Files), after - 100_000);
