@@ -91,7 +91,7 @@ internal sealed partial class BaseBackup(CopySite site)
     {
         null => null,
         var point when point == files.Data => $"{point} is a mount point, so a new copy cannot replace it; mount the disk above it",
-        var point => $"{point} is a mount point, which a new copy would lose; mount the disk elsewhere, and put a link in its place",
+        var point => $"{point} is a mount point, which a new copy would lose; mount the disk outside of the data directory",
     };
 
     /// <summary>Why the disk has no room for a copy of that size, besides the present data; null: it has.</summary>

@@ -35,7 +35,9 @@ internal sealed class SiteEntries(DatabaseFiles files)
     {
         var all = All;
         if (all.SelectMany(e => MountEntry.Within(e.FullName)).FirstOrDefault() is { } point)
-            return $"{point} is a mount point, which a rewind would empty; mount the disk elsewhere, and put a link in its place";
+            return $"{point} is a mount point, which a rewind would empty; mount the disk outside of the data directory";
+        if (all.FirstOrDefault(e => e is DirectoryInfo { LinkTarget: not null }) is { } link)
+            return $"{link.FullName} is a link to a folder, which a rewind would fill from the primary; remove it, and use the path of that folder";
         var isCopied = MountEntry.Within(files.Data).Contains(files.Data, StringComparer.Ordinal);
         if (all.FirstOrDefault(e => isCopied ? !CanCopy(e) : !CanMove(e)) is { } entry)
             return $"{entry.FullName} cannot be saved before a rewind; move it out of the data directory, or give all of it to {files.Owner.Name}";

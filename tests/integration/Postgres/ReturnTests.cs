@@ -98,6 +98,17 @@ public sealed class ReturnTests
         Assert.Empty(old.Siblings(KeptData.Replaced));
     }
 
+    /// <summary>pg_rewind takes the primary's link for a folder, and would copy all that is behind it.</summary>
+    [Fact]
+    public async Task WhyNotSafe_SiteHasALinkToAFolder_NamesIt()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var link = Path.Combine(database.Files.Data, "backups");
+        Directory.CreateSymbolicLink(link, Directory.CreateDirectory(database.Beside("disk")).FullName);
+
+        Assert.StartsWith($"{link} is a link to a folder", CopyRewind.WhyNotSafe(database.Files), StringComparison.Ordinal);
+    }
+
     /// <summary>The history of the database no longer has the place where the primary has left the copy.</summary>
     [Fact]
     public async Task Follow_CopyIsTooOld_GetsNewDataAndANewName()
