@@ -13,7 +13,6 @@ internal static class LeftAlone
     public static string? Check(ClusterState before, ImmutableArray<ReasonedEvent> events)
     {
         if (before.Definition is null || (before.Maintained.IsEmpty && !before.InMaintenance)) return null;
-        foreach (var stopped in events.Select(e => e.Event).OfType<ResourceStopped>()) before = WithoutOwnerIfMoving(before, stopped.Slot);
         foreach (var entry in events)
         {
             switch (entry.Event)
@@ -31,17 +30,14 @@ internal static class LeftAlone
         return null;
     }
 
-    /// <summary>A slot that was leaving its node does not belong to it once it has stopped.</summary>
-    private static ClusterState WithoutOwnerIfMoving(ClusterState state, SlotId id) =>
-        state.Slots.GetValueOrDefault(id) is { Phase: not (SlotPhase.Assigned or SlotPhase.Started), ReservedFor: null } slot
-            ? state with { Slots = state.Slots.SetItem(id, slot with { Owner = null }) }
-            : state;
-
     private static bool IsMaintained(ClusterState state, SlotId id) =>
         state.Slots.ContainsKey(id) && (state.InMaintenance || BelongTogether.Of(state.Definition!).All(id).Any(s => IsNamed(state, s)));
 
     private static bool IsNamed(ClusterState state, SlotId id) =>
         state.Maintained.ContainsKey(id.ToString())
         || state.Definition!.Groups.Any(g => g.Members.Contains(id.Resource) && state.Maintained.ContainsKey(g.Name))
-        || (state.Slots.TryGetValue(id, out var slot) && (slot.Owner ?? slot.ReservedFor) is { } node && state.Maintained.ContainsKey(node.Value));
+        || (state.Slots.TryGetValue(id, out var slot) && NodeOf(slot) is { } node && state.Maintained.ContainsKey(node.Value));
+
+    /// <summary>A slot that was leaving its node before the maintenance does not belong to it.</summary>
+    private static NodeId? NodeOf(SlotState slot) => slot.Phase is SlotPhase.Assigned or SlotPhase.Started ? slot.Owner : slot.ReservedFor;
 }
