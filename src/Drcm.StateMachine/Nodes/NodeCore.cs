@@ -57,7 +57,7 @@ public partial class NodeCore
         _trouble = new OwnTrouble(options, effects);
         _originals = new OriginalHosts(lease.View, effects);
         _host = new OwnHost(options, now, effects, reconciler);
-        _leader = new Leader(options, effects, lease, pair, _file, _fencing, Decide);
+        _leader = new Leader(options, effects, lease, pair, _file, _fencing, DecideInOwnHistory);
         _leaving = new Leaving(options, effects, lease, pair, reconciler);
     }
 
@@ -136,6 +136,14 @@ public partial class NodeCore
     }
 
     private protected virtual bool HasNewLoss => Pairs.HasNewLoss(State);
+
+    private protected virtual Generation? NewerHistory => _lease.View.Histories.Newer;
+
+    /// <summary>A node that has stepped down still leads its own log until it has copied the other one. A promotion there would acknowledge rows that are
+    /// then set aside.</summary>
+    private Decision DecideInOwnHistory(Command command) => NewerHistory is { } newer
+        ? new Decision([], [new Refusal(RefusalCode.NotYet, $"{newer.Owner} has begun a newer history of the cluster; this node joins it when it reaches {newer.Owner}")])
+        : Decide(command);
 
     private void GoAlone(bool hasWatched) => _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
 

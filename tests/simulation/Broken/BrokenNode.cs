@@ -21,6 +21,8 @@ internal sealed class BrokenNode : NodeCore
 
     private protected override bool HasNewLoss => _rules.RenewsGenerationAfterLoss && base.HasNewLoss;
 
+    private protected override Generation? NewerHistory => _rules.DecidesNothingAfterSteppingDown ? base.NewerHistory : null;
+
     private protected override Applied Apply(LogIndex index, EventBatch batch) => _rules.Decisions.Apply(State, index, batch);
 
     private protected override Decision Decide(Command command) => _rules.Decisions.Decide(State, command);

@@ -36,6 +36,9 @@ internal sealed record WorldRules
     /// <summary>Rule 8 of databases. Off: an accepted loss begins no generation.</summary>
     public bool RenewsGenerationAfterLoss { get; init; } = true;
 
+    /// <summary>Rule 8 of databases. Off: a node that has learned of a newer history goes on deciding in its own.</summary>
+    public bool DecidesNothingAfterSteppingDown { get; init; } = true;
+
     /// <summary>O26. Returns whether a node sends a report about a DRBD resource. Only broken variants leave one out.</summary>
     public Func<NodeId, ReportDisk, bool> TellsOfDisk { get; init; } = (_, _) => true;
 

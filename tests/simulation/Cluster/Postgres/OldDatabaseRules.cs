@@ -34,6 +34,9 @@ internal static class OldDatabaseRules
     /// <summary>A node that continues alone keeps its generation after an accepted loss, so the history of the other node may count.</summary>
     public static WorldRules LossKeepsGeneration { get; } = WorldRules.All with { RenewsGenerationAfterLoss = false };
 
+    /// <summary>A node that has learned of a newer history still accepts a loss, and promotes its copy.</summary>
+    public static WorldRules OlderHistoryDecides { get; } = WorldRules.All with { DecidesNothingAfterSteppingDown = false };
+
     /// <summary>A recovery accepts a loss only if its log names a lost node as the last primary.</summary>
     public static WorldRules RecoveryTrustsLastPrimary { get; } = WorldRules.All with
     {
