@@ -18,11 +18,13 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')
         """;
 
-    /// <summary>Whether all segments are newer than the one with the position. The end of their names is the same on all
-    /// timelines.</summary>
+    /// <summary>The segments between the position and the end of the WAL that no timeline has. An older one may still wait for the archive.</summary>
     private const string IsGone = """
-        select pg_current_wal_lsn() from (select right(pg_walfile_name($1::pg_lsn), 16) as needed) s
-        where not exists (select from pg_ls_dir('pg_wal', true, false) f where length(f) = 24 and right(f, 16) <= needed)
+        with segment as (select pg_size_bytes(current_setting('wal_segment_size')) as size)
+        select generate_series(div($1::pg_lsn - '0/0', size), div(pg_current_wal_lsn() - '0/1', size)) from segment
+        except
+        select div((substr(f, 9, 8) || '/0')::pg_lsn - '0/0', size) + ('x' || right(f, 8))::bit(32)::bigint
+        from segment, pg_ls_dir('pg_wal', true, false) f where f ~ '^[0-9A-F]{24}$' limit 1
         """;
 
     /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a standby archives on purpose.</summary>
@@ -139,7 +141,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
             await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
             if (await needed(session) is not { } position) return false;
             if (Slot.Length > 0) await CopySlots.PrepareAsync(session, Slot, cancellationToken);
-            if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position + 1)) is not null) return true;
+            if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position)) is not null) return true;
             tell($"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; see {ServerLog.PathOf(site.Files)}");
         }
         catch (DatabaseException e)

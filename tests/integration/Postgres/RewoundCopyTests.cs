@@ -72,6 +72,8 @@ public sealed class RewoundCopyTests
         {
             foreach (var statement in (string[])[Write, "select pg_switch_wal()", "checkpoint"]) await trio[Primary].Database.AskAsync(statement);
         }
+        // As one that waits for the archive.
+        trio[Primary].Database.Files.Owner.Store(Path.Combine(trio[Primary].Database.Files.Wal, "000000010000000000000001"), "");
 
         trio.Boot(Former);
 
