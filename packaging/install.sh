@@ -64,12 +64,14 @@ put 644 "$root/packaging/service.sh" /usr/lib/drcm/service.sh
 put 644 "$root/packaging/confinement.sh" /usr/lib/drcm/confinement.sh
 put 755 "$root/packaging/renew" /usr/lib/drcm/renew
 put 755 "$root/packaging/stop-postgres" /usr/lib/drcm/stop-postgres
+put 755 "$root/packaging/stop-before-drbd" /usr/lib/drcm/stop-before-drbd
 link ../lib/drcm/drcmd /usr/sbin/drcmd
 link ../lib/drcm/drcm /usr/sbin/drcm_server
 link ../lib/drcm/drcm /usr/bin/drcm
 
 units=/usr/lib/systemd/system
 for unit in "$root"/packaging/systemd/*.service; do put 644 "$unit" "$units/$(basename "$unit")"; done
+put 644 "$root/packaging/systemd/drbd@.service.d/drcm.conf" "$units/drbd@.service.d/drcm.conf"
 # The original's name, and the names before this release.
 link drcm.service "$units/drcm_server.service"
 link drcm.service "$units/drcmd.service"

@@ -16,6 +16,7 @@ public sealed class InstallTests : IDisposable
         "/etc/needrestart/restart.d/drcm-guard.service", "/etc/needrestart/restart.d/drcm.service",
         "/usr/bin/drcm", "/usr/lib/drcm/drcm", "/usr/lib/drcm/drcmd", "/usr/lib/drcm/guard/drcmd", "/usr/lib/drcm/libe_sqlite3.so",
         "/usr/lib/drcm/renew", "/usr/lib/drcm/service.sh", "/usr/lib/drcm/confinement.sh", "/usr/lib/drcm/stop-postgres",
+        "/usr/lib/drcm/stop-before-drbd", "/usr/lib/systemd/system/drcm-drbd.service", "/usr/lib/systemd/system/drbd@.service.d/drcm.conf",
         "/usr/share/drcm/apparmor/drcm", "/usr/share/drcm/selinux/drcm.cil",
         "/usr/lib/nagios/plugins/check_drcm",
         .. Monitoring("icinga"), .. Monitoring("zabbix"), .. Monitoring("openapi"),

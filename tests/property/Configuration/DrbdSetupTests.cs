@@ -17,6 +17,7 @@ public sealed class DrbdSetupTests
             meta-disk internal;
             net { protocol C; fencing resource-and-stonith; }
             handlers { fence-peer "/usr/bin/drcm drbd fence-peer"; }
+            startup { wfc-timeout 10; }
             on h1.example.com { disk /dev/vdb; address 192.0.2.1:7790; node-id 0; }
             on h2.example.com { disk /dev/disk/by-id/x; address ipv6 [fd00::2]:7790; node-id 1; }
         }

@@ -16,6 +16,9 @@ public sealed record DrbdSetup(string Name, string Type, int Version, int Minor,
 
     private const int FirstPort = 7789;
 
+    /// <summary>How long <c>drbd.service</c> waits for the peer at boot. Without a limit, a host that boots alone never ends its boot.</summary>
+    private const int BootSeconds = 10;
+
     /// <summary>The first version with <c>fencing</c> in <c>net</c>, and with a number for each host.</summary>
     private const int Nine = 9;
 
@@ -33,6 +36,7 @@ public sealed record DrbdSetup(string Name, string Type, int Version, int Minor,
             meta-disk internal;
             net { protocol C;{{(Version < Nine ? " }\n    disk {" : "")}} fencing resource-and-stonith; }
             handlers { fence-peer "/usr/bin/{{DrbdFile.Handler}}"; }
+            startup { wfc-timeout {{BootSeconds}}; }
         {{string.Join('\n', Hosts.Select(Section))}}
         }
 
