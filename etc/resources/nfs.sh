@@ -117,33 +117,77 @@ may_detach() {
     esac
 }
 
+# Asks the kernel, and reads no file: a typing error in any file of /etc/drbd.d stops drbdadm. Sets role (empty: the resource is not up), minors (the
+# numbers of its devices, by volume) and said. Fails if the kernel gave no complete answer.
+look_at_drbd() {
+    local line
+    role='' minors=()
+    said=$(drbdsetup events2 --now "$drbd" 2>&1)
+    while read -r line; do
+        case $line in
+            "exists resource name:$drbd "*) [[ ! $line =~ \ role:([A-Za-z]+) ]] || role=${BASH_REMATCH[1]} ;;
+            "exists device name:$drbd "*) [[ ! $line =~ \ volume:([0-9]+)\ minor:([0-9]+) ]] || minors[BASH_REMATCH[1]]=${BASH_REMATCH[2]} ;;
+            'exists -') return 0 ;;
+        esac
+    done <<<"$said"
+    return 1
+}
+
+# set_role primary|secondary, after a look. DRBD 9 has a role for the resource, 8.4 one for each device.
+set_role() {
+    local version='' object
+    local -a objects=("${minors[@]}")
+    [ ! -e /proc/drbd ] || read -r _ version _ </proc/drbd
+    case $version in '' | 8.*) ;; *) objects=("$drbd") ;; esac
+    for object in "${objects[@]}"; do said=$(drbdsetup "$1" "$object" 2>&1) || return; done
+}
+
 # DRBD refuses with 11 while the other host is primary. It unmounts the disk, or is about to be found dead, so this asks again until the daemon ends
 # this script after its start_timeout. The daemon never forces DRBD: that would lose what the other host has written.
 promote() {
-    local said code told=''
+    local said role told=''
+    local -a minors
     while :; do
-        said=$(drbdadm primary "$drbd" 2>&1)
-        code=$?
-        case $code in
-            0) break ;;
-            11) ;;
-            *) fail "$drbd cannot become primary here: ${said//$'\n'/ }" ;;
-        esac
+        if ! look_at_drbd; then
+            [ -e /proc/drbd ] || fail "DRBD is not loaded here: ${said//$'\n'/ }"
+        elif [ -z "$role" ]; then
+            fail "$drbd is not up here; run drbdadm up $drbd"
+        elif [ ${#minors[@]} -eq 0 ]; then
+            # While DRBD is busy, it may name the resource without its devices.
+            said='it has no device'
+        else
+            set_role primary
+            case $? in
+                0) break ;;
+                11) ;;
+                *) fail "$drbd cannot become primary here: ${said//$'\n'/ }" ;;
+            esac
+        fi
         [ "$told" = "$said" ] || echo "$me: waiting until $drbd can become primary here: ${said//$'\n'/ }" >&2
         told=$said
         sleep 0.1
     done
-    source=$(drbdadm sh-dev "$drbd")
-    source=${source%%$'\n'*}
-    [ -n "$source" ] || fail "$drbd has no device; see drbdadm sh-dev $drbd"
+    minors=("${minors[@]}")
+    source=/dev/drbd${minors[0]}
 }
 
+# Only the kernel's answer counts: the host is secondary, or the resource is down.
 demote() {
-    local said end=$((SECONDS + demote_seconds))
-    until said=$(drbdadm secondary "$drbd" 2>&1); do
-        # A resource that is down has no role.
-        case $(drbdadm role "$drbd" 2>/dev/null) in Primary*) ;; *) return 0 ;; esac
-        [ "$SECONDS" -lt "$end" ] || fail "$drbd is still primary here: ${said//$'\n'/ }"
+    local said role why='' end=$((SECONDS + demote_seconds))
+    local -a minors
+    while :; do
+        if ! look_at_drbd; then
+            # Without its module, DRBD has no roles.
+            [ -e /proc/drbd ] || return 0
+            why="may still be primary here, and DRBD does not answer: $said"
+        elif [ "${role:-Secondary}" = Secondary ]; then
+            return 0
+        elif set_role secondary && look_at_drbd && [ "$role" = Secondary ]; then
+            return 0
+        else
+            why="is still primary here: $said"
+        fi
+        [ "$SECONDS" -lt "$end" ] || fail "$drbd ${why//$'\n'/ }"
         sleep 0.1
     done
 }

@@ -121,7 +121,8 @@ internal sealed partial class LinuxHost : IHostFacts
     {
         try
         {
-            return ProgramRun.ToEnd(AgentStart("drbdadm", ["dump-xml", resource]), OcfMetadata.Patience).Output;
+            var run = ProgramRun.ToEnd(AgentStart("drbdadm", ["-d", "dump-xml", resource]), OcfMetadata.Patience);
+            return run.Output + run.Errors;
         }
         catch (Win32Exception)
         {

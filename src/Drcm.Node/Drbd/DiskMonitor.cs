@@ -65,7 +65,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             if ((disk == New ? $"drcm drbd init still works on {disk}" : CopyFault.Of(disk, watch.Seen, isOwner)) is { } why) unfit.Add(new UnfitReport(DrbdSource.NameOf(disk), why));
             if (watch.Seen is not { } seen) continue;
             reports.Add(ReportOf(disk, seen));
-            if (watch.MayThaw) await programs.ResumeAsync(disk, cancellationToken);
+            if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
             foreach (var report in news) await Tell(report, cancellationToken);
             if (isOwner) await TellOfGuardAsync(state, state.Slots[slot.Id], disk, cancellationToken);
         }
@@ -89,7 +89,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     private async Task TellOfGuardAsync(ClusterState state, SlotState slot, string disk, CancellationToken cancellationToken)
     {
         if (state.Disks.GetValueOrDefault(disk)?.GuardedFor != slot.Token
-            && DrbdFile.Read(await programs.ConfigurationAsync(disk, cancellationToken)) is { AsksDrcm: true } or { HasQuorum: true })
+            && DrbdFile.Read(await programs.ConfigurationAsync(disk, cancellationToken)) is { IsGuarded: true })
             await Tell(new ReportDisk(DiskNews.Guarded, disk, self, slot.Id, slot.Token), cancellationToken);
     }
 }

@@ -42,7 +42,7 @@ public interface IHostFacts
     /// <summary>Runs the OCF agent at an absolute path for its metadata, for at most <see cref="OcfMetadata.Patience"/>.</summary>
     OcfMetadata AskOcf(string path);
 
-    /// <summary>A DRBD resource as <c>drbdadm dump-xml</c> prints it; empty if the host has no such resource.</summary>
+    /// <summary>A DRBD resource as <c>drbdadm -d dump-xml</c> prints it, followed by its errors; empty if the host has no <c>drbdadm</c>.</summary>
     string ShowDrbd(string resource) => "";
 
     /// <summary>Bytes that are free on the disk of a directory, and its size; null if that is not known.</summary>

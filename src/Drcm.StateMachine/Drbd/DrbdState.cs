@@ -15,6 +15,9 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
 
     private const string Consistent = "Consistent";
 
+    /// <summary>Numbers of its devices, as <c>drbdsetup</c> takes them.</summary>
+    public ImmutableArray<string> Minors { get; init; } = [];
+
     public bool IsPrimary => Role == "Primary";
 
     /// <summary>The copy has all writes that this host knows of.</summary>
@@ -49,7 +52,7 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
                     state = new DrbdState(Of("role"), "", Of("suspended").Contains("fencing", StringComparison.Ordinal), 0, []);
                     break;
                 case "device" when state is not null:
-                    state = state with { Disk = Worse(state.Disk, Of("disk")), Size = state.Size + Number("size") };
+                    state = state with { Disk = Worse(state.Disk, Of("disk")), Size = state.Size + Number("size"), Minors = state.Minors.Add(Of("minor")) };
                     break;
                 case "connection":
                     peers[id] = new DrbdPeer(Of("conn-name"), Of("connection"), "", 0);

@@ -65,6 +65,42 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         await MustAsync(scripts.First, "unmount");
     }
 
+    [Fact]
+    public async Task Unmount_TypingErrorInAnotherFile_TheHostIsSecondary()
+    {
+        _drbd["typo"] = "";
+        await MustAsync(scripts.First, "mount");
+        Assert.Equal("Primary", _drbd["node1/role"]);
+        await MustAsync(scripts.First, "unmount");
+        Assert.Equal("Secondary", _drbd["node1/role"]);
+    }
+
+    [Fact]
+    public async Task Unmount_DrbdDoesNotAnswer_FailsOnlyIfItsModuleIsLoaded()
+    {
+        _drbd["mute"] = "";
+        await MustAsync(scripts.First, "unmount");
+        var result = await RunWithModuleAsync("8.4.11", "unmount");
+        Assert.Equal(1, result.ExitCode);
+        Assert.StartsWith("nfs.sh: r0 may still be primary here, and DRBD does not answer: Could not connect", result.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Mount_Drbd9_NamesTheResourceInsteadOfItsDevice()
+    {
+        _drbd["nine"] = "";
+        Assert.Equal((new ToolResult(0, ""), "Primary"), (await RunWithModuleAsync("9.2.18", "mount"), _drbd["node1/role"]));
+        Assert.Equal((new ToolResult(0, ""), "Secondary"), (await RunWithModuleAsync("9.2.18", "unmount"), _drbd["node1/role"]));
+    }
+
+    /// <summary>The script gets a <c>/proc/drbd</c>. What it mounts ends with it.</summary>
+    private Task<ToolResult> RunWithModuleAsync(string version, string action) => scripts.First.RunAsync(
+        [
+            "unshare", "--mount", "sh", "-ec",
+            $"mount --rbind /proc /mnt; mount -t tmpfs none /proc; ln -s /mnt/self /proc/self; echo 'version: {version} (api:1)' >/proc/drbd; exec \"$@\"", "sh", .. Words(action),
+        ],
+        Test);
+
     private async Task MustAsync(TestHost host, string action) => Assert.Equal(new ToolResult(0, ""), await RunAsync(host, action));
 
     private Task<ToolResult> RunAsync(TestHost host, string action, string type = "tmpfs") => host.RunAsync(Words(action, type), Test);

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Drbd;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;
@@ -15,6 +16,11 @@ public sealed class DrbdCheckTests
     [InlineData("net allow-two-primaries=yes; " + Asks, "net { allow-two-primaries no; }")]
     [InlineData("options quorum=majority; options on-no-quorum=io-error; " + Asks, "options { quorum off; }, or add a third host with disk none")]
     [InlineData("options quorum=majority", "options { on-no-quorum io-error; }", "n1", "n2", "n3")]
+    [InlineData("options quorum=2; options on-no-quorum=io-error", "", "n1", "n2", "n3")]
+    [InlineData("options quorum=1; options on-no-quorum=io-error; " + Asks, "options { quorum majority; }", "n1", "n2", "n3")]
+    [InlineData("net protocol=c; net after-sb-0pri=discard-zero-changes; net after-sb-1pri=consensus; net after-sb-2pri=disconnect; " + Asks, "")]
+    [InlineData("net after-sb-0pri=discard-least-changes; net after-sb-1pri=discard-secondary; net after-sb-2pri=violently-as0p; " + Asks,
+        "net { after-sb-0pri disconnect; }|net { after-sb-1pri disconnect; }|net { after-sb-2pri disconnect; }")]
     public void Check_Resource_NamesTheLineToWrite(string options, string lines, params string[] hosts)
     {
         var found = Check(Resource(options, hosts.Length > 0 ? hosts : ["n1", "n2"]), out _);
@@ -37,6 +43,29 @@ public sealed class DrbdCheckTests
         // A takeover needs no fence device, so none is asked for.
         Assert.DoesNotContain(file.Diagnostics, d => d.What.Contains("fencing", StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("drbd.service")]
+    [InlineData("drbd@r0.target")]
+    public void Check_EitherUnitStartsAtBoot_FindsNothing(string unit) => Assert.Empty(Check(
+        Resource(Asks, ["n1", "n2"]), out _, h => h.WithDirectory("/run/systemd/system").WithText($"/etc/systemd/system/multi-user.target.wants/{unit}", "")));
+
+    /// <summary>The output is that of drbd-utils 9.22.</summary>
+    [Fact]
+    public void Check_TypingErrorInAnyFile_NamesItsLine()
+    {
+        var found = Assert.Single(Check("modinfo: ERROR: Module drbd not found.\ndrbd.d/r1.res:3: Parse error: ';' expected,\n\tbut got 'net' (TK 262)\n", out _));
+        Assert.Equal(
+            ("drbdadm cannot read its files, so DRBD cannot call the handler of r0: drbd.d/r1.res:3: Parse error: ';' expected, but got 'net' (TK 262)", false),
+            (found.What, found.IsWatched));
+    }
+
+    [Theory]
+    [InlineData(Asks, true)]
+    [InlineData("net protocol=A; " + Asks, false)]
+    [InlineData("net protocol=C", false)]
+    public void IsGuarded_OnlyWithHandlerAndProtocolC(string options, bool isGuarded) =>
+        Assert.Equal(isGuarded, DrbdFile.Read(Resource(options, ["n1", "n2"]))!.IsGuarded);
 
     /// <summary>If their only network fails, a pair cannot tell a dead host from a cut cable, and writes wait.</summary>
     [Fact]

@@ -5,9 +5,18 @@ internal static class DrbdCheck
 {
     private const string Version = "/proc/drbd";
 
-    private const string AtBoot = "/etc/systemd/system/multi-user.target.wants/drbd.service";
+    private const string AtBoot = "/etc/systemd/system/multi-user.target.wants";
 
     private const string Prefix = "drbd:";
+
+    /// <summary>Rules for a split brain, with the values that keep what each host has written.</summary>
+    private static readonly (string Rule, string[] Keeping)[] AfterSplitBrain =
+    [
+        ("after-sb-0pri", ["disconnect", "discard-zero-changes"]),
+        // With consensus, the first rule decides.
+        ("after-sb-1pri", ["disconnect", "consensus"]),
+        ("after-sb-2pri", ["disconnect"]),
+    ];
 
     /// <param name="here">The node of this host; null if it is not known.</param>
     public static IEnumerable<Diagnostic> Check(ClusterDefinition definition, NodeDefinition? here, SourceMap sources, IHostFacts host)
@@ -16,8 +25,14 @@ internal static class DrbdCheck
         {
             if (filesystem.Drbd is not { } name || (here is not null && !ReleaseRules.MayRun(here, filesystem.Id))) continue;
             var at = sources.Of(filesystem.Id, "source");
-            var file = DrbdFile.Read(host.ShowDrbd(name));
-            if (file is null)
+            var shown = host.ShowDrbd(name);
+            var file = DrbdFile.Read(shown);
+            if (file is null && DrbdFile.FaultIn(shown) is { } fault)
+            {
+                yield return Diagnostic.Warning(at, $"drbdadm cannot read its files, so DRBD cannot call the handler of {name}: {fault}", $"correct that file; drbdadm dump {name} checks it")
+                    with { Prevents = filesystem.Id };
+            }
+            else if (file is null)
             {
                 const string remedy = "copy its file from the other host to /etc/drbd.d, or write it (docs/drbd.md)";
                 yield return Diagnostic.Warning(at, $"this host has no DRBD resource {name}", remedy)
@@ -40,14 +55,21 @@ internal static class DrbdCheck
     {
         var (name, place) = (file.Name, file.File.Length > 0 ? file.File.Split(':')[0] : "its file");
         string In(string line) => $"write into resource {file.Name} in {place}: {line}; then drbdadm adjust {file.Name}";
-        if (file.Option("net protocol") is { } protocol and not "C")
-            yield return ($"{name} uses protocol {protocol}: the newest writes are lost in a takeover", In("net { protocol C; }"));
+        if (file.Protocol != "C")
+            yield return ($"{name} uses protocol {file.Protocol}: a takeover may lose the newest writes, and waits for fencing", In("net { protocol C; }"));
+        foreach (var (rule, keeping) in AfterSplitBrain)
+        {
+            if (file.Option($"net {rule}") is { } value && !keeping.Contains(value, StringComparer.Ordinal))
+                yield return ($"{name} has {rule} {value}: after a split brain, DRBD may discard the copy with the acknowledged writes", In($"net {{ {rule} disconnect; }}"));
+        }
         if (file.Option("net allow-two-primaries") is not (null or "no"))
             yield return ($"{name} allows two primaries, which destroy a file system for one host", In("net { allow-two-primaries no; }"));
         if (file.Option("options quorum") is not (null or "off"))
         {
-            if (!file.HasQuorum)
+            if (file.Hosts.Length < 3)
                 yield return ($"{name} has a quorum and two hosts: the survivor of a power cut cannot take over", In("options { quorum off; }, or add a third host with disk none"));
+            else if (!file.HasQuorum)
+                yield return ($"the quorum of {name} is no majority of its {file.Hosts.Length} hosts, so two of them may write alone", In("options { quorum majority; }"));
             if (file.Option("options on-no-quorum") != "io-error")
                 yield return ($"a host without a quorum freezes the writes to {name}, and cannot unmount it", In("options { on-no-quorum io-error; }"));
         }
@@ -64,7 +86,7 @@ internal static class DrbdCheck
         var script = ScriptWords.First(filesystem.Script);
         if (filesystem.Agent is not null || host.Read(script)?.Contains(Prefix, StringComparison.Ordinal) == false)
             yield return ($"{script} does not know {filesystem.Source}, so it cannot mount {filesystem.Id}", "write /etc/drcm/resources/nfs.sh --type TYPE, of this release");
-        if (host.Look("/run/systemd/system") is not null && host.Look(AtBoot) is null)
-            yield return ($"this host does not start DRBD at boot, so {filesystem.Drbd} has no second copy after a reboot", "systemctl enable drbd");
+        if (host.Look("/run/systemd/system") is not null && host.Look($"{AtBoot}/drbd.service") is null && host.Look($"{AtBoot}/drbd@{filesystem.Drbd}.target") is null)
+            yield return ($"this host does not start DRBD at boot, so {filesystem.Drbd} has no second copy after a reboot", $"systemctl enable drbd, or drbd@{filesystem.Drbd}.target");
     }
 }

@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Drcm.StateMachine.Configuration.Drbd;
 
-/// <summary>A DRBD resource as <c>drbdadm dump-xml</c> prints it.</summary>
+/// <summary>A DRBD resource as <c>drbdadm -d dump-xml</c> prints it. Without <c>-d</c>, the options of <c>common { }</c> would be missing.</summary>
 /// <param name="File">Its file, with the line of the resource.</param>
 /// <param name="Hosts">Names of the hosts that have a copy, or vote without one.</param>
 public sealed record DrbdFile(string Name, string File, ImmutableArray<string> Hosts)
@@ -35,7 +35,14 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     public bool AsksDrcm => (Option("disk fencing") ?? Option("net fencing")) == "resource-and-stonith" && FencePeer.Contains(Handler, StringComparison.Ordinal);
 
     /// <summary>Only a majority of at least three hosts writes (DRBD 9). This proves as much as the handler.</summary>
-    public bool HasQuorum => Hosts.Length >= 3 && Option("options quorum") is "majority" or "all";
+    public bool HasQuorum => Hosts.Length >= 3 && Option("options quorum") is { } quorum
+        && (quorum is "majority" or "all" || (int.TryParse(quorum, CultureInfo.InvariantCulture, out var votes) && 2 * votes > Hosts.Length));
+
+    /// <summary>The protocol as a capital. Only with C, the default, has the peer stored a write when it is acknowledged.</summary>
+    public string Protocol => (Option("net protocol") ?? "C").ToUpperInvariant();
+
+    /// <summary>The peer has every acknowledged write, unless the log calls its copy outdated.</summary>
+    public bool IsGuarded => Protocol == "C" && (AsksDrcm || HasQuorum);
 
     /// <summary>The command in <c>fence-peer</c>; empty: there is none.</summary>
     public string FencePeer => Option("handlers fence-peer") ?? "";
@@ -59,6 +66,14 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
         {
             return null;
         }
+    }
+
+    /// <summary>The first fault that <c>drbdadm</c> has found in its files, with file and line; null: it names none.</summary>
+    public static string? FaultIn(string output)
+    {
+        ArgumentNullException.ThrowIfNull(output);
+        var lines = output.Replace("\n\t", " ", StringComparison.Ordinal).Split('\n');
+        return Array.Find(lines, line => line.Split(':') is [_, var number, _, ..] && number.Length > 0 && number.All(char.IsAsciiDigit))?.Trim();
     }
 
     /// <summary>Reads the resources of the host, from <c>drbdadm dump-xml</c> without a name.</summary>
