@@ -31,7 +31,7 @@ namespace Drcm.Node.Control;
 internal sealed class ControlHandler(
     NodeIdentity identity, NodeLoop loop, EventHistory history, ClusterLog log, UdpLink udp, CommandForwarder commands, FailedStopHandler stops, ForecastHandler forecasts, RecoveryHandler recovery, KeyRing ring, KeyRotator rotator,
     Func<ProtectionFacts> protection, AuditWriter audit, ReportGenerator reports, Replicator replicator, AlertDispatcher alerts, FenceAgents agents, InitHandler databases, RestartHandler restarts,
-    FencePeerHandler disks, DiskInitHandler newDisks)
+    FencePeerHandler disks, AcceptLossHandler losses, DiskInitHandler newDisks)
     : IControlHandler
 {
     /// <summary>Members try to connect several times a second. One that was not refused for this long was accepted, or is gone.</summary>
@@ -64,6 +64,7 @@ internal sealed class ControlHandler(
 
     public async Task<CommandAnswer?> CommandAsync(string actor, ControlRequest request, CancellationToken cancellationToken) =>
         request.Command == ControlProtocol.DiskFence ? await disks.RunAsync(request, cancellationToken)
+        : request.Command == ControlProtocol.DiskAcceptLoss ? await losses.RunAsync(actor, request, cancellationToken)
         : FailedStopHandler.Takes(request.Command) ? await stops.RunAsync(actor, request, cancellationToken) : await commands.RunAsync(actor, request, cancellationToken);
 
     public async Task<ConfigPreview> PreviewAsync(ClusterDefinition definition, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Drcm.Consensus;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
@@ -17,6 +18,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
     /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
 
@@ -32,13 +34,23 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <summary>Receives all copies on this node, and those that nobody may use, after each change.</summary>
     public Action<ImmutableArray<DiskReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
 
-    /// <summary>A resource that <c>drcm drbd init</c> still works on. No node gets its file system until that is over.</summary>
-    public string? New { get; set; }
+    /// <summary>A command works on the resource. This node does not get its file system until <see cref="Release"/>.</summary>
+    /// <param name="why">A clause for the status.</param>
+    /// <returns>False: another command does.</returns>
+    public bool TryHold(string disk, string why) => _held.TryAdd(disk, why);
 
-    /// <summary>Whether this host was primary at the last check.</summary>
+    public void Release(string disk) => _held.TryRemove(disk, out _);
+
+    /// <summary>Whether a file system of this node is on the resource, or has been.</summary>
+    public bool Watches(string disk)
+    {
+        lock (_watches) return _watches.ContainsKey(disk);
+    }
+
+    /// <summary>Whether this host was primary at the last check, and not only for a command.</summary>
     public bool WasPrimary(string disk)
     {
-        lock (_watches) return _watches.GetValueOrDefault(disk)?.Seen?.IsPrimary == true;
+        lock (_watches) return !_held.ContainsKey(disk) && _watches.GetValueOrDefault(disk)?.Seen?.IsPrimary == true;
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -62,7 +74,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             var watch = WatchOf(disk);
             var news = watch.See(state, slot.Id, await programs.StateAsync(disk, cancellationToken), IsLeading());
             var isOwner = state.Slots.GetValueOrDefault(slot.Id)?.IsPlacedOn(self) == true;
-            if ((disk == New ? $"drcm drbd init still works on {disk}" : CopyFault.Of(disk, watch.Seen, isOwner)) is { } why) unfit.Add(new UnfitReport(DrbdSource.NameOf(disk), why));
+            if ((_held.GetValueOrDefault(disk) ?? CopyFault.Of(disk, watch.Seen, isOwner)) is { } why) unfit.Add(new UnfitReport(DrbdSource.NameOf(disk), why));
             if (watch.Seen is not { } seen) continue;
             reports.Add(ReportOf(disk, seen));
             if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);

@@ -10,22 +10,51 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
+    /// <summary>Without its peer, DRBD calls the handler before a promotion.</summary>
+    private static readonly TimeSpan RoleLimit = TimeSpan.FromMinutes(1);
+
+    /// <summary>Folder of the programs, with a slash at its end; empty: they are found in the path.</summary>
+    public string Folder { get; init; } = "";
+
+    private string Setup => $"{Folder}drbdsetup";
+
+    /// <summary>Begins with the version of the kernel module; empty: it is not loaded.</summary>
+    public static string LoadedVersion() => BestEffort.Read(() => File.ReadAllText("/proc/drbd"), "").Replace("version: ", "", StringComparison.Ordinal);
+
     /// <summary>The resource with the options of <c>common { }</c>, as <c>drbdadm</c> prints it.</summary>
-    public Task<string> ConfigurationAsync(string resource, CancellationToken cancellationToken) => RunAsync(["drbdadm", "-d", "dump-xml", resource], cancellationToken);
+    public Task<string> ConfigurationAsync(string resource, CancellationToken cancellationToken) => RunAsync([$"{Folder}drbdadm", "-d", "dump-xml", resource], cancellationToken);
 
     /// <returns>Null: the resource is not up on this host.</returns>
     public async Task<DrbdState?> StateAsync(string resource, CancellationToken cancellationToken) =>
-        DrbdState.Read(await RunAsync(["drbdsetup", "events2", "--now", "--statistics", resource], cancellationToken));
+        DrbdState.Read(await RunAsync([Setup, "events2", "--now", "--statistics", resource], cancellationToken));
 
     /// <summary>Lets frozen writes continue without the peer. <c>drbdsetup</c> reads no file, so a typing error does not stop it.</summary>
     public async Task ResumeAsync(DrbdState seen, CancellationToken cancellationToken)
     {
-        foreach (var minor in seen.Minors) await RunAsync(["drbdsetup", "resume-io", minor], cancellationToken);
+        foreach (var minor in seen.Minors) await RunAsync([Setup, "resume-io", minor], cancellationToken);
     }
+
+    /// <returns>Why it failed; null: it did not.</returns>
+    public Task<string?> ForcePrimaryAsync(string resource, DrbdState seen, CancellationToken cancellationToken) =>
+        SetRoleAsync(resource, seen, target => [Setup, "primary", target, "--force"], cancellationToken);
+
+    /// <returns>Why it failed; null: it did not.</returns>
+    public Task<string?> DemoteAsync(string resource, DrbdState seen, CancellationToken cancellationToken) =>
+        SetRoleAsync(resource, seen, target => [Setup, "secondary", target], cancellationToken);
 
     public Task<ScriptResult> RunAsync(ImmutableArray<string> words, TimeSpan limit, CancellationToken cancellationToken) => runner.RunAsync(
         new ScriptCall { Resource = default, Action = ScriptAction.Status, Words = words, Timeout = limit, Context = new ScriptContext(self, LogIndex.None, "looks at DRBD") },
         cancellationToken);
+
+    /// <summary>DRBD 9 has a role for the resource, 8.4 one for each device.</summary>
+    private async Task<string?> SetRoleAsync(string resource, DrbdState seen, Func<string, ImmutableArray<string>> command, CancellationToken cancellationToken)
+    {
+        foreach (var target in LoadedVersion() is "" or ['8', '.', ..] ? seen.Minors : [resource])
+        {
+            if (await RunAsync(command(target), RoleLimit, cancellationToken) is { Succeeded: false } failed) return $"drbdsetup: {failed.Summary}";
+        }
+        return null;
+    }
 
     private async Task<string> RunAsync(ImmutableArray<string> words, CancellationToken cancellationToken) => (await RunAsync(words, Limit, cancellationToken)).Output;
 }

@@ -9,8 +9,6 @@ namespace Drcm.Node.DrbdInit;
 /// <summary>The part of this host in <c>drcm drbd init</c>. Only a resource that it has created itself, on an empty disk, is ever forced to be primary.</summary>
 internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskMonitor monitor)
 {
-    private const string Module = "/proc/drbd";
-
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
 
     /// <summary>For metadata and file systems of large disks.</summary>
@@ -82,7 +80,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         if (!await IsConnectedAsync(setup.Name, cancellationToken))
             return $"DRBD reaches no {setup.Hosts.First(h => h.Node != Node).Hostname}; open TCP port {setup.Port} between the hosts";
         _created = "";
-        monitor.New = setup.Name;
+        _ = monitor.TryHold(setup.Name, $"drcm drbd init still works on {setup.Name}");
         try
         {
             var problem = await DoAsync(["drbdadm", "primary", "--force", setup.Name], cancellationToken)
@@ -92,7 +90,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         }
         finally
         {
-            monitor.New = null;
+            monitor.Release(setup.Name);
         }
     }
 
@@ -140,7 +138,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     /// <returns>0: there is none.</returns>
     private async Task<int> VersionAsync(CancellationToken cancellationToken)
     {
-        var loaded = BestEffort.Read(() => File.ReadAllText(Module), "").Replace("version: ", "", StringComparison.Ordinal);
+        var loaded = DrbdPrograms.LoadedVersion();
         var version = loaded.Length > 0 ? loaded : (await programs.RunAsync(["modinfo", "--field", "version", "drbd"], Limit, cancellationToken)).Output;
         return int.TryParse(version.Split('.')[0], CultureInfo.InvariantCulture, out var major) ? major : 0;
     }

@@ -193,6 +193,7 @@ internal static class DaemonAssembly
             new ReportGenerator(Path.Combine(local.SpoolDir, AuditDatabase.FileName), identity.ConfigFile, TimeProvider.System), replicator, alerts, agents, new InitHandler(identity.Id, log.Requests, loop, databases, commands),
             new RestartHandler(identity.Id, databases),
             new Drbd.FencePeerHandler(identity.Id, loop, commands, disks),
+            new Drbd.AcceptLossHandler(log.Requests, loop, commands, new Drbd.OutdatedMark(identity.Id, drbd, disks)),
             new DrbdInit.DiskInitHandler(log.Requests, new DrbdInit.DiskInit(identity.Self, drbd, disks)));
         PeerStatusHandler.Open(log.Requests, handler);
         LeaderWhy.Open(log.Requests, handler);

@@ -18,7 +18,7 @@ public static class Incidents
         var outsiders = facts.Outsiders ?? new Outsiders(state, LeaderView.Blind);
         IEnumerable<Incident> all =
         [
-            .. Nodes(state), .. Databases(state, facts), .. Disks(state, facts), .. Slots(state, facts, outsiders), .. NotUpgraded(state, outsiders), .. MountedTwice(state, outsiders), .. Foreign(state, outsiders), .. Links(state), .. Unfit(state, facts), .. Disturbed(state), .. Fencing(state, facts), .. Unstable(state), .. Flapping(state, facts), .. SpareVoters(state), .. LastHomes.Of(state), .. Solo(state), .. Conflict(state, facts), .. Undelivered(state),
+            .. Nodes(state), .. Databases(state, facts), .. Disks(state, facts), .. Slots(state, facts, outsiders), .. NotUpgraded(state, outsiders), .. MountedTwice(state, facts, outsiders), .. Foreign(state, outsiders), .. Links(state), .. Unfit(state, facts), .. Disturbed(state), .. Fencing(state, facts), .. Unstable(state), .. Flapping(state, facts), .. SpareVoters(state), .. LastHomes.Of(state), .. Solo(state), .. Conflict(state, facts), .. Undelivered(state),
         ];
         return [.. all.DistinctBy(i => i.Key).OrderBy(i => i.Key, StringComparer.Ordinal)];
     }
@@ -89,7 +89,7 @@ public static class Incidents
 
     /// <summary>File systems that run on their owner and are also mounted on another node. No other incident reports them, because the slot itself is
     /// started.</summary>
-    private static IEnumerable<Incident> MountedTwice(ClusterState state, Outsiders outsiders)
+    private static IEnumerable<Incident> MountedTwice(ClusterState state, IncidentFacts facts, Outsiders outsiders)
     {
         foreach (var slot in state.Slots.Values)
         {
@@ -97,6 +97,13 @@ public static class Incidents
             var (node, mount) = outsiders.Mounts
                 .FirstOrDefault(m => m.Node != slot.Owner && m.Mount.Filesystem == slot.Id.Resource.Nickname);
             if (mount.Filesystem is null) continue;
+            if (facts.Disks.FirstOrDefault(d => d.Slot == slot.Id && d.Copies.Any(c => c.Node == slot.Owner && c.Report is { IsPrimary: false })) is { } disk)
+            {
+                yield return new Incident(
+                    IncidentKind.Unknown, slot.Id.ToString(), slot.Since, $"{node} is primary of {disk.Disk} without drcm",
+                    $"{slot.Owner} cannot mount {slot.Id.Resource}. Stop what uses it on {node}, then run there: umount {mount.Point} && drbdadm secondary {disk.Disk}", NamesOf(state, slot.Id));
+                continue;
+            }
             yield return new Incident(
                 IncidentKind.Unknown, slot.Id.ToString(), slot.Since, $"{slot.Id.Resource} is mounted twice, on {slot.Owner} and {node}",
                 $"Two nodes with one file system destroy it. {slot.Owner} has it by drcm, {node} on {mount.Point} without: unmount it there at once, then check the file system.", NamesOf(state, slot.Id));

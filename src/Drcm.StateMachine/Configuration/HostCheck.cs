@@ -25,7 +25,9 @@ public static class HostCheck
                 .Concat(AlertCheck.Check(definition, file.Sources, host))
                 .Concat(FenceCheck.Check(definition, here?.Id, file.Sources, host));
         }
-        return [.. found.Select(d => Serves(here, d) && !IsOnDisk(file, d) ? d : d with { Prevents = null }).OrderBy(d => d.Line).ThenBy(d => d.Column)];
+        // A node that the file removes runs nothing.
+        var isRemoved = node is not null && here is null;
+        return [.. found.Select(d => !isRemoved && Serves(here, d) && !IsOnDisk(file, d) ? d : d with { Prevents = null }).OrderBy(d => d.Line).ThenBy(d => d.Column)];
     }
 
     private static bool Serves(NodeDefinition? here, Diagnostic finding) => here is null || finding.Prevents is not { } resource || ReleaseRules.MayRun(here, resource);

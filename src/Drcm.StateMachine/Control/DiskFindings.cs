@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Decisions;
+
 namespace Drcm.StateMachine.Control;
 
 /// <summary>What an operator has to know about DRBD resources.</summary>
@@ -21,7 +23,17 @@ internal static class DiskFindings
                     $"DRBD copies {line.Disk} to {copy.Node}: {copy.Synchronised} % is there, and "
                     + $"{Words.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then");
             }
-            foreach (var copy in line.Copies.Where(c => IsOnlyOutdated(status, line, c)))
+            if (line.NeedsAcceptLoss is { } heir)
+            {
+                yield return new(HealthLevel.Degraded, "outdated-copy", [heir, line.Slot], $"{heir} cannot take over {line.Disk}: its copy may lack the newest writes",
+                    $"Start the host that has them. If it is lost for good, give them up: {DiskLoss.Command(line.Disk, heir)}");
+            }
+            foreach (var copy in line.Copies.Where(c => IsPrimaryByHand(status, line, c)))
+            {
+                yield return new(line.Owner is null ? HealthLevel.Degraded : HealthLevel.Critical, "foreign", [copy.Node, line.Slot],
+                    $"{copy.Node} is primary of {line.Disk} without drcm, so no other node can mount it", $"on {copy.Node}: drbdadm secondary {line.Disk}");
+            }
+            foreach (var copy in line.Copies.Where(c => c.Node != line.NeedsAcceptLoss && IsOnlyOutdated(status, line, c)))
             {
                 yield return new(HealthLevel.Degraded, "outdated-copy", [copy.Node, line.Slot], $"{copy.Node} cannot take over {line.Disk}: {copy.WhyNot}",
                     $"DRBD copies the writes as soon as it connects; drbdadm status {line.Disk} on both hosts shows whether it does");
@@ -29,11 +41,18 @@ internal static class DiskFindings
         }
     }
 
+    /// <summary>The disk on which a file system is; null: it is on none.</summary>
+    public static DiskLine? Under(ClusterStatus status, MountLine mount) => status.Disks.FirstOrDefault(d => d.Slot.StartsWith($"{mount.Filesystem}@", StringComparison.Ordinal));
+
+    /// <summary>A mount without drcm has a finding of its own. So has a primary that may not take over, such as one with frozen writes.</summary>
+    private static bool IsPrimaryByHand(ClusterStatus status, DiskLine line, DiskCopyLine copy) => copy is { IsPrimary: true, WhyNot: null } && copy.Node != line.Owner
+        && !line.Copies.Any(c => c.Node == line.Owner && c.IsPrimary) && !status.Mounts.Any(m => m.Node == copy.Node && Under(status, m)?.Disk == line.Disk);
+
     /// <summary>The node is up and finds no fault with its own copy, as after a cut of the replication link.</summary>
     private static bool IsOnlyOutdated(ClusterStatus status, DiskLine line, DiskCopyLine copy) => line.SplitBrain is null && copy is { State: not null, WhyNot: not null, Synchronised: null }
         && !status.Unfit.Any(u => u.Node == copy.Node && u.What == DrbdSource.NameOf(line.Disk));
 
     /// <summary>True if the findings above say more about it.</summary>
     public static bool Cover(ClusterStatus status, UnfitLine unfit) => status.Disks.Any(d =>
-        DrbdSource.NameOf(d.Disk) == unfit.What && (d.SplitBrain is not null || d.Copies.Any(c => c.Node == unfit.Node && c.Synchronised is not null)));
+        DrbdSource.NameOf(d.Disk) == unfit.What && (d.SplitBrain is not null || d.NeedsAcceptLoss == unfit.Node || d.Copies.Any(c => c.Node == unfit.Node && c.Synchronised is not null)));
 }

@@ -6,11 +6,14 @@ namespace Drcm.StateMachine.Control;
 /// <param name="Disk">Name of the resource.</param>
 /// <param name="Slot">The file system on it, <c>filesystem:nickname@home</c>.</param>
 /// <param name="Owner">The node that has the file system; null if there is none.</param>
-/// <param name="SplitBrain">Null, unless both copies were written while they were apart: what each node has written, and the commands that keep one copy.</param>
+/// <param name="SplitBrain">Null, unless both copies were written while they were apart: facts for the choice, and the commands that keep one copy.</param>
 public sealed record DiskLine(string Disk, string Slot, string? Owner, string? SplitBrain, ImmutableArray<DiskCopyLine> Copies)
 {
+    /// <summary>The node that can continue only after <c>drcm drbd accept-loss</c>, because the newest copy is down; null if there is none.</summary>
+    public string? NeedsAcceptLoss { get; init; }
+
     public static DiskLine Of(DiskOutlook disk) =>
-        new(disk.Disk, disk.Slot.ToString(), disk.Owner?.Value, disk.SplitBrain, [.. disk.Copies.Select(DiskCopyLine.Of)]);
+        new(disk.Disk, disk.Slot.ToString(), disk.Owner?.Value, disk.SplitBrain, [.. disk.Copies.Select(DiskCopyLine.Of)]) { NeedsAcceptLoss = disk.Heir?.Value };
 }
 
 /// <summary>One copy of a DRBD resource.</summary>

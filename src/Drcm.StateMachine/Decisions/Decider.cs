@@ -70,7 +70,7 @@ public static class Decider
             case AcceptRowLoss c: ReplicatedDatabases.Run(plan, c); break;
             case ReportStrayCopy c: ReplicatedDatabases.Run(plan, c); break;
             case ReportDeletion c: ReplicatedDatabases.Run(plan, c); break;
-            case AcceptLoss c: ReplicatedDisks.Run(plan, c); break;
+            case AcceptLoss c: DiskLoss.Run(plan, c); break;
             case ReportDisk c: ReplicatedDisks.Run(plan, c); break;
             case ReportPush c: ReportPushCommand.Run(plan, c); break;
             case RaiseAlerts c: AlertCommands.Raise(plan, c); break;

@@ -8,20 +8,14 @@ namespace Drcm.StateMachine.Decisions;
 /// <param name="Copies">The nodes of the file system, in order of preference.</param>
 public sealed record DiskOutlook(string Disk, SlotId Slot, NodeId? Owner, ImmutableArray<DiskCopy> Copies)
 {
-    /// <summary>Both copies were written while they were apart: what each node has written alone, and the commands that keep one copy. Null: they were not.</summary>
-    public string? SplitBrain => Copies.Where(c => c.Report is { IsAlone: true, OutOfSync: > 0 }).ToArray() is [var one, var other]
-        ? $"{Disk} was written on two nodes while they were apart (split brain), and drcm keeps both copies: {one.Written}, {other.Written}. {Keep(one, other)}. {Keep(other, one)}"
-        : null;
+    /// <summary>Wall clock of the entry by which the owner runs the file system; null: it does not.</summary>
+    public DateTimeOffset? MountedSince { get; init; }
 
-    /// <summary>The commands that keep one copy, as a sentence.</summary>
-    private string Keep(DiskCopy kept, DiskCopy lost)
-    {
-        var row = ShellWords.Quoted(Slot.Resource.ToString());
-        var (before, after) = lost.Node == Owner
-            ? ($"drcm resource stop {row}; ", $"{(kept.IsOutdated ? $"; drcm drbd accept-loss {Disk} {ShellWords.Quoted(kept.Node)}" : "")}; drcm resource start {row}")
-            : ("", "");
-        return $"To keep that of {kept.Node}: {before}on {lost.Node}: drbdadm secondary {Disk}; drbdadm connect --discard-my-data {Disk}; on {kept.Node}: drbdadm connect {Disk}{after}";
-    }
+    /// <summary>The node that can continue only after <c>drcm drbd accept-loss</c>, because the newest copy is down; null: there is none.</summary>
+    public NodeId? Heir { get; init; }
+
+    /// <summary>Both copies were written while they were apart: facts for the choice, and the commands that keep one copy. Null: they were not.</summary>
+    public string? SplitBrain => SplitBrainText.Of(this);
 }
 
 /// <param name="Report">Null: the node is down, or the resource is not up there.</param>
@@ -32,7 +26,4 @@ public sealed record DiskCopy(NodeId Node, DiskReport? Report, bool IsOutdated, 
     /// <summary>The node was cut off as the owner, and is still primary: its last writes are frozen. It counts as down
     /// until they are given up.</summary>
     public bool IsFrozen { get; init; }
-
-    /// <summary>What only this copy has, as a clause.</summary>
-    internal string Written => string.Create(CultureInfo.InvariantCulture, $"{Node} has written {Report!.OutOfSync} KiB alone, the last before {Report.ChangedAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
 }

@@ -37,8 +37,12 @@ internal static class ReplicatedDisks
         [
             .. from slot in Topology.Of(definition).Disks
                let disk = ((FilesystemDefinition)slot.Resource).Drbd
-               let owner = state.Slots.GetValueOrDefault(slot.Id)?.Owner
-               select new DiskOutlook(disk, slot.Id, owner, [.. slot.Candidates.Select(c => CopyOn(definition.Nodes[c].Id, disk, owner, slot))]),
+               let held = state.Slots.GetValueOrDefault(slot.Id)
+               let owner = held?.Owner
+               select new DiskOutlook(disk, slot.Id, owner, [.. slot.Candidates.Select(c => CopyOn(definition.Nodes[c].Id, disk, owner, slot))])
+               {
+                   MountedSince = held is { Phase: SlotPhase.Started } ? held.Since : null, Heir = DiskLoss.Heir(state, slot),
+               },
         ];
 
         DiskCopy CopyOn(NodeId node, string disk, NodeId? owner, SlotTopology slot)
@@ -100,19 +104,6 @@ internal static class ReplicatedDisks
         }
     }
 
-    /// <summary>The lost node has the newest writes. If it is up, nothing has to be lost.</summary>
-    public static void Run(Plan plan, AcceptLoss command)
-    {
-        var (state, disk, node) = (plan.State, command.Disk, command.Node);
-        var owner = state.Slots.Values.FirstOrDefault(s => FilesystemDefinition.DrbdIn(s.HeldIdentity) == disk)?.Owner;
-        if (state.Disks.GetValueOrDefault(disk)?.Outdated.GetValueOrDefault(node) is not { Value: > 0 } at)
-            plan.Refuse(RefusalCode.Unchanged, $"the copy of {disk} on {node} is not outdated: nothing is lost if {node} takes over");
-        else if (owner is { } newest && !state.Disks[disk].Outdated.ContainsKey(newest) && state.Nodes.GetValueOrDefault(newest)?.Status == NodeStatus.Up)
-            plan.Refuse(RefusalCode.MayStillRun, $"{newest} is up and has the newest copy of {disk}: wait until DRBD has copied it to {node}");
-        else
-            plan.EmitTold(new DiskCurrent(disk, node, at), $"{node} may take over with its copy of {disk}: {LossAccepted}");
-    }
-
     private static string NoStart(NodeId node, SlotId slot, string disk) => $"{node} does not start {slot} with an outdated copy of {disk}";
 
     /// <summary>A recovery that leaves one copy accepts the loss for it. A copy that the log had called outdated before stays so.</summary>
@@ -137,12 +128,13 @@ internal static class ReplicatedDisks
         var next = topology.Candidates.Where(c => board.Id(c) != owner && board.CanTakeAll(c, topology.Unit, isReady: false)).Select(c => (NodeId?)board.Id(c)).FirstOrDefault();
         if (next is null)
         {
-            plan.Refuse($"{slot.Id} waits for {owner}, which has the newest copy of {disk}: no other node can take over", slot.Id);
+            var heir = DiskLoss.Heir(plan.State, topology) is { } older ? $" (if {owner} is lost for good: {DiskLoss.Command(disk, older.Value)})" : "";
+            plan.Refuse($"{slot.Id} waits for {owner}, which has the newest copy of {disk}: no other node can take over{heir}", slot.Id);
             return;
         }
         plan.Emit(
             new DiskOutdated(disk, owner, slot.Id, slot.Token),
-            $"{owner} is down, and {next} has every acknowledged write to {disk}: the copy on {owner} is outdated from now on, and {slot.Id} may start elsewhere");
+            $"{owner} is down, and {next} may use its copy of {disk}: the copy on {owner} is outdated from now on, and {slot.Id} may start elsewhere");
         foreach (var user in StorageCut.UsersOf(plan.State.Definition!, [slot.Id.Resource]))
         {
             foreach (var stuck in Copies.Of(plan.State, user).Where(s => s.Phase == SlotPhase.Unknown && s.Owner == owner).ToArray())

@@ -16,7 +16,7 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view)
 
     /// <summary>A clause with the remedy.</summary>
     public static string InDoubt(string disk, NodeId node) =>
-        $"another node may have written to {disk} without {node}, which waits until DRBD has connected (if that node is lost for good: drcm drbd accept-loss {disk} {ShellWords.Quoted(node)})";
+        $"another node may have written to {disk} without {node}, which waits until DRBD has connected (if that node is lost for good: {DiskLoss.Command(disk, node.Value)})";
 
     /// <summary>A clause; null: the node may.</summary>
     public string? On(NodeId node, SlotTopology topology)

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.KeepAlive;
+
 namespace Drcm.StateMachine.Drbd;
 
 /// <summary>Why no node may use the copy of a DRBD resource on this host, with the remedy.</summary>
@@ -12,6 +14,6 @@ public static class CopyFault
         { IsFrozen: true } when !isOwner => $"{disk} has frozen writes that no other node has; reset this host (DRBD 9.1.7: drbdadm secondary --force {disk})",
         { Peers: var peers } when peers.Any(p => p.IsAlone) => $"{disk} is StandAlone; to connect it again, run drbdadm connect {disk}",
         _ when seen.IsWhole || (isOwner && !DrbdState.MissesWrites(seen.Disk)) => null,
-        _ => $"the copy of {disk} is {seen.Disk}",
+        _ => DiskReport.FaultOf(disk, seen.Disk),
     };
 }

@@ -13,6 +13,8 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
 
     public const string Inconsistent = "Inconsistent";
 
+    public const string Outdated = "Outdated";
+
     private const string Consistent = "Consistent";
 
     /// <summary>Numbers of its devices, as <c>drbdsetup</c> takes them.</summary>
@@ -27,7 +29,7 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
     public long OutOfSync => Peers.Select(p => p.OutOfSync).DefaultIfEmpty().Max();
 
     /// <summary>Whether a copy in this state lacks writes, or gets no new ones.</summary>
-    public static bool MissesWrites(string disk) => disk is "Diskless" or "Detaching" or "Failed" or Inconsistent or "Outdated";
+    public static bool MissesWrites(string disk) => disk is "Diskless" or "Detaching" or "Failed" or Inconsistent or Outdated;
 
     /// <param name="changedAt">Wall clock: since when <see cref="OutOfSync"/> is as it is.</param>
     public DiskReport ToReport(string disk, DateTimeOffset changedAt) => new(disk, Disk, Peers.Select(p => p.Connection).FirstOrDefault(c => c != DrbdPeer.Connected, DrbdPeer.Connected))

@@ -25,6 +25,7 @@ internal sealed class WhatWouldMove(
             SlotPhase.Free or SlotPhase.Unknown => Anybody(),
             _ => Away(),
         }) yield return change;
+        if (DiskLoss.Advice(state, topology) is { } advice) yield return advice;
     }
 
     /// <summary>What would prove that the owner does not run the slot.</summary>
@@ -39,6 +40,8 @@ internal sealed class WhatWouldMove(
             yield break;
         }
         yield return $"{owner} comes back and reports it stopped, or is rebooted";
+        // A fenced owner would leave no copy that may be used.
+        if (DiskLoss.Heir(state, topology) is not null) yield break;
         yield return $"{owner} is fenced: by its fence agent, or drcm node confirm-down {ShellWords.Quoted(owner)} once it is switched off";
     }
 

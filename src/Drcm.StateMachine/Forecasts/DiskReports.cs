@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.KeepAlive;
 
 namespace Drcm.StateMachine.Forecasts;
 
@@ -12,6 +13,10 @@ internal static class DiskReports
     /// <param name="first">The state at the beginning. A copy that was outdated there although its node was up stays so: its disk or its link has failed.</param>
     public static ImmutableArray<ReportDisk> Of(ClusterState state, Func<NodeId, bool> isLost, ClusterState first) =>
         state.Disks.IsEmpty ? [] : [.. state.Slots.Values.Where(s => s.Phase == SlotPhase.Started && !isLost(s.Owner!.Value)).SelectMany(s => Of(state, s, first))];
+
+    /// <summary>After an accepted loss, the node lifts DRBD's own mark.</summary>
+    public static NodeReport WithoutMark(NodeReport report, string disk) =>
+        report with { Unfit = report.Unfit.Remove(new UnfitReport(DrbdSource.NameOf(disk), DiskReport.Marked(disk))) };
 
     private static IEnumerable<ReportDisk> Of(ClusterState state, SlotState slot, ClusterState first)
     {

@@ -126,6 +126,8 @@ public sealed class Forecast
             _ => command,
         });
         if (command is Configure) FollowRows();
+        if (command is AcceptLoss loss && !decision.Events.IsEmpty && _reports.TryGetValue(loss.Node, out var heard))
+            _reports[loss.Node] = heard with { Report = DiskReports.WithoutMark(heard.Report, loss.Disk) };
         return decision;
     }
 

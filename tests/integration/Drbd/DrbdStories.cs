@@ -56,6 +56,23 @@ public sealed class DrbdStories : IDisposable
     }
 
     [Fact]
+    public async Task AcceptLoss_DrbdHasMarkedTheCopy_LiftsTheMarkAndTheCopyTakesOver()
+    {
+        await using var cluster = await StartAsync();
+
+        // The secondary stops in order, and DRBD calls no handler.
+        (_drbd["node1/peer-disk"], _drbd["cut"], _drbd["node2/disk"]) = ("Outdated", "", "Outdated");
+        await UntilToldAsync(cluster, "disk.outdated");
+        await cluster.Daemons[0].Host.PowerOffAsync(Test);
+        await UntilAsync(cluster, "status names the command", s => Says(s, "drcm drbd accept-loss r0 node2") && s.Unfit.Any(u => u.Node == "node2"));
+
+        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.DiskAcceptLoss, Name: "r0", Node: "node2");
+        Assert.Equal(CommandOutcome.Committed, (await cluster.Daemons[2].Control.CommandAsync(request, Test)).Outcome);
+        await UntilAsync(cluster, "the older copy is mounted", s => IsOn(s, "node2"));
+        Assert.Equal(("Primary", "UpToDate"), (_drbd["node2/role"], _drbd["node2/disk"]));
+    }
+
+    [Fact]
     public async Task Cable_OfTheOwner_ItsWritesStayFrozenAndTheOtherCopyTakesOver()
     {
         await using var cluster = await StartAsync();
@@ -102,7 +119,7 @@ public sealed class DrbdStories : IDisposable
         var status = await cluster.UntilAllAsync("status names both", s => Says(s, "split brain") && s.Unfit.Length == 2, Test);
 
         Assert.Equal(HealthLevel.Critical, Health.Of(status).Level);
-        Assert.True(Says(status, "node1 has written 36 KiB alone") && Says(status, "node2 has written 40 KiB alone"));
+        Assert.True(Says(status, "node1 has changed up to 36 KiB alone, node2 up to 40 KiB"));
         Assert.Contains("r0 is StandAlone", await MoveAsync(cluster, "node2"), StringComparison.Ordinal);
         var why = await cluster.Daemons[0].Control.WhyAsync("disk1", null, Test).SingleAsync(Test);
         Assert.Contains(why.Findings, finding => finding.Code == "split-brain");

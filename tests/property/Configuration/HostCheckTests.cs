@@ -212,6 +212,14 @@ public sealed class HostCheckTests
         Assert.Equal("no [CM_NODE] has the nodename c", Assert.Single(Check(host, new NodeId("c"))).What);
     }
 
+    /// <summary><c>drcm config apply</c> asks every node, also one that the file removes.</summary>
+    [Fact]
+    public void Check_NodeIsNotInTheFile_NothingPreventsATakeover()
+    {
+        Assert.Contains(Check(new FakeHost(), new NodeId("b")), d => d.Prevents is not null);
+        Assert.DoesNotContain(Check(new FakeHost(), new NodeId("c")), d => d.Prevents is not null);
+    }
+
     [Theory]
     [InlineData("a.example.com", true)]
     [InlineData("A.Example.COM", true)]

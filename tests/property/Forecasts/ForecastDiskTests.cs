@@ -3,6 +3,7 @@ using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Forecasts;
+using Drcm.StateMachine.KeepAlive;
 using Xunit;
 
 namespace Drcm.Property.Tests.Forecasts;
@@ -99,6 +100,18 @@ public sealed class ForecastDiskTests
         var result = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.Commanded(new SetStandby(N1)));
 
         Assert.Empty(result.Steps);
+    }
+
+    [Fact]
+    public void After_AcceptedLossOfACopyThatDrbdHasMarked_ThatCopyTakesOver()
+    {
+        var state = StillView.AfterStart(Read());
+        var marked = state.Nodes[N2] with { Unfit = Unfitness.None.Add("drbd:r0", new Unfitness(DiskReport.Marked("r0"), default)) };
+        state = state with { Nodes = state.Nodes.SetItem(N2, marked) };
+        var cluster = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
+
+        Assert.Empty(cluster.After(new WhatIf.NodeLost(N1)).Steps);
+        Assert.Equal(TakeOver, ForecastBench.Steps(cluster.After(new WhatIf.Commanded(new AcceptLoss("r0", N2)))));
     }
 
     /// <summary>DRBD there has no handler, so the log does not know which copy is current.</summary>

@@ -10,11 +10,13 @@ namespace Drcm.Property.Tests.Scenarios;
 /// <summary>DRBD resources in the story files.</summary>
 internal static class DiskVerb
 {
-    /// <summary><c>drbd r0 on n1 UpToDate StandAlone 36</c>: what DRBD says on n1. The last word is what differs between the copies, in KiB.</summary>
+    /// <summary><c>drbd r0 on n1 UpToDate StandAlone 36 [Primary]</c>: what DRBD says on n1. The number is what differs between the copies, in KiB. Without a role, the
+    /// owner is primary.</summary>
     public static void Set(StoryRun run, string[] words) => run.Cluster.Host(run.Node(words[2])).Disks[words[0]] = new DiskReport(words[0], words[3], words[4])
     {
         Size = 200_000, OutOfSync = int.Parse(words[5], CultureInfo.InvariantCulture), ChangedAt = run.Cluster.Now,
-        IsPrimary = run.Cluster.State.Slots.Values.Any(s => s.Owner == run.Node(words[2]) && FilesystemDefinition.DrbdIn(s.HeldIdentity) == words[0]),
+        IsPrimary = words is [_, _, _, _, _, _, var role] ? role == "Primary"
+            : run.Cluster.State.Slots.Values.Any(s => s.Owner == run.Node(words[2]) && FilesystemDefinition.DrbdIn(s.HeldIdentity) == words[0]),
     };
 
     /// <summary><c>look r0 on n1 Primary UpToDate Connected Diskless [frozen]</c>: n1 finds its role, its copy, the connection and the other copy like this, and tells the
