@@ -14,13 +14,14 @@ namespace Drcm.Node.Drbd;
 /// <see cref="DiskWatch"/> finds.</summary>
 internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
     /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
+
+    /// <summary>Time between two looks without an event of DRBD. They repeat reports, follow the log, and find what the events have missed.</summary>
+    public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the present projection.</summary>
     public Func<ClusterState> State { get; set; } = () => ClusterState.Empty;
@@ -55,14 +56,20 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        await using var events = new DrbdEvents(programs);
+        for (var due = Task.CompletedTask; ;)
         {
-            await LookAsync(cancellationToken);
-            await CommonPause.EndAsync(Interval, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            var (isDue, next) = (due.IsCompleted, events.NextAsync());
+            await LookAsync(isDue, cancellationToken);
+            await events.FollowAsync(_told.Reports.IsDefault ? [] : [.. _told.Reports.Select(r => r.Disk)], mayRetry: isDue);
+            if (isDue) due = CommonPause.EndAsync(Interval, cancellationToken);
+            await Task.WhenAny(due, next);
         }
     }
 
-    public async Task LookAsync(CancellationToken cancellationToken)
+    /// <param name="isDue">False: an event has caused this look.</param>
+    private async Task LookAsync(bool isDue, CancellationToken cancellationToken)
     {
         if (State().Definition is not { } definition) return;
         var (reports, unfit) = (ImmutableArray.CreateBuilder<DiskReport>(), ImmutableArray.CreateBuilder<UnfitReport>());
@@ -72,14 +79,14 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             // The log first, then DRBD: what DRBD says must be newer than the entry that it ends.
             var state = State();
             var watch = WatchOf(disk);
-            var news = watch.See(state, slot.Id, await programs.StateAsync(disk, cancellationToken), IsLeading());
+            var news = watch.See(state, slot.Id, await programs.StateAsync(disk, cancellationToken), IsLeading(), isDue);
             var isOwner = state.Slots.GetValueOrDefault(slot.Id)?.IsPlacedOn(self) == true;
             if ((_held.GetValueOrDefault(disk) ?? CopyFault.Of(disk, watch.Seen, isOwner)) is { } why) unfit.Add(new UnfitReport(DrbdSource.NameOf(disk), why));
             if (watch.Seen is not { } seen) continue;
             reports.Add(ReportOf(disk, seen));
             if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
             foreach (var report in news) await Tell(report, cancellationToken);
-            if (isOwner) await TellOfGuardAsync(state, state.Slots[slot.Id], disk, cancellationToken);
+            if (isOwner && isDue) await TellOfGuardAsync(state, state.Slots[slot.Id], disk, cancellationToken);
         }
         var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
         if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit)) return;

@@ -13,6 +13,9 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
     /// <summary>Without its peer, DRBD calls the handler before a promotion.</summary>
     private static readonly TimeSpan RoleLimit = TimeSpan.FromMinutes(1);
 
+    /// <summary>A follower is replaced after this time, in case the module was loaded again between two looks.</summary>
+    private static readonly TimeSpan FollowLimit = TimeSpan.FromMinutes(1);
+
     /// <summary>Folder of the programs, with a slash at its end; empty: they are found in the path.</summary>
     public string Folder { get; init; } = "";
 
@@ -28,6 +31,14 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
     public async Task<DrbdState?> StateAsync(string resource, CancellationToken cancellationToken) =>
         DrbdState.Read(await RunAsync([Setup, "events2", "--now", "--statistics", resource], cancellationToken));
 
+    /// <summary>Ends when it is cancelled, or when <c>drbdsetup</c> fails.</summary>
+    /// <param name="changed">Called for the present state, and after each change. Must not block.</param>
+    public async Task FollowAsync(string resource, Action changed, CancellationToken cancellationToken)
+    {
+        var call = CallOf([Setup, "events2", resource], FollowLimit) with { OnOutput = _ => changed(), EndsWithDaemon = true };
+        for (var isRenewed = true; isRenewed;) isRenewed = (await runner.RunAsync(call, cancellationToken)).TimedOut;
+    }
+
     /// <summary>Lets frozen writes continue without the peer. <c>drbdsetup</c> reads no file, so a typing error does not stop it.</summary>
     public async Task ResumeAsync(DrbdState seen, CancellationToken cancellationToken)
     {
@@ -42,9 +53,10 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
     public Task<string?> DemoteAsync(string resource, DrbdState seen, CancellationToken cancellationToken) =>
         SetRoleAsync(resource, seen, target => [Setup, "secondary", target], cancellationToken);
 
-    public Task<ScriptResult> RunAsync(ImmutableArray<string> words, TimeSpan limit, CancellationToken cancellationToken) => runner.RunAsync(
-        new ScriptCall { Resource = default, Action = ScriptAction.Status, Words = words, Timeout = limit, Context = new ScriptContext(self, LogIndex.None, "looks at DRBD") },
-        cancellationToken);
+    public Task<ScriptResult> RunAsync(ImmutableArray<string> words, TimeSpan limit, CancellationToken cancellationToken) => runner.RunAsync(CallOf(words, limit), cancellationToken);
+
+    private ScriptCall CallOf(ImmutableArray<string> words, TimeSpan limit) =>
+        new() { Resource = default, Action = ScriptAction.Status, Words = words, Timeout = limit, Context = new ScriptContext(self, LogIndex.None, "looks at DRBD") };
 
     /// <summary>DRBD 9 has a role for the resource, 8.4 one for each device.</summary>
     private async Task<string?> SetRoleAsync(string resource, DrbdState seen, Func<string, ImmutableArray<string>> command, CancellationToken cancellationToken)

@@ -19,7 +19,8 @@ internal sealed unsafe class OutputPipe : IDisposable
     internal Descriptor Ours { get; }
 
     /// <summary>Null, with the reason, if no descriptors are left.</summary>
-    internal static OutputPipe? Open(Account? owner, out string problem)
+    /// <param name="mayBreak">The writing end is not open for reading.</param>
+    internal static OutputPipe? Open(Account? owner, out string problem, bool mayBreak = false)
     {
         problem = "";
         if (!Posix.TryPipe(out var ours, out var theirs))
@@ -27,7 +28,7 @@ internal sealed unsafe class OutputPipe : IDisposable
             problem = "no pipe for its output: " + Posix.Describe(Marshal.GetLastPInvokeError());
             return null;
         }
-        var both = Posix.Open(ours.Path, Posix.ReadWrite | Posix.CloseOnExec, 0);
+        var both = Posix.Open(ours.Path, (mayBreak ? Posix.WriteOnly : Posix.ReadWrite) | Posix.CloseOnExec, 0);
         if (both.IsInvalid) both = theirs;
         else theirs.Dispose();
         _ = Posix.Control(ours, Posix.SetFlags, Posix.NonBlocking);

@@ -61,6 +61,9 @@ internal sealed record ScriptCall
     /// moment, its successor and the guard know of the script.</summary>
     public bool IsHeld { get; init; }
 
+    /// <summary>The pipe of its output breaks when the daemon ends. For a program that runs without end, and watches that pipe.</summary>
+    public bool EndsWithDaemon { get; init; }
+
     /// <summary>Receives the output while the script runs, on the runner's thread. Must not block.</summary>
     public Action<string>? OnOutput { get; init; }
 

@@ -7,7 +7,7 @@ namespace Drcm.StateMachine.Drbd;
 /// <summary>What a node tells the leader after each look at one DRBD resource (docs/internals/drbd.md).</summary>
 public sealed class DiskWatch(NodeId self, string disk)
 {
-    /// <summary>Looks after which the handler counts as dead. It answers within a second if there is a leader.</summary>
+    /// <summary>Periodic looks after which the handler counts as dead. It answers within a second if there is a leader.</summary>
     private const int HandlerLooks = 10;
 
     private int _frozenFor;
@@ -24,7 +24,8 @@ public sealed class DiskWatch(NodeId self, string disk)
     /// <param name="state">Read before the look: what DRBD says must be newer than the entry that it ends.</param>
     /// <param name="id">The file system on the disk.</param>
     /// <param name="isLeading">This node leads the log. Any other leader hears the owner itself.</param>
-    public ImmutableArray<ReportDisk> See(ClusterState state, SlotId id, DrbdState? seen, bool isLeading)
+    /// <param name="isDue">False: an event of DRBD has caused this look, so no time may have passed since the last one.</param>
+    public ImmutableArray<ReportDisk> See(ClusterState state, SlotId id, DrbdState? seen, bool isLeading, bool isDue = true)
     {
         MayThaw = false;
         // While DRBD is busy, it may name the resource without its disk. The former look is older than the log, so it proves nothing.
@@ -32,7 +33,8 @@ public sealed class DiskWatch(NodeId self, string disk)
         Seen = seen;
         var slot = state.Slots.GetValueOrDefault(id);
         if (seen is not { IsFrozen: true } || slot?.IsPlacedOn(self) != true) _frozenFor = 0;
-        else if (_frozenFor++ == 0) _frozenAt = state.Version;
+        else if (_frozenFor == 0) (_frozenFor, _frozenAt) = (1, state.Version);
+        else if (isDue) _frozenFor++;
         if (seen is null || slot is null || state.Definition is not { } definition || Topology.Of(definition).SlotOf(id) is not { } topology) return [];
         var look = new Look(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, [.. topology.Candidates.Select(c => definition.Nodes[c]).Where(n => n.Id != self)]);
         if (slot.Owner != self) return [.. Current(look), .. isLeading ? Lost(look) : []];

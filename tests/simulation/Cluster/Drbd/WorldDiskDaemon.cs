@@ -27,6 +27,9 @@ internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
     private int _killedAt = -1;
     private (DiskReport? Report, string? Fault) _told;
 
+    /// <summary>What DRBD has reported with its newest event.</summary>
+    private (string? Role, string? Disk, bool? IsFrozen, DrbdPeer? Peer) _announced;
+
     /// <summary>Until this time, DRBD names the resource without its disk.</summary>
     public TimeSpan BusyUntil { get; set; }
 
@@ -63,7 +66,17 @@ internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
         var state = Host.Projection!;
         if (!state.Slots.TryGetValue(DiskCluster.Slot, out var slot)) return;
         if (world.Now >= _askAt && volume.NeedsHandler && _killedAt != volume.Kernel.Connection) Fence(slot);
-        if (world.Now >= _lookAt) Look(state, slot);
+        var isDue = world.Now >= _lookAt;
+        if (HasEvent() || isDue) Look(state, slot, isDue);
+    }
+
+    /// <summary>Every second daemon of a host hears no events, so that the periodic look is tried alone as well.</summary>
+    private bool HasEvent()
+    {
+        if (_life % 2 == 0) return false;
+        var (before, seen) = (_announced, volume.Seen);
+        _announced = (seen?.Role, seen?.Disk, seen?.IsFrozen, seen?.Peers[0]);
+        return _announced != before;
     }
 
     private void Fence(SlotState slot)
@@ -73,14 +86,14 @@ internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
         _askAt = world.Now + AnswerLimit;
     }
 
-    private void Look(ClusterState state, SlotState slot)
+    private void Look(ClusterState state, SlotState slot, bool isDue)
     {
-        _lookAt = world.Now + LookInterval;
+        if (isDue) _lookAt = world.Now + LookInterval;
         var seen = volume.Seen;
         if (seen is not null && world.Now < BusyUntil) seen = world.Rules.UsesALookOnce ? seen with { Disk = "" } : _watch.Seen;
-        var (news, isOwner) = (_watch.See(state, slot.Id, seen, Host.Log.Leader == Host.Id), slot.IsPlacedOn(Host.Id));
+        var (news, isOwner) = (_watch.See(state, slot.Id, seen, Host.Log.Leader == Host.Id, isDue), slot.IsPlacedOn(Host.Id));
         if (_watch.MayThaw) volume.Continue();
-        if (isOwner && _watch.Seen is not null && DiskCluster.RecordIn(state).GuardedFor != slot.Token)
+        if (isOwner && isDue && _watch.Seen is not null && DiskCluster.RecordIn(state).GuardedFor != slot.Token)
             news = news.Add(new ReportDisk(DiskNews.Guarded, DiskCluster.Disk, Host.Id, slot.Id, slot.Token));
         Show(_watch.Seen?.ToReport(DiskCluster.Disk, default), CopyFault.Of(DiskCluster.Disk, _watch.Seen, isOwner));
         if (news.IsEmpty || Leader is not { } leader) return;
