@@ -1,37 +1,61 @@
 #!/usr/bin/env bash
-# drbd.sh PACKAGE.deb [MODULES]: two hosts with a kernel of their own keep a disk with DRBD, and a client counts the
+# drbd.sh [--steps NAME,...] PACKAGE.deb [MODULES]: two hosts with a kernel of their own keep a disk with DRBD, and a client counts the
 # blocks that a program on the disk has acknowledged after fsync. After each fault, all of them must be there.
 # The hosts (see common.sh) have drbd-utils and an empty /dev/vdb. The witness runs on this machine, in their network.
 # MODULES: a folder with the modules of DRBD 9 for their kernel; without it, they use the 8.4 that the kernel has.
+# The trial ends after the first step that fails, because the copies may be in a split brain then.
 set -euo pipefail
-package=$(readlink -f "${1:?drbd.sh PACKAGE.deb [MODULES]}")
+# In the order in which they run. Each begins and ends with a healthy cluster, and the disk on h1. The last one removes the witness.
+steps=(move power-cut cable cut-off full-disk split-brain typing-error accept-loss secondary-disk primary-disk reboot two-nodes)
+usage="drbd.sh [--steps NAME,...] PACKAGE.deb [MODULES]; the steps are: ${steps[*]}"
+chosen=("${steps[@]}")
+if [[ ${1-} == --steps ]]; then
+    IFS=, read -ra chosen <<<"${2:?$usage}"
+    shift 2
+fi
+for step in "${chosen[@]}"; do
+    [[ " ${steps[*]} " == *" $step "* ]] || { echo "there is no step '$step'; $usage" >&2; exit 2; }
+done
+package=$(readlink -f "${1:?$usage}")
 modules=${2-}
 # shellcheck source=packaging/trials/common.sh
 . "$(dirname "$0")/common.sh"
 
 # Emulated hosts are slow.
 patience=240
+# Seconds in which a host that may take over would have done so.
+takeover_time=45
 port=7100
+has_witness=1
 
-witness() { "$work/package/usr/lib/drcm/drcm" "$@" --run-dir "$work/run"; }
-healthy() { witness status --check; }
+# drcm on the witness, which is quick; without it, on h2.
+ask() {
+    if ((has_witness)); then "$work/package/usr/lib/drcm/drcm" "$@" --run-dir "$work/run"; else on 2 drcm "$@"; fi
+}
+healthy() { ask status --check; }
 address_of() { on "$1" ip -o -4 addr show dev eth0 | awk '{ sub("/.*", "", $4); print $4; exit }'; }
-acknowledged() { grep -c " h$1-" "$work/acknowledged" || true; }
+acknowledged() { grep -c " h$1-" "$work/received" || true; }
 has_more() { (($(acknowledged "$1") > $2)); }
-until_writes() { until_true "$patience" "h$1 acknowledges blocks" has_more "$1" $(($(acknowledged "$1") + 3)); }
-until_said() { until_true "$patience" "status says: $1" prints "$1" witness status; }
+# until_writes K [BLOCKS]
+until_writes() { until_true "$patience" "h$1 acknowledges blocks" has_more "$1" $(($(acknowledged "$1") + ${2:-3})); }
+until_said() { until_true "$patience" "status says: $1" prints "$1" ask status; }
+until_event() { until_true "$patience" "the event $1" prints "$1" ask events tail -n 50; }
+is_apart() { on "$1" drbdsetup events2 --now r0 | grep -E 'connection:(Connecting|StandAlone)'; }
+has_booted_since() { local now; now=$(on "$1" cat /proc/sys/kernel/random/boot_id) && [[ $now != "$2" ]]; }
 
 # After its third death within an hour, a host gets nothing back before an operator says so.
 power_on() {
-    "$hosts" start 1 >&2
-    witness node activate h1 >/dev/null 2>&1 || true
+    "$hosts" start "$1" >&2
+    ask node activate "h$1" >/dev/null 2>&1 || true
 }
 
+# configuration [LINE]: with a line for [CM_SERVER], there is no witness.
 configuration() {
     cat <<CFG
 [CM_SERVER]
 keep_alive_interval_ms = 1000
 http_port = 0
+${1-}
 [CM_FILESYSTEMS]
 data, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh --type ext4
 [CM_SERVICES]
@@ -48,6 +72,8 @@ nodename = h2
 hostname = $(on 2 uname -n)
 keep_alive_ip = $(address_of 2)
 node_backup_groups = h1:data
+CFG
+    [[ -n ${1-} ]] || cat <<CFG
 [CM_NODE]
 nodename = witness
 hostname = witness
@@ -69,12 +95,26 @@ done
 SCRIPT
 }
 
+# Tells the client when the kernel of its host reports a lost disk, its own or that of the peer. It starts no process for that.
+detach_reporter() {
+    cat <<SCRIPT
+#!/bin/bash
+while read -r line; do
+    case \$line in
+        'exists -') echo listening >/dev/udp/$client/$port ;;
+        change*disk:Failed* | change*disk:Detaching* | change*disk:Diskless*) echo detached >/dev/udp/$client/$port; exit ;;
+    esac
+done < <(drbdsetup events2 r0)
+SCRIPT
+}
+
 install_on() {
     "$hosts" push "$1" "$work/plain.deb" /tmp/drcm.deb
     on "$1" dpkg -i /tmp/drcm.deb >/dev/null
     "$hosts" push "$1" "$work/etc/cm.cfg" /etc/drcm/cm.cfg
     "$hosts" push "$1" "$work/etc/.auth" /etc/drcm/
     "$hosts" push "$1" "$work/blocks" /usr/local/bin/blocks
+    "$hosts" push "$1" "$work/report-detach" /usr/local/bin/report-detach
     printf '[Service]\nExecStart=/usr/local/bin/blocks\n' | on "$1" sh -c 'cat >/etc/systemd/system/blocks.service'
     if [[ -n $modules ]]; then
         "$hosts" push "$1" "$modules" "/lib/modules/$(on "$1" uname -r)/updates"
@@ -83,18 +123,258 @@ install_on() {
     on "$1" sh -ec 'systemctl --quiet enable --now drcm; sync'
 }
 
+# missing_on K: the acknowledged blocks that hK lacks. Fails if it does not have the disk mounted.
+missing_on() {
+    awk '$2 ~ /^h[12]-/ { print $2 }' "$work/received" | sort | comm -23 - "$work/given-up" >"$work/wanted"
+    on "$1" sh -ec 'mountpoint -q /srv/data; grep -aoE "h[12]-[0-9]+-[0-9]+" /srv/data/blocks; mountpoint -q /srv/data' >"$work/stored" || return
+    sort "$work/stored" | comm -23 "$work/wanted" -
+}
+
 rows=()
+notes=()
+# count K NAME: a row of the result. hK must have every acknowledged block.
+count() {
+    local lost
+    lost=$(missing_on "$1" | wc -l) || { fail "$2: the blocks on h$1 cannot be read"; return 0; }
+    ((lost == 0)) || fail "$2: $lost acknowledged blocks are missing on h$1"
+    rows+=("| $2 | $(wc -l <"$work/wanted") | $lost |")
+}
+
 # row NAME: when the cluster is healthy again, h1 must have every acknowledged block.
 row() {
-    local wanted lost
     until_true "$patience" "health after: $1" healthy
     until_writes 1
-    cut -d' ' -f2 "$work/acknowledged" | sort >"$work/wanted"
-    wanted=$(wc -l <"$work/wanted")
-    lost=$(on 1 grep -aoE 'h[12]-[0-9]+-[0-9]+' /srv/data/blocks | sort | comm -23 "$work/wanted" - | wc -l)
-    ((lost == 0)) || fail "$1: $lost acknowledged blocks are missing"
-    rows+=("| $1 | $wanted | $lost |")
+    count 1 "$1"
     say "... done: $1"
+}
+
+# stays_unused K BEFORE NAME: hK has an older copy, and had acknowledged so many blocks. Fails if it continues with that copy.
+stays_unused() {
+    local end=$((SECONDS + takeover_time))
+    until has_more "$1" "$2"; do
+        ((SECONDS < end)) || return 0
+        sleep 1
+    done
+    fail "$3: h$1 took over with its older copy"
+    count "$1" "$3"
+    return 1
+}
+
+# received_at WORD LINE: when the client received the word, after so many lines of its list.
+received_at() { awk -v word="$1" -v after="$2" 'NR > after && $2 == word { print $1; found = 1; exit } END { exit !found }' "$work/received"; }
+outdated_at() { awk -v after="$1" 'NR > after && /disk\.outdated/ { print $1; found = 1; exit } END { exit !found }' "$work/events"; }
+
+# window NAME COMMAND...: the command makes a disk fail. Measures the time from the report of the kernel of h1 until the witness has disk.outdated.
+# Both times are taken on this machine. Fails if the log gets no entry.
+window() {
+    local name=$1 lines events detached logged end
+    shift
+    lines=$(wc -l <"$work/received")
+    events=$(wc -l <"$work/events")
+    on 1 systemd-run --quiet chrt --fifo 60 /usr/local/bin/report-detach
+    until_true "$patience" "h1 follows the events of DRBD" received_at listening "$lines"
+    "$@"
+    until_true "$patience" "DRBD on h1 reports the lost disk" received_at detached "$lines"
+    detached=$(received_at detached "$lines") || return
+    end=$((SECONDS + takeover_time))
+    until logged=$(outdated_at "$events"); do
+        ((SECONDS < end)) || { fail "$name: the log has no disk.outdated after $takeover_time s"; return 1; }
+        sleep 0.2
+    done
+    notes+=("$(awk -v name="$name" -v from="$detached" -v to="$logged" '$2 ~ /^h[12]-/ && $1 > from && $1 < to { blocks++ }
+        END { printf "The window after %s: %.0f ms. Blocks acknowledged in it: %d.", name, (to - from) * 1000, blocks }' "$work/received")")
+}
+
+# keep K: ends a split brain with the commands of the status for the copy of hK.
+keep() {
+    local advice part host=''
+    local -a parts words
+    until_said 'split brain'
+    # The second host becomes StandAlone a moment after the first one, which changes the commands.
+    sleep 10
+    advice=$({ ask status --json || true; } | python3 -c 'import json, sys; print(json.load(sys.stdin)["disks"][0]["split_brain"])')
+    say "$advice"
+    [[ $advice == *"To keep that of h$1: "* ]] || { fail "status has no commands that keep the copy of h$1"; return 0; }
+    advice=${advice#*"To keep that of h$1: "}
+    IFS=';' read -ra parts <<<"${advice%%. To keep*}"
+    for part in "${parts[@]}"; do
+        if [[ $part =~ ^\ ?on\ h([12]):\ (.*) ]]; then host=${BASH_REMATCH[1]} part=${BASH_REMATCH[2]}; fi
+        read -ra words <<<"$part"
+        on "${host:-$1}" "${words[@]}" >&2 || fail "a command of the status has failed: $part"
+    done
+}
+
+step_move() {
+    ask resource move group:data h2 --wait >&2
+    until_writes 2
+    ask resource move group:data --wait >&2
+    row "planned move, and back"
+}
+
+step_power_cut() {
+    "$hosts" crash 1
+    until_writes 2
+    notes+=("The takeover after the power cut:" "$(ask events tail -n 30 | grep -E 'node\.down|disk\.outdated|resource\.started')")
+    power_on 1
+    row "power cut, and return with a resynchronisation"
+}
+
+step_cable() {
+    local before
+    # Cut off from the leader as well, h1 could not write alone, and h2 would take over: that is the next step.
+    if prints 'leader h2' ask status; then on 2 /usr/lib/drcm/renew; fi
+    until_said 'leader (h1|witness)'
+    until_true "$patience" "health with another leader" healthy
+    "$hosts" cut 1
+    until_said 'h2.*(outdated|lacks)'
+    until_writes 1
+    before=$(acknowledged 2)
+    "$hosts" crash 1
+    until_said 'h1 is down'
+    "$hosts" heal 1
+    power_on 1
+    until_writes 1
+    (($(acknowledged 2) == before)) || fail "h2 took over with its older copy"
+    row "cable between the hosts, then a power cut of the one that wrote alone"
+}
+
+step_cut_off() {
+    on 1 ip link set eth0 down
+    until_writes 2
+    on 1 ip link set eth0 up
+    until_said 'h1 has frozen writes'
+    "$hosts" crash 1
+    power_on 1
+    on 2 drbdadm connect r0 || true
+    row "owner cut off from all others, then reset"
+}
+
+step_full_disk() {
+    on 1 sh -c 'fallocate -l 1G /srv/data/filling; cat /dev/zero >>/srv/data/filling; sync' 2>/dev/null
+    until_true "$patience" "the writer finds the disk full" prints 'No space' on 1 journalctl -u blocks -n 5
+    ask resource move group:data h2 --wait >&2
+    on 2 rm /srv/data/filling
+    until_writes 2
+    ask resource move group:data --wait >&2
+    row "full disk, moved while it is full"
+}
+
+# An administrator overrides the handler.
+step_split_brain() {
+    "$hosts" cut 2
+    until_said 'h2.*(outdated|lacks)'
+    on 2 sh -ec 'cp /etc/drbd.d/r0.res /root; sed -i "/fencing/s/resource-and-stonith/dont-care/" /etc/drbd.d/r0.res
+        drbdadm adjust r0; drbdadm primary --force r0; mount /dev/drbd0 /mnt; date >/mnt/by-hand; umount /mnt
+        drbdadm secondary r0; cp /root/r0.res /etc/drbd.d; drbdadm adjust r0; sync'
+    "$hosts" heal 2
+    keep 1
+    row "both copies written while apart, ended with the commands in the status"
+}
+
+step_typing_error() {
+    on 1 sh -c 'echo "resource r1 { device /dev/drbd1 }" >/etc/drbd.d/r1.res'
+    ask resource move group:data h2 >&2
+    until_writes 2
+    on 1 sh -ec 'rm /etc/drbd.d/r1.res; sync'
+    ((failures == 0)) || return 0
+    ask resource move group:data >&2
+    row "planned move with a typing error in another file of DRBD"
+}
+
+# DRBD marks the copy of h2 itself, and calls no handler.
+step_accept_loss() {
+    local before
+    on 2 systemctl stop drbd
+    until_writes 1 10
+    "$hosts" crash 1
+    on 2 systemctl start drbd
+    until_said 'drcm drbd accept-loss r0 h2'
+    until_said 'secondary +Outdated'
+    before=$(acknowledged 2)
+    ask drbd accept-loss r0 h2 </dev/null >&2 || fail "accept-loss was refused"
+    ((failures == 0)) || return 0
+    until_true "$patience" "h2 continues with its older copy" has_more 2 "$before"
+    missing_on 2 >"$work/lacking" || { fail "the blocks on h2 cannot be read"; return 0; }
+    notes+=("Blocks that accept-loss has given up, which do not count as missing: $(wc -l <"$work/lacking").")
+    mv "$work/lacking" "$work/given-up"
+    power_on 1
+    keep 2
+    row "\`accept-loss\` of a copy that DRBD has marked, and the return of the lost host"
+}
+
+# DRBD detaches a disk in the same way after an I/O error.
+step_secondary_disk() {
+    local name="the disk of the secondary detaches, the primary loses power, and that disk returns" before
+    window "a detach on the secondary" on 2 drbdadm detach r0 || true
+    until_writes 1 10
+    before=$(acknowledged 2)
+    "$hosts" crash 1
+    until_true "$patience" "DRBD on h2 has lost h1" is_apart 2
+    on 2 drbdadm attach r0
+    stays_unused 2 "$before" "$name" || return 0
+    power_on 1
+    row "$name"
+}
+
+step_primary_disk() {
+    local name="the disk of the primary fails, both hosts lose power, and the one with the older copy boots first" before
+    # shellcheck disable=SC2016 # The host expands it.
+    if window "an I/O error on the primary" on 1 sh -ec 'device=$(readlink -f /sys/block/vdb/device); echo "${device##*/}" >"$device/driver/unbind"'; then
+        until_writes 2 10
+    else
+        until_writes 1 10
+    fi
+    "$hosts" crash 1
+    "$hosts" crash 2
+    before=$(acknowledged 1)
+    power_on 1
+    until_true "$patience" "h1 and the witness have a leader" prints 'leader (h1|witness)' ask status
+    stays_unused 1 "$before" "$name" || return 0
+    power_on 2
+    row "$name"
+}
+
+# The writer opens its file for each block, so it does not keep DRBD's script from unmounting the disk.
+step_reboot() {
+    local name="reboot of the owner" boot below
+    boot=$(on 1 cat /proc/sys/kernel/random/boot_id)
+    on 1 systemctl is-active --quiet drbd || fail "$name: drbd.service is not active, so this step proves nothing"
+    on 1 systemctl reboot || true
+    until_true $((2 * patience)) "h1 has booted again" has_booted_since 1 "$boot"
+    until_true "$patience" "the boot of h1 is over" prints 'running|degraded' on 1 systemctl is-system-running
+    ask node activate h1 >/dev/null 2>&1 || true
+    row "$name"
+    below=$(on 1 unshare --mount sh -ec 'mount --bind / /mnt; ls -A /mnt/srv/data')
+    [[ -z $below ]] || fail "$name: the service has written into the empty mount point: $below"
+}
+
+# h2 is alone after h1, and its log lacks what h1 has decided. DRBD cannot correct that, because it starts late on h1.
+step_two_nodes() {
+    local name="two nodes without a witness continue alone one after the other, and DRBD starts late" before daemon_at drbd_at
+    configuration "arbitration_ip = $client" >"$work/two-nodes.cfg"
+    "$hosts" push 1 "$work/two-nodes.cfg" /root/two-nodes.cfg
+    on 1 drcm config apply /root/two-nodes.cfg </dev/null >&2
+    has_witness=0
+    until_event 'quorum\.solo_armed'
+    until_true "$patience" "health without the witness" healthy
+    on 1 sh -ec 'mkdir -p /etc/systemd/system/drbd.service.d; printf "[Service]\nExecStartPre=/bin/sleep 90\n" >/etc/systemd/system/drbd.service.d/late.conf; sync'
+    on 2 ip link set eth0 down
+    until_true "$patience" "h1 continues alone" prints 'quorum\.solo_entered' on 1 drcm events tail -n 50
+    until_writes 1 10
+    before=$(acknowledged 2)
+    "$hosts" crash 1
+    on 2 ip link set eth0 up
+    until_event 'quorum\.solo_entered'
+    power_on 1
+    read -r daemon_at < <(on 1 systemctl show --property=ActiveEnterTimestampMonotonic --value drcm)
+    read -r drbd_at < <(on 1 systemctl show --property=ActiveEnterTimestampMonotonic --value drbd)
+    ((0 < daemon_at && daemon_at < drbd_at)) || fail "$name: drcm has waited for DRBD at boot"
+    # h2 may have got the disk rightly, after DRBD has connected.
+    if has_more 2 "$before" && [[ -n $(missing_on 2 || true) ]]; then
+        count 2 "$name"
+        return 0
+    fi
+    row "$name"
 }
 
 "$hosts" up 2 >&2
@@ -105,7 +385,9 @@ mkdir "$work/etc"
 configuration >"$work/etc/cm.cfg"
 "$work/package/usr/lib/drcm/drcm" auth init --config "$work/etc/cm.cfg" >/dev/null
 writer >"$work/blocks"
-chmod +x "$work/blocks"
+detach_reporter >"$work/report-detach"
+chmod +x "$work/blocks" "$work/report-detach"
+: >"$work/given-up"
 
 "$hosts" client "$work/package/usr/lib/drcm/drcmd" --config "$work/etc/cm.cfg" --node witness \
     --run-dir "$work/run" --log-dir "$work/log" --spool-dir "$work/spool" >/dev/null 2>&1 &
@@ -116,81 +398,36 @@ inbox = socket.socket(type=socket.SOCK_DGRAM)
 inbox.bind(('$client', $port))
 while True:
     name = inbox.recv(100).decode().strip()
-    print(time.time(), name)" >"$work/acknowledged" &
+    print(time.time(), name)" >"$work/received" &
 background+=($!)
 
 install_on 1 & first=$!
 install_on 2
 wait "$first"
 version=$(on 1 sed -En 's/^version: ([0-9.]+).*/\1/p' /proc/drbd)
-until_true "$patience" "both hosts have joined" prints 'node\.up.*node\.up.*node\.up' witness events tail -n 100
+until_true "$patience" "both hosts have joined" prints 'node\.up.*node\.up.*node\.up' ask events tail -n 100
+"$work/package/usr/lib/drcm/drcm" events tail --follow -n 1 --run-dir "$work/run" \
+    > >(python3 -uc 'import sys, time; [print(time.time(), line, end="") for line in sys.stdin]' >"$work/events") 2>/dev/null &
+background+=($!)
 # The first handshakes of an emulated host may take longer than they are allowed to.
 until_true "$patience" "the hosts can ask each other" on 1 drcm drbd init r0 --disk /dev/vdb --nodes h1,h2 --dry-run
 on 1 drcm drbd init r0 --disk /dev/vdb --nodes h1,h2 --yes >&2
+# drbd.service is active as after a boot. Earlier releases write no wfc-timeout, without which a host that boots alone never ends its boot.
 for k in 1 2; do
-    on $k sh -ec 'sed -i "/^common/,/^}/s/^\s*disk {/& c-min-rate 20M;/" /etc/drbd.d/global_common.conf; drbdadm adjust r0; sync'
+    on $k sh -ec 'sed -i "/^common/,/^}/{ s/^\s*disk {/& c-min-rate 20M;/; s/^\s*startup {/& wfc-timeout 10;/; }" /etc/drbd.d/global_common.conf
+        systemctl start drbd; drbdadm adjust r0; sync'
 done
 row "\`drcm drbd init\`"
 
-witness resource move group:data h2 --wait >&2
-until_writes 2
-witness resource move group:data --wait >&2
-row "planned move, and back"
-
-"$hosts" crash 1
-until_writes 2
-takeover=$(witness events tail -n 30 | grep -E 'node\.down|disk\.outdated|resource\.started')
-power_on
-row "power cut, and return with a resynchronisation"
-
-# Cut off from the leader as well, h1 could not write alone, and h2 would take over: that is the next fault.
-if prints 'leader h2' witness status; then on 2 /usr/lib/drcm/renew; fi
-until_said 'leader (h1|witness)'
-until_true "$patience" "health with another leader" healthy
-"$hosts" cut 1
-until_said 'h2.*(outdated|lacks)'
-until_writes 1
-before=$(acknowledged 2)
-"$hosts" crash 1
-until_said 'h1 is down'
-"$hosts" heal 1
-power_on
-until_writes 1
-(($(acknowledged 2) == before)) || fail "h2 took over with its older copy"
-row "cable between the hosts, then a power cut of the one that wrote alone"
-
-on 1 ip link set eth0 down
-until_writes 2
-on 1 ip link set eth0 up
-until_said 'h1 has frozen writes'
-"$hosts" crash 1
-power_on
-on 2 drbdadm connect r0 || true
-row "owner cut off from all others, then reset"
-
-on 1 sh -c 'fallocate -l 1G /srv/data/filling; cat /dev/zero >>/srv/data/filling; sync' 2>/dev/null
-until_true "$patience" "the writer finds the disk full" prints 'No space' on 1 journalctl -u blocks -n 5
-witness resource move group:data h2 --wait >&2
-on 2 rm /srv/data/filling
-until_writes 2
-witness resource move group:data --wait >&2
-row "full disk, moved while it is full"
-
-# Only an administrator who overrides the handler can cause this.
-"$hosts" cut 2
-until_said 'h2.*(outdated|lacks)'
-on 2 sh -ec 'cp /etc/drbd.d/r0.res /root; sed -i "/fencing/s/resource-and-stonith/dont-care/" /etc/drbd.d/r0.res
-    drbdadm adjust r0; drbdadm primary --force r0; mount /dev/drbd0 /mnt; date >/mnt/by-hand; umount /mnt
-    drbdadm secondary r0; cp /root/r0.res /etc/drbd.d; drbdadm adjust r0'
-"$hosts" heal 2
-until_said 'split brain'
-witness status >&2 || true
-on 2 sh -ec 'drbdadm secondary r0; drbdadm connect --discard-my-data r0'
-on 1 drbdadm connect r0
-row "both copies written while apart, ended with the commands in the status"
+for step in "${steps[@]}"; do
+    ((failures == 0)) || break
+    [[ " ${chosen[*]} " == *" $step "* ]] || continue
+    say "... step: $step"
+    "step_${step//-/_}"
+done
+((failures == 0)) || { ask status || true; ask events tail -n 40 || true; } >&2
 
 echo "| DRBD $version | blocks acknowledged so far | missing |"
 echo "| --- | --- | --- |"
-printf '%s\n' "${rows[@]}"
-printf '\nThe takeover after the power cut:\n%s\n\nChecks that failed: %s.\n' "$takeover" "$failures"
+printf '%s\n' "${rows[@]}" "" "${notes[@]}" "" "Checks that failed: $failures."
 ((failures == 0))
