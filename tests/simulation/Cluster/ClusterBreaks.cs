@@ -96,7 +96,7 @@ internal static class ClusterBreaks
         ["recovery-trusts-last-primary"] = new(OldDatabaseRules.RecoveryTrustsLastPrimary) { Story = "recovered-on-a-former-primary" },
         ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes) { Story = "the-lost-primary-returns" },
         ["loss-keeps-generation"] = new(OldDatabaseRules.LossKeepsGeneration) { Story = "pair-the-host-that-was-given-up-returns" },
-        ["older-history-decides"] = new(OldDatabaseRules.OlderHistoryDecides) { Story = "pair-loss-in-the-older-history" },
+        ["older-history-decides"] = new(OldDatabaseRules.OlderHistoryDecides, 2686) { Story = "pair-loss-in-the-older-history" },
         ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },
         ["own-copy-is-the-newest"] = new(OldDiskRules.OwnCopyIsTheNewest) { Story = "disk-of-the-primary-fails" },
         ["look-is-used-again"] = new(OldDiskRules.LookIsUsedAgain) { Story = "disk-is-busy" },
