@@ -51,6 +51,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
 
     public bool Waits(string name) => files.Owner.Read(() => File.Exists(Path.Combine(Folder, name + Ready)));
 
+    public bool HasArchived(WalEnd file) => files.Owner.Read(() => File.Exists(Path.Combine(Folder, Segments.NameOf(file) + Done)));
+
     public void Remove(string name) => _ = Rename(name, Ready, Done);
 
     /// <summary>Also removes partial segments and the files of backups, which begin with the name of a segment.</summary>

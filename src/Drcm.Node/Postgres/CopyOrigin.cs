@@ -33,7 +33,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         var timeline = TimelineFile.Newest(site.Files);
         var memory = site.Memory.Memory;
         if (!ParentsOf(timeline).Any(parent => Lineage.HasPromoted(order.History, memory.Name, memory.Used, timeline, parent)))
-            SetAside(HasRunByHand ? "has run as a primary without an order of the cluster" : "was a primary in a history that the cluster does not continue");
+            SetAside(HasRunByHand ? $"has run as a primary without an order of the cluster{Archived(timeline)}" : "was a primary in a history that the cluster does not continue");
     }
 
     /// <param name="end">End of the WAL of the silent standby.</param>
@@ -94,6 +94,11 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
     }
 
     private ControlFile Control => ControlFile.Of(site.Files) is { System: not 0 } control ? control : throw new IOException($"{site.Files.Data}/global/pg_control cannot be read");
+
+    /// <summary>A server that somebody has started has the site's command for the archive.</summary>
+    private string Archived(int timeline) => timeline > site.Memory.Memory.Known.Timeline && new ArchiveQueue(site.Files).HasArchived(new WalEnd(timeline, 0))
+        ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, and take a new backup)"
+        : "";
 
     private int[] ParentsOf(int timeline) => TimelineFile.Parents(TimelineFile.ForksOf(site.Files, timeline));
 

@@ -104,7 +104,7 @@ internal sealed class WalArchive(CopySite site)
         if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore)) mark = mark with { GapBefore = 0 };
         Store(mark with { Unsure = refused is null ? UnsureMax : 0 }, timeline);
         IsBehind = IsTooLong(kept);
-        Trouble = TroubleOf(Mark!, timeline, refused);
+        Trouble = TroubleOf(Mark!, refused);
     }
 
     /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
@@ -168,9 +168,8 @@ internal sealed class WalArchive(CopySite site)
     }
 
     /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
-    private string TroubleOf(ArchiveMark mark, int timeline, string? refused) =>
-        refused is not null && (mark.GapBefore > 0 || mark.Waiting < new WalEnd(timeline, 1) || _queue.Segments.FileOf(refused) is null)
-            ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
+    private string TroubleOf(ArchiveMark mark, string? refused) =>
+        refused is not null ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
         : mark.GapBefore > 0 ? DatabaseRemarks.ArchiveGap
         : IsBehind ? DatabaseRemarks.ArchiveBehind
         : "";

@@ -158,12 +158,29 @@ public sealed class WalArchiveTests : IDisposable
     }
 
     [Fact]
+    public async Task Follow_CopyWasStartedAndPromotedByHand_SaysThatTheArchiveHasItsTimeline()
+    {
+        await using var trio = await StartAsync();
+        await trio.CutAsync(C);
+        await trio[C].Database.StartAsync();
+        await trio[C].Database.AskAsync("select pg_promote()");
+        await trio[C].Database.UntilAsync("select count(*) from pg_ls_archive_statusdir() where name = '00000003.history.done'", "1");
+
+        trio.Boot(C);
+
+        await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, IsStray: false });
+        Assert.Contains("has archived its timeline 3", Assert.Single(trio[C].SetAside), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Report_MoreWaitsThanStandbysKeep_SaysSoUntilItIsArchived()
     {
         await using var trio = await StartAsync("wal_keep_size = 0");
         _archive.Write("down", "");
 
-        for (var file = 0; file < 5; file++) await FillAsync(trio);
+        await FillAsync(trio);
+        await trio.UntilAsync(A, _ => trio[A].ArchiveProblem.StartsWith(Refuses, StringComparison.Ordinal));
+        for (var file = 0; file < 4; file++) await FillAsync(trio);
 
         await trio.UntilAsync(A, r => r.IsArchiveBehind);
         File.Delete(_archive["down"]);
