@@ -1,3 +1,4 @@
+using Drcm.Node.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Databases;
 using Xunit;
