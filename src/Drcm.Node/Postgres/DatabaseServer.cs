@@ -140,8 +140,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         if (site.Problem is { } problem) notice?.Invoke(problem);
         try
         {
-            Task Start(CancellationToken token) => _programs.RunAsync("pg_ctl", words, StartPatience, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: site.Variables);
-            await (settings is null ? new ClosedStandby(files).StartAsync(Start, cancellationToken) : Start(cancellationToken));
+            Task LaunchAsync(CancellationToken token) => _programs.RunAsync("pg_ctl", words, StartPatience, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: site.Variables);
+            await (settings is null ? new ClosedStandby(files).StartAsync(LaunchAsync, cancellationToken) : LaunchAsync(cancellationToken));
             return null;
         }
         catch (DatabaseException e)

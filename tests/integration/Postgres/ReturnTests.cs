@@ -88,7 +88,7 @@ public sealed class ReturnTests
         await using var disk = await old.MountAsync(backups, backups);
         var memory = MemoryOf(old);
         await next.AskAsync("checkpoint");
-        await using var driver = Follow(old, next, memory, end);
+        await using var driver = DriverOf(old, next, memory, end);
 
         await driver.UntilAsync(_ => driver.Problem.StartsWith($"{backups} is a mount point", StringComparison.Ordinal));
 
@@ -179,12 +179,12 @@ public sealed class ReturnTests
     /// <returns>Copied part of a base backup.</returns>
     private static async Task<double> FollowAsync(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
     {
-        await using var driver = Follow(old, next, memory, fork);
+        await using var driver = DriverOf(old, next, memory, fork);
         await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
         return driver.Copied;
     }
 
-    private static CopyDriver Follow(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
+    private static CopyDriver DriverOf(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
     {
         memory.Use(First);
         var driver = new CopyDriver(SiteOf(old, next, memory));
