@@ -30,7 +30,7 @@ internal static class DiskFindings
             }
             foreach (var copy in line.Copies.Where(c => IsPrimaryByHand(status, line, c)))
             {
-                yield return new(line.Owner is null ? HealthLevel.Degraded : HealthLevel.Critical, "foreign", [copy.Node, line.Slot],
+                yield return new(HealthLevel.Degraded, "foreign", [copy.Node, line.Slot],
                     $"{copy.Node} is primary of {line.Disk} without drcm, so no other node can mount it", $"on {copy.Node}: drbdadm secondary {line.Disk}");
             }
             foreach (var copy in line.Copies.Where(c => c.Node != line.NeedsAcceptLoss && IsOnlyOutdated(status, line, c)))
