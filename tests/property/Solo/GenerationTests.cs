@@ -1,6 +1,7 @@
 using Drcm.Property.Tests.KeepAlive;
 using Drcm.Simulation.Broken;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.KeepAlive;
 using Xunit;
 
@@ -55,7 +56,8 @@ public sealed class GenerationTests
     {
         var bench = new Bench(Cluster3.N1, ProtocolRules.All, PromiseTable.Empty with { Generation = new(ownNumber, Cluster3.N3, new(1)) });
         bench.Hear(bench.KeepAlive(Cluster3.N2) with { Generation = Other });
-        Assert.Equal(isConflict ? Other : null, bench.Core.View.Histories.Lost);
+        var histories = bench.Core.View.Histories;
+        Assert.Equal(isConflict, histories.Lost == Other && (PairState.None with { Generation = histories.Own }).IsNewLoser(Other));
     }
 
     /// <summary>The other node had no resources, so it joined at once and restarted before it sent another message.</summary>

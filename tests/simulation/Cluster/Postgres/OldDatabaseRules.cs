@@ -29,7 +29,7 @@ internal static class OldDatabaseRules
     };
 
     /// <summary>A lost host that returns after a recovery may still have a primary, or get one from its old log.</summary>
-    public static WorldRules DiscardedHostServes { get; } = WorldRules.All with { StopsDiscardedCopies = false };
+    public static WorldRules DiscardedHostServes { get; } = WorldRules.All with { StopsDiscardedCopies = false, DecidesNothingAfterSteppingDown = false };
 
     /// <summary>A node that continues alone keeps its generation after an accepted loss, so the history of the other node may count.</summary>
     public static WorldRules LossKeepsGeneration { get; } = WorldRules.All with { RenewsGenerationAfterLoss = false };
