@@ -11,8 +11,10 @@ public sealed class AcceptedLossTests
 
     /// <summary>The last primary and its successor have each begun a timeline with the same number, so that pg_rewind would see no
     /// difference.</summary>
-    [Fact]
-    public async Task Follow_RowsWereGivenUp_LostPrimaryIsReplacedAndKeepsThem()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Follow_RowsWereGivenUp_LostPrimaryIsReplacedAndKeepsThem(int promotions)
     {
         await using var trio = await DatabaseTrio.StartAsync();
         var (a, b, c) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1], DatabaseTrio.Names[2]);
@@ -21,8 +23,12 @@ public sealed class AcceptedLossTests
         await trio[b].Database.UntilAsync(Rows, "1");
         await trio.CutAsync(b);
         await trio.CutAsync(c);
-        trio.PromoteTo(a, (await trio.StopAsync(a)).End, SyncList.Nobody);
-        await trio.UntilAsync(a, r => r.Role == CopyRole.Primary && r.Entry == trio.State.ListAt && r.IsInForce);
+        // After two, the history of the next primary is the beginning of this one.
+        for (var count = 0; count < promotions; count++)
+        {
+            trio.PromoteTo(a, (await trio.StopAsync(a)).End, SyncList.Nobody);
+            await trio.UntilAsync(a, r => r.Role == CopyRole.Primary && r.Entry == trio.State.ListAt && r.IsInForce);
+        }
         await trio[a].Database.AskAsync("insert into t values (2)");
         await trio.CutAsync(a);
 
