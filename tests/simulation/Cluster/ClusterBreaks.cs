@@ -94,7 +94,7 @@ internal static class ClusterBreaks
         ["alone-without-doubt"] = new(OldDatabaseRules.AloneWithoutDoubt) { Story = "database-both-alone" },
         ["recovery-keeps-successors"] = new(OldDatabaseRules.RecoveryKeepsSuccessors) { Story = "recovered-with-an-old-log" },
         ["recovery-trusts-last-primary"] = new(OldDatabaseRules.RecoveryTrustsLastPrimary) { Story = "recovered-on-a-former-primary" },
-        ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes) { Story = "the-lost-primary-returns" },
+        ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes, 24) { Story = "the-lost-primary-returns" },
         ["loss-keeps-generation"] = new(OldDatabaseRules.LossKeepsGeneration) { Story = "pair-the-host-that-was-given-up-returns" },
         ["older-history-decides"] = new(OldDatabaseRules.OlderHistoryDecides, 2686) { Story = "pair-loss-in-the-older-history" },
         ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },
