@@ -161,8 +161,9 @@ public sealed class WalArchiveTests : IDisposable
     public async Task Follow_CopyWasStartedAndPromotedByHand_SaysThatTheArchiveHasItsTimeline()
     {
         await using var trio = await StartAsync();
-        await trio.CutAsync(C);
-        await trio[C].Database.StartAsync();
+        await trio[C].StopAsync();
+        await trio[C].Database.Server.StopAsync(Test);
+        await trio[C].Database.StartPlainAsync();
         await trio[C].Database.AskAsync("select pg_promote()");
         await trio[C].Database.UntilAsync("select count(*) from pg_ls_archive_statusdir() where name = '00000003.history.done'", "1");
 
