@@ -153,7 +153,7 @@ public sealed class WalArchiveTests : IDisposable
 
         await trio[C].Database.AskAsync("select pg_promote()");
 
-        await Wait.UntilAsync(() => trio[C].Database.Files.Owner.TextOf(trio[C].Database.Files.Log).Contains("archive_mode enabled, yet", StringComparison.Ordinal), Test);
+        await Wait.UntilAsync(() => trio[C].Database.Files.Owner.TextOf(trio[C].Database.Files.Log).Contains(" enabled, yet archiv", StringComparison.Ordinal), Test);
         Assert.False(File.Exists(_archive["00000003.history"]));
     }
 
