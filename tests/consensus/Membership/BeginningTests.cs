@@ -39,6 +39,9 @@ public sealed class BeginningTests
         cluster.Clock.Advance(TimeSpan.FromMinutes(1));
 
         await cluster.StartAsync(limit.Token, "c");
+        // If one of the others answers it late, it leaves the members instead. A daemon then adds it again.
+        await Wait.UntilAsync(() => cluster["c"].Role == LogRole.Voter || cluster["a"].Members.Count == 2, limit.Token);
+        if (cluster["c"].Role != LogRole.Voter) await cluster.AddAsync("c", limit.Token);
         await Wait.UntilAsync(() => cluster["c"] is { Role: LogRole.Voter, Leadership.Leader: not null }, limit.Token);
 
         await cluster.AllHaveAsync(await cluster.AppendAsync("of three", limit.Token), limit.Token);
