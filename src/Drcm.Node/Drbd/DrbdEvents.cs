@@ -15,7 +15,7 @@ internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
         return _next.Task;
     }
 
-    /// <param name="disks">The resources that are up. A follower hears nothing more after the module was unloaded, so it must not outlive its resource.</param>
+    /// <param name="disks">The resources that are up. A follower gets no events after the module was unloaded, so it ends when its resource is down.</param>
     /// <param name="mayRetry">Followers that have failed start again. Their error counts as an event, so this must not be true after each one.</param>
     public async Task FollowAsync(ImmutableArray<string> disks, bool mayRetry)
     {

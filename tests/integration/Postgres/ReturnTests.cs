@@ -98,7 +98,7 @@ public sealed class ReturnTests
         Assert.Empty(old.Siblings(KeptData.Replaced));
     }
 
-    /// <summary>pg_rewind takes the primary's link for a folder, and would copy all that is behind it.</summary>
+    /// <summary>pg_rewind treats a link on the primary as a folder, and would copy its contents.</summary>
     [Fact]
     public async Task WhyNotSafe_SiteHasALinkToAFolder_NamesIt()
     {
