@@ -13,9 +13,13 @@ public sealed partial class ClusterLog
     /// <summary>Interval for a voter, which only checks whether it was removed.</summary>
     private static readonly TimeSpan VoterLook = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan HelloMax = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long a late voter asks again for the answers that it lacks, before it leaves the members.</summary>
+    private static readonly TimeSpan SilentVoterMax = TimeSpan.FromSeconds(5);
     private readonly JoinPatience _patience;
     private readonly ChangeSignal _looking = new();
     private string? _waiting;
+    private long? _lacksAnswersSince;
 
     /// <summary>Only nodes with the same digest start a cluster together.</summary>
     private string BeginningDigest => $"{_options.Digest}/{Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
@@ -62,10 +66,15 @@ public sealed partial class ClusterLog
         var answers = await HelloAsync(others, HelloState.Empty);
         var empty = others.Where(o => answers.TryGetValue(o, out var a) && a.State == HelloState.Empty && a.Digest == BeginningDigest).ToList();
         var begun = others.Where(o => answers.TryGetValue(o, out var a) && a is { State: HelloState.Cluster, HasMet: false, ListIndex: 0 } && a.Digest == BeginningDigest).ToList();
-        if (begun.Count + empty.Count == others.Count && others.Count > 0 && begun.Count > 0 && begun.All(b => IsOfBeginning(answers[b])))
+        var allWelcome = begun.Count > 0 && begun.Count + empty.Count == answers.Count && begun.All(b => IsOfBeginning(answers[b]));
+        if (allWelcome && answers.Count == others.Count)
         {
             // The present time would be a later term, and depose the leader that the others have elected meanwhile.
             await BeginAsync(_stop.Token, learner.Leadership is { Leader: { } leader } led && begun.Contains(leader) ? led.Term : null);
+        }
+        else if (allWelcome && _options.Clock.GetElapsedTime(_lacksAnswersSince ??= _options.Clock.GetTimestamp()) < SilentVoterMax)
+        {
+            Say($"the cluster has just started; it waits for the answer of {string.Join(", ", others.Except(answers.Keys))}");
         }
         else if (answers.Values.Any(a => a.State == HelloState.Cluster))
         {

@@ -35,7 +35,16 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
     public async Task ServeAsync(IControlHandler handler, CancellationToken cancellationToken)
     {
         var (request, rest) = await ReadAsync(cancellationToken);
-        if (request is not null) rest = await AnswerAsync(handler, request, cancellationToken);
+        try
+        {
+            if (request is not null) rest = await AnswerAsync(handler, request, cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            // For example, the log is opened again while this node becomes a voter.
+            rest = ControlAnswer.Refused($"the daemon could not finish its answer: {e.Message}", "see drcm status, then try again", UnavailableCode);
+        }
+
         if (rest is not null) await SendAsync(rest, cancellationToken);
         if (rest?.Error is null) await SendAsync(ControlAnswer.End, cancellationToken);
     }
@@ -87,6 +96,7 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
         CmConfigReader.Read(request.File ?? "").Definition is { } definition
             ? new ControlAnswer(Preview: await handler.PreviewAsync(definition, cancellationToken))
             : ControlAnswer.Refused("the request has no usable cm.cfg", "check the file with drcm config check", UsageCode);
+
     private async Task<ControlAnswer> ForecastAsync(IControlHandler handler, ControlRequest request, CancellationToken cancellationToken)
     {
         var (answer, whyNot) = await handler.ForecastAsync(Actor, request, cancellationToken);

@@ -39,13 +39,27 @@ public sealed class BeginningTests
         cluster.Clock.Advance(TimeSpan.FromMinutes(1));
 
         await cluster.StartAsync(limit.Token, "c");
-        // If one of the others answers it late, it leaves the members instead. A daemon then adds it again.
-        await Wait.UntilAsync(() => cluster["c"].Role == LogRole.Voter || cluster["a"].Members.Count == 2, limit.Token);
-        if (cluster["c"].Role != LogRole.Voter) await cluster.AddAsync("c", limit.Token);
         await Wait.UntilAsync(() => cluster["c"] is { Role: LogRole.Voter, Leadership.Leader: not null }, limit.Token);
 
         await cluster.AllHaveAsync(await cluster.AppendAsync("of three", limit.Token), limit.Token);
         Assert.Equal(before, cluster["a"].Leadership);
+    }
+
+    /// <summary>A voter that leaves the members is added again, and knows no leader meanwhile.</summary>
+    [Fact]
+    public async Task Start_LateVoterLacksAnAnswer_LeavesTheMembersOnlyAfterAWhile()
+    {
+        using var limit = new Limit();
+        await using var cluster = new NodeCluster(["a", "b", "c", "d", "e"]);
+        await cluster.StartAsync(limit.Token, "a", "b", "c");
+        await cluster.AllHaveAsync(await cluster.AppendAsync("of three", limit.Token), limit.Token);
+
+        await cluster.StartAsync(limit.Token, "e");
+
+        await Wait.UntilAsync(() => cluster["e"].Waiting?.EndsWith("waits for the answer of d", StringComparison.Ordinal) == true, limit.Token);
+        Assert.Equal(5, cluster["a"].Members.Count);
+        cluster.Clock.Advance(TimeSpan.FromMinutes(1));
+        await Wait.UntilAsync(() => cluster["a"].Members.All(m => m.Name != "e"), limit.Token);
     }
 
     /// <summary>If the node reported an empty spool, another node that has lost its spool would start a new cluster with it, without the entries that both had

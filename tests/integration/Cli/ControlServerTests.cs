@@ -57,6 +57,16 @@ public sealed class ControlServerTests
     }
 
     [Fact]
+    public async Task Request_DaemonCannotFinishItsAnswer_GetsTheReason()
+    {
+        await using var served = await ServedSocket.StartAsync();
+
+        var answer = await served.RawAsync("{\"protocol\":1,\"command\":\"why\",\"name\":\"interrupted\"}\n", Token);
+
+        Assert.Equal("the daemon could not finish its answer: the log is closed", JsonSerializer.Deserialize(answer, ControlJson.Default.ControlAnswer)!.Error);
+    }
+
+    [Fact]
     public async Task Request_OfRandomBytes_DoesNotEndTheServer()
     {
         await using var served = await ServedSocket.StartAsync();

@@ -108,7 +108,7 @@ internal sealed class FakeDaemon : IControlHandler
         Task.FromResult(new CommandAnswer(StateMachine.Nodes.CommandOutcome.Refused, 0, [$"no row is called {row}"]));
 
     public Task<(ImmutableArray<Explanation> Answers, string WhyNot)> WhyAsync(string name, DateTimeOffset? at, CancellationToken cancellationToken) =>
-        Task.FromResult<(ImmutableArray<Explanation>, string)>(
+        name == "interrupted" ? throw new IOException("the log is closed") : Task.FromResult<(ImmutableArray<Explanation>, string)>(
             name == "web" ? ([new Explanation("ip:web@n1", ["ip:web@n1 runs on n2"], [new Verdict("n1", "home", "down", "n1 is down")], [], ["n1 comes back"], [])], "")
             : ([], $"there is no resource and no node {name}; did you mean web?"));
 
