@@ -107,6 +107,17 @@ kill_tree() {
 # Whoever looks gets a session of his own: the daemon waits for all of this script's processes to be gone, and one that only looks holds nothing.
 answers() { bounded "$answer_seconds" setsid stat -f -- "$target" >/dev/null 2>&1; }
 
+# After errors of its disk, the kernel makes a file system read-only, and leaves the mount as it was. A remount by hand changes both.
+has_given_up() {
+    local line point flags
+    [ -n "$drbd" ] || return 1
+    while read -r _ _ _ _ point flags line; do
+        printf -v point %b "$point"
+        [[ $point != "$target" || $flags != rw* || ! ,${line##* }, =~ ,(ro|emergency_ro), ]] || return 0
+    done </proc/self/mountinfo
+    return 1
+}
+
 # Detaching leaves open files in use. For a network mount that is the old custom; a disk must not be given away like that, nor anything that one
 # node has for itself (DRCM_EXCLUSIVE=1).
 may_detach() {
@@ -215,7 +226,10 @@ unmount_it() {
 mount_it() {
     local said
     local -a arguments=(-t "$type")
-    if is_mounted; then
+    if has_given_up; then
+        echo "$me: $target has become read-only after an error (see dmesg); mounting it again" >&2
+        unmount_all
+    elif is_mounted; then
         answers && return 0
         echo "$me: $target is stale; mounting it again" >&2
         unmount_all stale
@@ -260,7 +274,7 @@ case $3 in
     unmount | umount) unmount_it ;;
     remount) unmount_all && mount_it ;;
     watch) watch_it ;;
-    status) if ! is_mounted || ! answers; then exit 3; fi ;;
+    status) if ! is_mounted || ! answers || has_given_up; then exit 3; fi ;;
     *) echo "$me: unknown action $3; use mount, unmount, remount, watch or status" >&2; exit 2 ;;
 esac
 exit 0

@@ -113,7 +113,7 @@ internal static class ApplyCommand
     private static void Ask(ImmutableArray<string> lacks, bool isSure)
     {
         if (lacks.IsEmpty) return;
-        var list = $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}";
+        var list = $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\nThe plan does not know that: a start that needs any of it will fail.";
         if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(list);
         else Confirmation.Ask("config apply", list, "yes", "that the file is to be applied all the same", "");
     }

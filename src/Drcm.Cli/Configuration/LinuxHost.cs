@@ -117,18 +117,9 @@ internal sealed partial class LinuxHost : IHostFacts
     public OcfMetadata AskOcf(string path) => _ocf.GetOrAdd(path, p =>
         Run(p, OcfCall.MetaData, OcfCall.Common, out var problem) is { } run ? OcfMetadata.Read(run.Exit, run.Output) : OcfMetadata.None($"cannot be started: {problem}"));
 
-    public string ShowDrbd(string resource)
-    {
-        try
-        {
-            var run = ProgramRun.ToEnd(AgentStart("drbdadm", ["-d", "dump-xml", resource]), OcfMetadata.Patience);
-            return run.Output + run.Errors;
-        }
-        catch (Win32Exception)
-        {
-            return "";
-        }
-    }
+    public string ShowDrbd(string resource) => AskDrbd("drbdadm", ["-d", "dump-xml", resource]);
+
+    public string ShowDrbdInKernel(string resource) => AskDrbd("drbdsetup", ["show", resource]);
 
     public string Validate(string path, ImmutableArray<string> environment) => Run(path, OcfCall.ValidateAll, environment, out var problem) switch
     {
@@ -136,6 +127,19 @@ internal sealed partial class LinuxHost : IHostFacts
         null => problem,
         _ => $"its {OcfCall.ValidateAll} did not end within {OcfMetadata.Patience.TotalSeconds:0} s",
     };
+
+    private static string AskDrbd(string program, string[] arguments)
+    {
+        try
+        {
+            var run = ProgramRun.ToEnd(AgentStart(program, [.. arguments]), OcfMetadata.Patience);
+            return run.Output + run.Errors;
+        }
+        catch (Win32Exception)
+        {
+            return "";
+        }
+    }
 
     private static ProgramRun? Run(string path, string action, ImmutableArray<string> environment, out string problem)
     {

@@ -3,7 +3,6 @@ using Drcm.Consensus;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Drbd;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Drbd;
 using Drcm.StateMachine.KeepAlive;
@@ -14,11 +13,15 @@ namespace Drcm.Node.Drbd;
 /// <see cref="DiskWatch"/> finds.</summary>
 internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 {
+    /// <summary>Periodic looks from one reading of a guarded resource's options to the next. DRBD has no event for their change.</summary>
+    private const int GuardLooks = 10;
+
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
     /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
+    private long _dueLooks;
 
     /// <summary>Time between two looks without an event of DRBD. They repeat reports, follow the log, and find what the events have missed.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
@@ -72,6 +75,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     private async Task LookAsync(bool isDue, CancellationToken cancellationToken)
     {
         if (State().Definition is not { } definition) return;
+        if (isDue) _dueLooks++;
         var (reports, unfit) = (ImmutableArray.CreateBuilder<DiskReport>(), ImmutableArray.CreateBuilder<UnfitReport>());
         foreach (var slot in Topology.Of(definition).InOrder)
         {
@@ -81,7 +85,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             var watch = WatchOf(disk);
             var news = watch.See(state, slot.Id, await programs.StateAsync(disk, cancellationToken), IsLeading(), isDue);
             var isOwner = state.Slots.GetValueOrDefault(slot.Id)?.IsPlacedOn(self) == true;
-            if ((_held.GetValueOrDefault(disk) ?? CopyFault.Of(disk, watch.Seen, isOwner)) is { } why) unfit.Add(new UnfitReport(DrbdSource.NameOf(disk), why));
+            if ((_held.GetValueOrDefault(disk) ?? watch.Fault) is { } why) unfit.Add(new UnfitReport(DrbdSource.NameOf(disk), why));
             if (watch.Seen is not { } seen) continue;
             reports.Add(ReportOf(disk, seen));
             if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
@@ -107,8 +111,9 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     private async Task TellOfGuardAsync(ClusterState state, SlotState slot, string disk, CancellationToken cancellationToken)
     {
-        if (state.Disks.GetValueOrDefault(disk)?.GuardedFor != slot.Token
-            && DrbdFile.Read(await programs.ConfigurationAsync(disk, cancellationToken)) is { IsGuarded: true })
-            await Tell(new ReportDisk(DiskNews.Guarded, disk, self, slot.Id, slot.Token), cancellationToken);
+        var wasGuarded = state.Disks.GetValueOrDefault(disk)?.GuardedFor == slot.Token;
+        if (wasGuarded && (state.Level < FeatureLevel.Fourth || _dueLooks % GuardLooks != 0)) return;
+        if (await programs.IsGuardedAsync(disk, cancellationToken) == !wasGuarded)
+            await Tell(new ReportDisk(wasGuarded ? DiskNews.Unguarded : DiskNews.Guarded, disk, self, slot.Id, slot.Token), cancellationToken);
     }
 }

@@ -1,6 +1,7 @@
 using Drcm.Node.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Drbd;
 using Drcm.StateMachine.Drbd;
 
 namespace Drcm.Node.Drbd;
@@ -24,12 +25,19 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
     /// <summary>Begins with the version of the kernel module; empty: it is not loaded.</summary>
     public static string LoadedVersion() => BestEffort.Read(() => File.ReadAllText("/proc/drbd"), "").Replace("version: ", "", StringComparison.Ordinal);
 
-    /// <summary>The resource with the options of <c>common { }</c>, as <c>drbdadm</c> prints it.</summary>
-    public Task<string> ConfigurationAsync(string resource, CancellationToken cancellationToken) => RunAsync([$"{Folder}drbdadm", "-d", "dump-xml", resource], cancellationToken);
+    /// <summary>Whether DRBD asks drcm before it writes alone. The handler is in the file, and the other options count as the kernel has them.</summary>
+    /// <returns>Null: DRBD cannot tell now.</returns>
+    public async Task<bool?> IsGuardedAsync(string resource, CancellationToken cancellationToken) =>
+        DrbdFile.Read(await RunAsync([$"{Folder}drbdadm", "-d", "dump-xml", resource], cancellationToken)) switch
+        {
+            null => null,
+            { IsGuarded: false } => false,
+            var file => DrbdKernelOptions.Guard(file, await RunAsync([Setup, "show", resource], cancellationToken)),
+        };
 
     /// <returns>Null: the resource is not up on this host.</returns>
     public async Task<DrbdState?> StateAsync(string resource, CancellationToken cancellationToken) =>
-        DrbdState.Read(await RunAsync([Setup, "events2", "--now", "--statistics", resource], cancellationToken));
+        await RunAsync([Setup, "events2", "--now", "--statistics", resource], Limit, cancellationToken) is { TimedOut: false } look ? DrbdState.Read(look.Output) : DrbdState.Silent;
 
     /// <summary>Ends when it is cancelled, or when <c>drbdsetup</c> fails.</summary>
     /// <param name="changed">Called for the present state, and after each change. Must not block.</param>

@@ -24,6 +24,9 @@ internal sealed class FencePeerHandler(NodeId self, NodeLoop loop, CommandForwar
             return CommandAnswer.Refused(
                 monitor.WasPrimary(disk) ? RefusalCode.NotYet : RefusalCode.CannotRun, $"the file system on {disk} does not belong on {self} now; drcm resource move moves it");
         }
+        // DRBD 8.4 does not connect while a promotion waits for its handler, and only a connection makes this copy current.
+        if (!monitor.WasPrimary(disk) && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(self) == true)
+            return CommandAnswer.Refused(RefusalCode.CannotRun, $"the copy of {disk} on {self} may lack writes; see drcm status");
         if (PeerOf(state, slot.Id, host) is not { } peer)
             return CommandAnswer.Refused(RefusalCode.NotYet, $"{host}, the peer of {disk}, is no node that is listed for {slot.Id}");
         var report = new ReportDisk(DiskNews.Outdated, disk, peer, slot.Id, slot.Token);

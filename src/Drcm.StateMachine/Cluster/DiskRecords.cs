@@ -18,6 +18,12 @@ internal static class DiskRecords
         return disk.GuardedFor == e.Token ? $"this is known of {e.Disk}" : Put(state, disk with { GuardedFor = e.Token });
     }
 
+    public static Outcome Apply(ClusterState state, DiskUnguarded e)
+    {
+        if (Holding(state, e.Disk, e.Slot, e.Token, out var disk) is { } whyNot) return whyNot;
+        return disk.GuardedFor != e.Token ? $"this is known of {e.Disk}" : Put(state, disk with { GuardedFor = LogIndex.None });
+    }
+
     public static Outcome Apply(ClusterState state, EventContext context, DiskOutdated e)
     {
         if (Holding(state, e.Disk, e.Slot, e.Token, out var disk) is { } whyNot) return whyNot;

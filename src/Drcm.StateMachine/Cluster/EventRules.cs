@@ -88,6 +88,7 @@ internal static class EventRules
         DatabaseStarted e => DatabaseRecords.Apply(state, context, e),
         DatabaseDataDeleted or DatabaseCopySetAside => state,
         DiskGuarded e => DiskRecords.Apply(state, e),
+        DiskUnguarded e => DiskRecords.Apply(state, e),
         DiskOutdated e => DiskRecords.Apply(state, context, e),
         DiskCurrent e => DiskRecords.Apply(state, e),
         _ => throw new UnreachableException($"{EventNames.Of(happened)} has no rule"),

@@ -45,6 +45,9 @@ public interface IHostFacts
     /// <summary>A DRBD resource as <c>drbdadm -d dump-xml</c> prints it, followed by its errors; empty if the host has no <c>drbdadm</c>.</summary>
     string ShowDrbd(string resource) => "";
 
+    /// <summary>A DRBD resource as <c>drbdsetup show</c> prints it; empty if the host has no <c>drbdsetup</c>.</summary>
+    string ShowDrbdInKernel(string resource) => "";
+
     /// <summary>Bytes that are free on the disk of a directory, and its size; null if that is not known.</summary>
     (long Free, long Size)? RoomAt(string directory) => null;
 

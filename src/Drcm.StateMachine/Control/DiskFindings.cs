@@ -14,14 +14,19 @@ internal static class DiskFindings
             {
                 yield return new(HealthLevel.Degraded, "frozen-writes", [copy.Node, line.Slot],
                     $"{copy.Node} has frozen writes to {line.Disk} that were never acknowledged",
-                    $"reset that host (DRBD 9.1.7: drbdadm secondary --force {line.Disk} there), then run "
-                    + $"drbdadm connect {line.Disk} on the host that has the disk now");
+                    $"reset that host (DRBD 9.1.7: drbdadm secondary --force {line.Disk} there). "
+                    + $"If the host that has the disk now is StandAlone then, run drbdadm connect {line.Disk} there");
             }
             foreach (var copy in line.Copies.Where(c => c.Synchronised is not null))
             {
                 yield return new(HealthLevel.Degraded, "synchronising", [copy.Node, line.Slot],
                     $"DRBD copies {line.Disk} to {copy.Node}: {copy.Synchronised} % is there, and "
                     + $"{Words.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then");
+            }
+            if (line.Differing is { } bytes)
+            {
+                yield return new(HealthLevel.Degraded, "copies-differ", [line.Slot], $"the copies of {line.Disk} differ in {Words.Size(bytes)}, although DRBD calls both current",
+                    $"DRBD copies these parts from the primary when it connects again. On the secondary: drbdadm disconnect {line.Disk}; drbdadm connect {line.Disk}");
             }
             if (line.NeedsAcceptLoss is { } heir)
             {

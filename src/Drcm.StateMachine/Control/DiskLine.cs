@@ -12,8 +12,14 @@ public sealed record DiskLine(string Disk, string Slot, string? Owner, string? S
     /// <summary>The node that can continue only after <c>drcm drbd accept-loss</c>, because the newest copy is down; null if there is none.</summary>
     public string? NeedsAcceptLoss { get; init; }
 
-    public static DiskLine Of(DiskOutlook disk) =>
-        new(disk.Disk, disk.Slot.ToString(), disk.Owner?.Value, disk.SplitBrain, [.. disk.Copies.Select(DiskCopyLine.Of)]) { NeedsAcceptLoss = disk.Heir?.Value };
+    /// <summary>Bytes in which the copies differ although both are current, as <c>drbdadm verify</c> finds them; null if none are known.</summary>
+    public long? Differing { get; init; }
+
+    public static DiskLine Of(DiskOutlook disk) => new(disk.Disk, disk.Slot.ToString(), disk.Owner?.Value, disk.SplitBrain, [.. disk.Copies.Select(DiskCopyLine.Of)])
+    {
+        NeedsAcceptLoss = disk.Heir?.Value,
+        Differing = disk.Copies.All(c => c.Report is { State: "UpToDate", Connection: "Connected", OutOfSync: > 0 }) ? disk.Copies.Max(c => c.Report?.OutOfSync) * DiskCopyLine.Kilo : null,
+    };
 }
 
 /// <summary>One copy of a DRBD resource.</summary>
@@ -25,7 +31,7 @@ public sealed record DiskLine(string Disk, string Slot, string? Owner, string? S
 /// <param name="WhyNot">Why the node may not take over, as a clause; null if it may, or if it has the file system.</param>
 public sealed record DiskCopyLine(string Node, string? State, string? Connection, bool IsPrimary, int? Synchronised, long? Missing, string? WhyNot)
 {
-    private const int Kilo = 1024;
+    internal const int Kilo = 1024;
 
     /// <summary>True if DRBD blocks the writes of this copy. The node cannot release the disk, so it counts as down.</summary>
     public bool IsFrozen { get; init; }

@@ -161,8 +161,11 @@ public enum DiskNews
     /// <summary>Another node than the owner reports that its DRBD has lost the owner.</summary>
     Lost,
 
-    /// <summary>The owner sees a copy, also its own, that misses writes. DRBD does not wait for the answer.</summary>
+    /// <summary>A node sees a copy, also its own, that misses writes. DRBD does not wait for the answer.</summary>
     Behind,
+
+    /// <summary>DRBD does not ask drcm any more.</summary>
+    Unguarded,
 }
 
 /// <summary>The next step of a rotation of the auth key (O22).</summary>

@@ -26,4 +26,7 @@ public sealed record DiskCopy(NodeId Node, DiskReport? Report, bool IsOutdated, 
     /// <summary>The node was cut off as the owner, and is still primary: its last writes are frozen. It counts as down
     /// until they are given up.</summary>
     public bool IsFrozen { get; init; }
+
+    /// <summary>The last report of a node that is down, if it was <c>StandAlone</c> then. A split brain does not end with a host.</summary>
+    public DiskReport? LastAlone { get; init; }
 }

@@ -55,6 +55,7 @@ internal static class ReplicatedDisks
             return new DiskCopy(node, isUp ? report : null, isOutdated, whyNot)
             {
                 IsFrozen = !isUp && isOutdated && heard is { IsFresh: true } && report is { IsPrimary: true },
+                LastAlone = !isUp && report is { IsAlone: true } ? report : null,
             };
         }
     }
@@ -67,6 +68,9 @@ internal static class ReplicatedDisks
         {
             case DiskNews.Guarded:
                 plan.Emit(new DiskGuarded(disk, slot, at), $"DRBD on {node} asks the log before it writes to {disk} alone: no fence device is needed for {slot}");
+                break;
+            case DiskNews.Unguarded:
+                plan.Emit(new DiskUnguarded(disk, slot, at), $"DRBD on {node} may write to {disk} alone now: a takeover of {slot} waits for fencing; see drcm config check there");
                 break;
             case DiskNews.Current:
                 plan.Emit(new DiskCurrent(disk, node, at), $"{node} has all writes to {disk} again, and may take over");

@@ -7,7 +7,7 @@ internal static class SplitBrainText
     /// <returns>Null: there is no split brain.</returns>
     public static string? Of(DiskOutlook disk)
     {
-        var changed = disk.Copies.Where(c => c.Report is { HasOwnChanges: true });
+        var changed = disk.Copies.Select(c => c.LastAlone is { } last ? c with { Report = last } : c).Where(c => c.Report is { HasOwnChanges: true });
         if (changed.ToArray() is not [{ Report: { } first } one, { Report: { } second } other] || !(first.IsAlone || second.IsAlone)) return null;
         // Without a split brain, it looks the same if a former primary has crashed, and its peer was StandAlone for another reason.
         var (was, test) = first.IsAlone && second.IsAlone ? ("was", "")
@@ -26,12 +26,13 @@ internal static class SplitBrainText
     /// <summary>DRBD 8.4 refuses to disconnect a host that is <c>StandAlone</c>, and to connect one that is not.</summary>
     private static string Keep(DiskOutlook disk, DiskCopy kept, DiskCopy lost)
     {
-        var (name, isInUse) = (disk.Disk, lost.Node == disk.Owner);
+        // Without an owner, drcm could start the copy that is given up, which makes DRBD forget that.
+        var (name, isStopped) = (disk.Disk, kept.Node != disk.Owner);
         string?[] before = [$"drcm resource stop {Row(disk)} --wait", kept.IsOutdated ? $"{DiskLoss.Command(name, kept.Node.Value)} --yes" : null];
         string?[] onLost = [lost.Report!.IsAlone ? null : $"drbdadm disconnect {name}", $"drbdadm secondary {name}", $"drbdadm connect --discard-my-data {name}"];
         // Until DRBD has connected, the copy that is given up looks usable.
-        string?[] onKept = [kept.Report!.IsAlone ? $"drbdadm connect {name}" : null, isInUse ? $"drbdadm wait-connect {name}; drcm resource start {Row(disk)}" : null];
-        return $"To keep that of {kept.Node}: {Join([isInUse ? Join(before) : null, On(lost, onLost), On(kept, onKept)])}";
+        string?[] onKept = [kept.Report!.IsAlone ? $"drbdadm connect {name}" : null, isStopped ? $"drbdadm wait-connect {name}; drcm resource start {Row(disk)}" : null];
+        return $"To keep that of {kept.Node}: {Join([isStopped ? Join(before) : null, On(lost, onLost), On(kept, onKept)])}";
     }
 
     private static string? On(DiskCopy copy, string?[] commands) => Join(commands) is { Length: > 0 } all ? $"on {copy.Node}: {all}" : null;

@@ -10,13 +10,23 @@ public sealed class DiskWatch(NodeId self, string disk)
     /// <summary>Periodic looks after which the handler counts as dead. It answers within a second if there is a leader.</summary>
     private const int HandlerLooks = 10;
 
+    /// <summary>Looks in a row without an answer after which the former answer no longer counts.</summary>
+    private const int SilentLooks = 2;
+
     private int _frozenFor;
+    private int _silentFor;
+
+    /// <summary>The resource was down, and has had neither a disk nor a peer since.</summary>
+    private bool _isComingUp;
 
     /// <summary>Version of the log at the first look that found the writes frozen.</summary>
     private LogIndex _frozenAt;
 
     /// <summary>The newest complete answer of DRBD; null: the resource is not up.</summary>
     public DrbdState? Seen { get; private set; }
+
+    /// <summary>Why no node may use the copy on this host, as a clause; null: it may be used.</summary>
+    public string? Fault { get; private set; }
 
     /// <summary>The handler is dead, and the log lets the frozen writes continue.</summary>
     public bool MayThaw { get; private set; }
@@ -28,16 +38,23 @@ public sealed class DiskWatch(NodeId self, string disk)
     public ImmutableArray<ReportDisk> See(ClusterState state, SlotId id, DrbdState? seen, bool isLeading, bool isDue = true)
     {
         MayThaw = false;
+        var slot = state.Slots.GetValueOrDefault(id);
+        ImmutableArray<NodeDefinition> others = state.Definition is { } definition && Topology.Of(definition).SlotOf(id) is { } topology
+            ? [.. topology.Candidates.Select(c => definition.Nodes[c]).Where(n => n.Id != self)]
+            : [];
+        _silentFor = seen == DrbdState.Silent ? _silentFor + 1 : 0;
+        if (seen is not { Disk: "" }) Seen = seen;
+        Fault = _silentFor >= SilentLooks ? $"DRBD does not answer about {disk}; see what the kernel says: dmesg"
+            : CopyFault.Of(disk, Seen, slot?.IsPlacedOn(self) == true, isLast: others.All(n => state.Nodes.GetValueOrDefault(n.Id)?.Status == NodeStatus.Down));
         // While DRBD is busy, it may name the resource without its disk. The former look is older than the log, so it proves nothing.
         if (seen is { Disk: "" }) return [];
-        Seen = seen;
-        var slot = state.Slots.GetValueOrDefault(id);
+        _isComingUp = seen is null || (_isComingUp && seen is { Disk: "Diskless", IsConnected: false });
         if (seen is not { IsFrozen: true } || slot?.IsPlacedOn(self) != true) _frozenFor = 0;
         else if (_frozenFor == 0) (_frozenFor, _frozenAt) = (1, state.Version);
         else if (isDue) _frozenFor++;
-        if (seen is null || slot is null || state.Definition is not { } definition || Topology.Of(definition).SlotOf(id) is not { } topology) return [];
-        var look = new Look(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, [.. topology.Candidates.Select(c => definition.Nodes[c]).Where(n => n.Id != self)]);
-        if (slot.Owner != self) return [.. Current(look), .. isLeading ? Lost(look) : []];
+        if (seen is null || slot is null) return [];
+        var look = new Look(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
+        if (slot.Owner != self) return [.. Current(look), .. isLeading ? Lost(look) : [], .. state.Level >= FeatureLevel.Fourth ? BesideOwner(look) : []];
         return [.. Thaw(look), .. seen.IsPrimary ? Current(look) : [], .. Behind(look, state.Level)];
     }
 
@@ -62,7 +79,7 @@ public sealed class DiskWatch(NodeId self, string disk)
     {
         var (known, seen, token) = (look.Known, look.Seen, look.Slot.Token);
         var isNew = level >= FeatureLevel.Fourth;
-        if (isNew && DrbdState.MissesWrites(seen.Disk) && !known.IsSeenOutdated(self)) yield return Report(look, DiskNews.Behind, self, token);
+        if (isNew && !_isComingUp && DrbdState.MissesWrites(seen.Disk) && !known.IsSeenOutdated(self)) yield return Report(look, DiskNews.Behind, self, token);
         var writesAlone = seen is { IsPrimary: true, IsFrozen: false, Disk: DrbdState.UpToDate };
         foreach (var node in look.Others)
         {
@@ -70,6 +87,12 @@ public sealed class DiskWatch(NodeId self, string disk)
                 yield return Report(look, isNew ? DiskNews.Behind : DiskNews.Outdated, node.Id, token);
         }
     }
+
+    /// <summary>The owner reports the same, unless its daemon or its look at DRBD is late.</summary>
+    private ImmutableArray<ReportDisk> BesideOwner(Look look) =>
+        look is { Slot.Phase: SlotPhase.Started, Seen.IsConnected: true } && DrbdState.MissesWrites(look.Seen.Disk) && !look.Known.Outdated.ContainsKey(self)
+            ? [Report(look, DiskNews.Behind, self, look.Slot.Token)]
+            : [];
 
     /// <summary>The kernel calls its handler once. If that was killed, the writes would stay frozen. Only an entry from after the freeze counts: this node may have ended
     /// an earlier one without having read of that.</summary>

@@ -17,10 +17,18 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
 
     private const string Consistent = "Consistent";
 
+    /// <summary><c>drbdsetup</c> has not answered in its time.</summary>
+    public static DrbdState Silent { get; } = new("", "", IsFrozen: false, 0, []);
+
+    /// <summary>Why DRBD holds back all writes, in its words, such as <c>user</c> or <c>no-data</c>; <c>no</c>: it does not.</summary>
+    public string Suspended { get; init; } = "no";
+
     /// <summary>Numbers of its devices, as <c>drbdsetup</c> takes them.</summary>
     public ImmutableArray<string> Minors { get; init; } = [];
 
     public bool IsPrimary => Role == "Primary";
+
+    public bool IsConnected => Peers.Any(p => p.IsConnected);
 
     /// <summary>The copy has all writes that this host knows of.</summary>
     public bool IsWhole => Disk is UpToDate or Consistent;
@@ -51,7 +59,7 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
             switch (what)
             {
                 case "resource":
-                    state = new DrbdState(Of("role"), "", Of("suspended").Contains("fencing", StringComparison.Ordinal), 0, []);
+                    state = new DrbdState(Of("role"), "", Of("suspended").Contains("fencing", StringComparison.Ordinal), 0, []) { Suspended = fields.GetValueOrDefault("suspended", "no") };
                     break;
                 case "device" when state is not null:
                     state = state with { Disk = Worse(state.Disk, Of("disk")), Size = state.Size + Number("size"), Minors = state.Minors.Add(Of("minor")) };
@@ -71,7 +79,7 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
         return state is null ? null : state with { Peers = [.. peers.Values] };
     }
 
-    private static string Worse(string one, string other) => one is "" or UpToDate ? other : one;
+    private static string Worse(string one, string other) => one is "" or UpToDate || (MissesWrites(other) && !MissesWrites(one)) ? other : one;
 }
 
 /// <param name="Name">As DRBD names the connection: the peer's host name with DRBD 9, <c>peer</c> with 8.4.</param>

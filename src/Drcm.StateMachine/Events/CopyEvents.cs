@@ -54,6 +54,9 @@ public sealed record DatabaseCopySetAside(string Database, NodeId Node) : Cluste
 /// <param name="Disk">Name of the DRBD resource.</param>
 public sealed record DiskGuarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskGuarded);
 
+/// <summary>Ends <see cref="DiskGuarded"/>: somebody has changed the options of DRBD.</summary>
+public sealed record DiskUnguarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskUnguarded);
+
 /// <summary>A copy of a DRBD resource may lack acknowledged writes from here on. If it is the copy of an owner that is down, the slot is free.</summary>
 /// <param name="Node">The node that has the copy.</param>
 /// <param name="Slot">File system on the disk.</param>

@@ -306,6 +306,10 @@ internal static class EventTable
     public static readonly EventType DatabaseStarted = Add<DatabaseStarted>(
         "database.started", (ref f, e) => new(f.Name(e?.Database)), (e, _) => EventAbout.Of(e.Database), FeatureLevel.Fourth);
 
+    public static readonly EventType DiskUnguarded = Add<DiskUnguarded>(
+        "disk.unguarded", (ref f, e) => new(f.Name(e?.Disk), f.Slot(e?.Slot), f.Index(e?.Token)),
+        (e, _) => new(null, e.Slot, e.Token.Value, e.Disk), FeatureLevel.Fourth);
+
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 
     /// <summary>All events, in the order in which they were introduced.</summary>

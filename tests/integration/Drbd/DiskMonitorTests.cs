@@ -65,6 +65,16 @@ public sealed class DiskMonitorTests : IDisposable
         });
     }
 
+    [Fact]
+    public async Task Run_KernelLosesItsFencingPolicy_WithdrawsTheGuard()
+    {
+        _drbd["config.xml"] = await File.ReadAllTextAsync(Path.Combine(DrbdHosts.TestData, "config.xml"), Test);
+
+        var report = await ReportAfterAsync(TimeSpan.FromMilliseconds(50), () => Task.FromResult(_drbd["fencing"] = "dont-care"));
+
+        Assert.Equal(DiskNews.Unguarded, report.News);
+    }
+
     /// <summary>A pipe breaks only if no process can read it. Otherwise each killed daemon would leave a <c>drbdsetup</c> behind.</summary>
     [Fact]
     public async Task Follow_ItsOutput_IsOpenForWritingOnly()
@@ -77,7 +87,9 @@ public sealed class DiskMonitorTests : IDisposable
         Assert.EndsWith("1\n", await File.ReadAllTextAsync(programs["flags"], Test), StringComparison.Ordinal);
     }
 
-    private async Task DetachAsync(TimeSpan interval, Func<Task> detach)
+    private async Task DetachAsync(TimeSpan interval, Func<Task> detach) => Assert.Equal(new NodeId("n2"), (await ReportAfterAsync(interval, detach)).Node);
+
+    private async Task<ReportDisk> ReportAfterAsync(TimeSpan interval, Func<Task> change)
     {
         _drbd[$"{Own}/role"] = "Primary";
         var (self, state) = (new NodeId("n1"), StillView.AfterStart(CmConfigReader.Read(Configuration).Definition!));
@@ -92,9 +104,9 @@ public sealed class DiskMonitorTests : IDisposable
         try
         {
             await Wait.UntilAsync(() => Volatile.Read(ref hasLooked), Test);
-            await detach();
+            await change();
             await Wait.UntilAsync(() => told.Reader.TryPeek(out _), Test);
-            Assert.Equal(new NodeId("n2"), (await told.Reader.ReadAsync(Test)).Node);
+            return await told.Reader.ReadAsync(Test);
         }
         finally
         {

@@ -53,6 +53,20 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         Assert.Contains("/dev/drbd0 could not be mounted", result.Output, StringComparison.Ordinal);
     }
 
+    /// <summary>A remount at another place changes only the file system, as an error does.</summary>
+    [Fact]
+    public async Task Watch_KernelHasMadeItReadOnly_MountsItAgain()
+    {
+        await MustAsync(scripts.First, "mount");
+        await scripts.ShellAsync($"unshare --mount sh -ec 'mount --bind {Target} /mnt; mount -o remount,ro /mnt'");
+
+        Assert.Equal(3, (await RunAsync(scripts.First, "status")).ExitCode);
+        Assert.Contains("has become read-only after an error", (await RunAsync(scripts.First, "watch")).Output, StringComparison.Ordinal);
+        await scripts.ShellAsync($"touch {Target}/file && mount -o remount,ro {Target}");
+        await MustAsync(scripts.First, "status");
+        await MustAsync(scripts.First, "unmount");
+    }
+
     [Fact]
     public async Task Unmount_DiskStaysOpen_Fails()
     {

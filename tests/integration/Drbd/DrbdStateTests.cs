@@ -37,6 +37,13 @@ public sealed class DrbdStateTests
         Assert.Equal(75, DrbdState.Read(events)!.ToReport("r0", default).Synchronised);
     }
 
+    [Theory]
+    [InlineData("no", "Consistent", "Diskless", "the copy of r0 is Diskless")]
+    [InlineData("no", "Outdated", "UpToDate", "the copy of r0 is Outdated")]
+    [InlineData("user", "UpToDate", "UpToDate", "somebody has suspended the writes to r0; to continue them, run drbdadm resume-io r0")]
+    public void Read_OneVolumeOrAllWritesFail_TheOwnerHasAFault(string suspended, string first, string second, string fault) => Assert.Equal(fault, CopyFault.Of("r0", DrbdState.Read(
+        $"exists resource name:r0 role:Primary suspended:{suspended}\nexists device name:r0 volume:0 disk:{first}\nexists device name:r0 volume:1 disk:{second}\nexists -"), isOwner: true));
+
     [Fact]
     public void Read_ResourceIsDown_Null()
     {

@@ -17,6 +17,7 @@ public sealed class DrbdCheckTests
     [InlineData("options quorum=majority; options on-no-quorum=io-error; " + Asks, "options { quorum off; }, or add a third host with disk none")]
     [InlineData("options quorum=majority", "options { on-no-quorum io-error; }", "n1", "n2", "n3")]
     [InlineData("options quorum=2; options on-no-quorum=io-error", "", "n1", "n2", "n3")]
+    [InlineData("options quorum=all; options on-no-quorum=io-error", "options { quorum majority; }", "n1", "n2", "n3")]
     [InlineData("options quorum=1; options on-no-quorum=io-error; " + Asks, "options { quorum majority; }", "n1", "n2", "n3")]
     [InlineData("net protocol=c; net after-sb-0pri=discard-zero-changes; net after-sb-1pri=consensus; net after-sb-2pri=disconnect; " + Asks, "")]
     [InlineData("net after-sb-0pri=discard-least-changes; net after-sb-1pri=discard-secondary; net after-sb-2pri=violently-as0p; " + Asks,
@@ -33,6 +34,27 @@ public sealed class DrbdCheckTests
         var found = Check(Resource("handlers fence-peer=/usr/bin/drcm drbd fence-peer", ["n1", "n2"]), out _, h => h.WithText("/proc/drbd", "version: 8.4.11 (api:1/proto:86-101)"));
         Assert.Equal("write into resource r0 in /etc/drbd.d/r0.res: disk { fencing resource-and-stonith; }; then drbdadm adjust r0", Assert.Single(found).Remedy);
     }
+
+    /// <summary>The output is that of drbd-utils 9.22 with DRBD 8.4.11.</summary>
+    [Theory]
+    [InlineData("", "meta-disk\t\t\tinternal;\n disk {\n fencing         \tresource-and-stonith;\n }", "")]
+    [InlineData("", "meta-disk\t\t\tinternal;", "drbdadm adjust r0")]
+    [InlineData("protocol        \tA;", "meta-disk\t\t\tinternal;\n disk {\n fencing         \tresource-and-stonith;\n }", "drbdadm adjust r0")]
+    [InlineData("", "", "")]
+    public void Check_OptionsOfTheKernel_CountWhileItHasADisk(string net, string volume, string remedy)
+    {
+        var found = Check(Resource(Asks, ["n1", "n2"]), out _, host =>
+        {
+            host.DiskInKernel = $"resource r0 {{\n net {{\n {net}\n }}\n _this_host {{\n volume 0 {{\n device\t\t\tminor 0;\n {volume}\n }}\n }}\n}}\n";
+            return host;
+        });
+
+        Assert.Equal(remedy, string.Join('|', found.Select(f => f.Remedy)));
+    }
+
+    [Fact]
+    public void Check_HandlerIsNotThere_NamesItsPath() => Assert.Equal(
+        "the handler of r0 does not exist, so this host cannot take over: /usr/bin/drcm", Assert.Single(Check(Resource(Asks, ["n1", "n2"]), out _, h => h.Without("/usr/bin/drcm"))).What);
 
     [Fact]
     public void Check_NoResourceOldScriptAndNotAtBoot_AreFound()
@@ -101,7 +123,7 @@ public sealed class DrbdCheckTests
             keep_alive_ip = 192.0.2.2
             node_backup_filesystems = n1:data
             """ + (hasWitness ? witness : ""));
-        var host = new FakeHost { Hostname = "n1" };
+        var host = new FakeHost { Hostname = "n1" }.WithText("/usr/bin/drcm", "");
         host.Disks["r0"] = resource;
         return [.. HostCheck.Check(file, FakeHost.ConfigPath, null, prepare?.Invoke(host) ?? host).Where(d => $"{d.What}{d.Remedy}".Contains("r0", StringComparison.Ordinal))];
     }

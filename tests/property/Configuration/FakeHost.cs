@@ -40,6 +40,10 @@ internal sealed class FakeHost : IHostFacts
 
     public string ShowDrbd(string resource) => Disks.GetValueOrDefault(resource, "");
 
+    public string DiskInKernel { get; set; } = "";
+
+    public string ShowDrbdInKernel(string resource) => DiskInKernel;
+
     /// <summary>Metadata that each fence agent prints. An agent that is not listed prints none.</summary>
     public Dictionary<string, AgentMetadata> Agents { get; } = [];
 

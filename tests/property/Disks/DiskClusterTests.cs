@@ -29,12 +29,15 @@ public sealed class DiskClusterTests
         Assert.Equal("", new ClusterRun(new ClusterOptions { HasDisk = true, HasDatabase = true }.StoryOf(478), WorldRules.All).Run(mustSettle: true).Violation);
 
     /// <summary>The daemon of n1 cannot report that the disk of n2 has detached, and n1 loses power.</summary>
-    [Fact]
-    public void Run_DetachThatNobodyCanReport_IsCountedAsALossInTheWindow()
+    [Theory]
+    [InlineData("busy-drbd", 1)]
+    [InlineData("wait", 0)]
+    public void Run_DetachThatTheOwnerCannotReport_IsALossInTheWindowUnlessTheSecondaryCan(string secondary, int losses)
     {
-        var story = ClusterStory.Parse("""
+        var story = ClusterStory.Parse($"""
             cluster seed=1 nodes=3 snapshots=0 plain-disk-witness
             +0 busy-drbd n1 - 2000
+            +0 {secondary} n2 - 2000
             +0 detach n2 - 1500
             +1000 power-off n1 - 9000
             +8000 wait n1 - 1
@@ -42,6 +45,6 @@ public sealed class DiskClusterTests
 
         var run = new ClusterRun(story, WorldRules.All).Run(mustSettle: true);
 
-        Assert.Equal(("", 1), (run.Violation, run.World.Drbd!.Writes.LossesInWindow));
+        Assert.Equal(("", losses), (run.Violation, run.World.Drbd!.Writes.LossesInWindow));
     }
 }

@@ -20,17 +20,23 @@ internal static class DiskVerb
     };
 
     /// <summary><c>look r0 on n1 Primary UpToDate Connected Diskless [frozen]</c>: n1 finds its role, its copy, the connection and the other copy like this, and tells the
-    /// leader. In place of its copy, <c>busy</c> is an answer without a disk.</summary>
+    /// leader. In place of its copy, <c>busy</c> is an answer without a disk. After the node, <c>down</c> or <c>silent</c> may stand alone.</summary>
     public static void Look(StoryRun run, string[] words)
     {
         var (disk, node, state) = (words[0], run.Node(words[2]), run.Cluster.State);
         var (slot, host) = (Topology.Of(state.Definition!).Disks.Single().Id, run.Cluster.Host(node));
         if (!run.DiskWatches.TryGetValue(node, out var watch)) run.DiskWatches[node] = watch = new DiskWatch(node, disk);
-        var seen = new DrbdState(words[3], words[4] == "busy" ? "" : words[4], words is [.., "frozen"], 200_000, [new DrbdPeer("peer", words[5], words[6], 0)]);
+        var seen = words[3] switch
+        {
+            "down" => null,
+            "silent" => DrbdState.Silent,
+            var role => new DrbdState(role, words[4] == "busy" ? "" : words[4], words is [.., "frozen"], 200_000, [new DrbdPeer("peer", words[5], words[6], 0)]),
+        };
         foreach (var report in watch.See(state, slot, seen, isLeading: false)) run.Tell(run.Cluster.Ask(report));
         if (watch.MayThaw) run.Write($"{node} lets its frozen writes continue");
-        host.Disks[disk] = watch.Seen!.ToReport(disk, run.Cluster.Now);
-        if (CopyFault.Of(disk, watch.Seen, state.Slots[slot].IsPlacedOn(node)) is { } fault) host.Unfit[DrbdSource.NameOf(disk)] = fault;
+        if (watch.Seen is { } known) host.Disks[disk] = known.ToReport(disk, run.Cluster.Now);
+        else host.Disks.Remove(disk);
+        if (watch.Fault is { } fault) host.Unfit[DrbdSource.NameOf(disk)] = fault;
         else host.Unfit.Remove(DrbdSource.NameOf(disk));
     }
 

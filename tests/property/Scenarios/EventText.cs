@@ -67,6 +67,7 @@ internal static class EventText
         DatabaseSecured e => $" {e.Database}",
         DatabaseLossAccepted e => $" {e.Database} {e.Copy} on {e.Node}",
         DiskGuarded e => $" {e.Disk} of {e.Slot}",
+        DiskUnguarded e => $" {e.Disk} of {e.Slot}",
         DiskOutdated e => $" {e.Disk} on {e.Node}",
         DiskCurrent e => $" {e.Disk} on {e.Node}",
         _ => "",

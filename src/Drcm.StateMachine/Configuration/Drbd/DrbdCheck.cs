@@ -38,7 +38,7 @@ internal static class DrbdCheck
                 yield return Diagnostic.Warning(at, $"this host has no DRBD resource {name}", remedy)
                     with { Prevents = filesystem.Id, IsWatched = true };
             }
-            var found = file is null ? [] : Resource(file, isNine: host.Read(Version)?.StartsWith("version: 8", StringComparison.Ordinal) != true);
+            var found = file is null ? [] : Resource(file, isNine: host.Read(Version)?.StartsWith("version: 8", StringComparison.Ordinal) != true).Concat(InForce(file, host));
             foreach (var (what, remedy) in found.Concat(Host(filesystem, host))) yield return Diagnostic.Warning(at, what, remedy);
             if (!definition.IsPair) continue;
             foreach (var node in definition.Nodes.Where(n => n.KeepAliveAddresses.Length == 1 && ReleaseRules.MayRun(n, filesystem.Id)))
@@ -70,6 +70,8 @@ internal static class DrbdCheck
                 yield return ($"{name} has a quorum and two hosts: the survivor of a power cut cannot take over", In("options { quorum off; }, or add a third host with disk none"));
             else if (!file.HasQuorum)
                 yield return ($"the quorum of {name} is no majority of its {file.Hosts.Length} hosts, so two of them may write alone", In("options { quorum majority; }"));
+            else if (file.Option("options quorum") == "all" || file.Option("options quorum") == $"{file.Hosts.Length}")
+                yield return ($"the quorum of {name} needs all its hosts, so nobody writes after one has failed", In("options { quorum majority; }"));
             if (file.Option("options on-no-quorum") != "io-error")
                 yield return ($"a host without a quorum freezes the writes to {name}, and cannot unmount it", In("options { on-no-quorum io-error; }"));
         }
@@ -79,6 +81,14 @@ internal static class DrbdCheck
                 In($"{(isNine ? "net" : "disk")} {{ fencing resource-and-stonith; }}"));
         if (!file.FencePeer.Contains(DrbdFile.Handler, StringComparison.Ordinal))
             yield return ($"DRBD does not ask drcm when a primary of {name} loses its peer", In($"handlers {{ fence-peer \"/usr/bin/{DrbdFile.Handler}\"; }}"));
+    }
+
+    private static IEnumerable<(string What, string Remedy)> InForce(DrbdFile file, IHostFacts host)
+    {
+        if (file.IsGuarded && DrbdKernelOptions.Guard(file, host.ShowDrbdInKernel(file.Name)) == false)
+            yield return ($"DRBD runs {file.Name} with other options than its file has: a takeover may lose writes, and waits for fencing", $"drbdadm adjust {file.Name}");
+        if (file.AsksDrcm && ScriptWords.First(file.FencePeer) is ['/', ..] program && host.Look(program) is null)
+            yield return ($"the handler of {file.Name} does not exist, so this host cannot take over: {program}", "write the path of drcm into fence-peer");
     }
 
     private static IEnumerable<(string What, string Remedy)> Host(FilesystemDefinition filesystem, IHostFacts host)
