@@ -46,7 +46,8 @@ internal static partial class CommandCheck
         {
             ("killall", ["-0"], [var process]) => Process(process),
             ("pidof", [], [var process]) => Process(process),
-            ("pgrep", [] or ["-x"], [var process]) => Process(process),
+            // Without -x, pgrep also finds a part of a name: redis in redis-server.
+            ("pgrep", ["-x"] or ["--exact"], [var process]) => Process(process),
             ("systemctl", [] or ["-q"] or ["--quiet"], ["is-active" or "status", var unit]) => $"service {unit}",
             ("service", [], [var unit, "status"]) => $"service {unit}",
             ("test", ["-e" or "-f"], [var path]) => $"file {path}",

@@ -1,14 +1,12 @@
 using System.Text.Json;
 using Drcm.StateMachine.Configuration.Drbd;
+using static Drcm.Cli.Import.SourceFile;
 
 namespace Drcm.Cli.Import;
 
 /// <summary><c>drcm import</c>: creates a first cm.cfg from the files of another cluster manager, or explains what an existing <c>/etc/drcm</c> means now.</summary>
 internal static class ImportCommand
 {
-    /// <summary>Most bytes of a file that is read. Such files are written by hand, so they are small.</summary>
-    private const long BytesMax = 4 * 1024 * 1024;
-
     public static Command Create() => CommandAction.Family(
         "import", "a cm.cfg from the files of Pacemaker, keepalived, heartbeat, drbd-reactor, Patroni, repmgr or pg_auto_failover; what an existing /etc/drcm means now",
         Heartbeat(),
@@ -154,24 +152,5 @@ internal static class ImportCommand
             foreach (var finding in findings) Console.Error.WriteLine(finding.Render(name));
         }
         return cluster.Left.Count == 0 && findings.IsEmpty ? ExitCodes.Success : ExitCodes.Usage;
-    }
-
-    /// <summary>The text of a file, without terminal codes. No-break spaces, which come with text from a web page, count as blanks.</summary>
-    private static string Read(string path)
-    {
-        try
-        {
-            return new FileInfo(path).Length <= BytesMax
-                ? TerminalText.Plain(CmConfigReader.WithLineEnds(File.ReadAllText(path))).Replace('\u00A0', ' ')
-                : throw new ControlException($"{path} has more than {BytesMax} bytes", "name the right file", ExitCodes.Failed);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new ControlException($"{path} cannot be read: {e.Message}", "name another one, see --help", ExitCodes.Failed);
-        }
-        catch (FormatException e)
-        {
-            throw new ControlException($"{path} cannot be read: {e.Message}", "delete it, or print the text again without colours", ExitCodes.Failed);
-        }
     }
 }

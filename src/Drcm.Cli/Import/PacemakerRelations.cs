@@ -31,6 +31,20 @@ internal sealed class PacemakerRelations
         foreach (var constraint in _orders.Where(o => !IsStrict(o.Element))) Prefer(constraint);
         foreach (var constraint in _colocations) Colocate(constraint, isTogether);
         foreach (var group in _cluster.Groups.ToArray()) Complete(group);
+        KeepOffDisks();
+    }
+
+    /// <summary>drcm assumes that a service without <c>with</c> uses the file systems of its nodes. That is wrong for one
+    /// that starts before a file system, such as a volume group, and two of them would wait for each other.</summary>
+    private void KeepOffDisks()
+    {
+        var alone = _cluster.Resources.Where(r => !_cluster.Groups.Exists(g => g.Members.Contains(r.Id))).ToArray();
+        var disks = alone.Where(r => r.Kind == ResourceKind.Filesystem).ToArray();
+        if (disks.Length < 2) return;
+        foreach (var service in alone.Where(r => r.Kind == ResourceKind.Service && !r.Has("with")))
+        {
+            if (Array.Exists(disks, d => _order.IsAfter(d.Name, service.Name))) Relate(service.Name, "with", "none");
+        }
     }
 
     private static long? Score(CibElement constraint) => CibScore.Of(constraint["score"]);

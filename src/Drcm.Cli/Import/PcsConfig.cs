@@ -146,7 +146,8 @@ internal static partial class PcsConfig
     private static CibElement Value((string Name, string Value) pair) =>
         Element(CibElement.Pair, [("name", pair.Name), ("value", pair.Value)]);
 
-    /// <summary><c>ip=192.0.2.1 options="a b"</c>. pcs quotes a value only if it contains a blank or an equals sign; other quotes belong to the value.</summary>
+    /// <summary><c>ip=192.0.2.1 options="a b"</c>. pcs quotes a value only if it contains a blank or an equals sign; other quotes belong to the value.
+    /// Early releases do not escape quotes inside, so a value ends at the quote before the next setting.</summary>
     internal static IEnumerable<(string Name, string Value)> Pairs(string text) =>
         Pair().Matches(text).Select(m => (m.Groups["name"].Value, Unquoted(m.Groups["value"].Value)));
 
@@ -161,7 +162,7 @@ internal static partial class PcsConfig
         RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex ResourceLine();
 
-    [GeneratedRegex(@"(?<=^|\s)(?<name>[^\s=(]+)=(?<value>""(\\""|[^""])*""(?=\s|$)|'[^']*'(?=\s|$)|\S*)",
+    [GeneratedRegex(@"(?<=^|\s)(?<name>[^\s=(]+)=(?<value>""(\\""|[^""])*""(?=\s+[^\s=""]+=|\s+\(|\s*$)|"".*?""(?=\s+[^\s=""]+=|\s+\(|\s*$)|""[^""]*""(?=\s)|'[^']*'(?=\s|$)|\S*)",
         RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Pair();
 

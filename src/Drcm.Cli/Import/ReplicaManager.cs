@@ -6,15 +6,15 @@ namespace Drcm.Cli.Import;
 /// <param name="Node">Paths of the node's name, the first that is there counts.</param>
 /// <param name="Address">Paths of a setting that contains the node's address.</param>
 /// <param name="Data">Path of the data directory.</param>
-/// <param name="LetGo">Commands after which the primary runs without the manager, with {pg_ctl} and {data} for the paths of the site.</param>
+/// <param name="LetGo">Commands after which the primary runs without the manager, with {start} for the command that starts PostgreSQL.</param>
 /// <param name="Slots">Pattern of the names of its replication slots; null: they are named after the nodes.</param>
 internal sealed record ReplicaManager(
     string Name, Func<string, IReadOnlyDictionary<string, string>> Read, string[] Node, string[] Address, string Data, string LetGo, string? Slots = null)
 {
     public static ReplicaManager Patroni { get; } = new(
-        "Patroni", ReplicaSettings.OfYaml, ["name"], ["postgresql.connect_address", "restapi.connect_address"], "postgresql.data_dir",
+        "Patroni", YamlText.Read, ["name"], ["postgresql.connect_address", "restapi.connect_address"], "postgresql.data_dir",
         "patronictl pause --wait; then on each node, standbys first: systemctl disable --now patroni (Debian: patroni@VERSION-NAME), "
-            + "then stop PostgreSQL and start it as usual (Debian: systemctl start postgresql@VERSION-NAME)");
+            + "then stop PostgreSQL and start it again: {start}");
 
     public static ReplicaManager Repmgr { get; } = new(
         "repmgr", ReplicaSettings.OfLines, ["node_name"], ["conninfo"], "data_directory", "on each node: systemctl disable --now repmgrd",
@@ -22,7 +22,6 @@ internal sealed record ReplicaManager(
 
     public static ReplicaManager AutoFailover { get; } = new(
         "pg_auto_failover", ReplicaSettings.OfLines, ["pg_autoctl.name", "pg_autoctl.hostname"], ["pg_autoctl.hostname"], "postgresql.pgdata",
-        "on each node, standbys first: systemctl disable --now pgautofailover. That also stops PostgreSQL, so start it again on the primary: "
-            + "su postgres -c '{pg_ctl} start -D {data} -l {data}.log'",
+        "on each node, standbys first: systemctl disable --now pgautofailover. That also stops PostgreSQL, so start it again on the primary: {start}",
         "pgautofailover_standby_%");
 }

@@ -1,127 +1,79 @@
-using System.Text.RegularExpressions;
+using Tomlyn;
+using Tomlyn.Parsing;
 
 namespace Drcm.Cli.Import;
 
-/// <summary>Reads the part of TOML that configurations of services have: tables, and keys with texts, numbers, switches and lists of them. Inline tables are
-/// refused.</summary>
-internal sealed partial class TomlText
+/// <summary>Turns the events of Tomlyn's parser into keys with their tables. Tomlyn's serializer is not used, because it needs reflection.</summary>
+internal sealed class TomlText
 {
-    private const string Triple = "\"\"\"";
+    private readonly ImmutableArray<(string, string, ImmutableArray<string>)>.Builder _found = ImmutableArray.CreateBuilder<(string, string, ImmutableArray<string>)>();
+    private readonly Stack<Level> _open = new([new Level("", null, [])]);
+    private string? _key;
 
-    private readonly string _text;
-    private int _at;
-
-    private TomlText(string text) => _text = text;
+    private TomlText()
+    {
+    }
 
     /// <summary>Each key with its table, as <c>promoter.resources.r0</c>, and its values.</summary>
-    /// <exception cref="FormatException">The text is not valid. The message has the line.</exception>
+    /// <exception cref="FormatException">The text is not valid, or exceeds a limit. The message has the line.</exception>
     public static ImmutableArray<(string Table, string Key, ImmutableArray<string> Values)> Read(string text)
     {
-        var (reader, table) = (new TomlText(text), "");
-        var found = ImmutableArray.CreateBuilder<(string, string, ImmutableArray<string>)>();
-        while (reader.Next() is { } c)
+        var reader = new TomlText();
+        try
         {
-            if (c == '[') table = reader.Table();
-            else found.Add((table, reader.Name('='), reader.Values()));
+            var parser = TomlParser.Create(text);
+            while (parser.MoveNext()) reader.Add(parser);
         }
-        return found.ToImmutable();
-    }
-
-    /// <summary>The next character that is neither a blank nor in a comment; null: there is none.</summary>
-    private char? Next()
-    {
-        for (; _at < _text.Length; _at++)
+        catch (TomlException e)
         {
-            if (_text[_at] == '#') _at = _text.IndexOf('\n', _at) is var end and >= 0 ? end : _text.Length - 1;
-            else if (!char.IsWhiteSpace(_text[_at])) return _text[_at];
+            throw new FormatException($"line {e.Line}: it is not valid TOML: {e.Message.Trim()}", e);
         }
-        return null;
+        return reader._found.ToImmutable();
     }
 
-    /// <summary><c>[promoter.resources.r0]</c>, or an element of a list, <c>[[promoter]]</c>.</summary>
-    private string Table()
+    private void Add(TomlParser parser)
     {
-        var isElement = _text.AsSpan(_at).StartsWith("[[", StringComparison.Ordinal);
-        _at += isElement ? 2 : 1;
-        var name = Name(']');
-        if (isElement) Expect(']');
-        return name;
-    }
-
-    /// <summary>A name with dots, up to a character after it.</summary>
-    private string Name(char end)
-    {
-        var name = new StringBuilder();
-        while (Next() is { } c && c != end)
+        var (top, key, kind) = (_open.Peek(), _key, parser.Current.Kind);
+        _key = null;
+        switch (kind)
         {
-            if (c is '"' or '\'') name.Append(Quoted());
-            else if (char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '.') name.Append(_text[_at++]);
-            else throw Fault($"'{c}' in a name");
+            case TomlParseEventKind.PropertyName:
+                _key = parser.GetPropertyName();
+                SourceLimits.Check(parser.Current.Line, _open.Count, top.Path.Length + _key.Length, _found.Count);
+                break;
+            case TomlParseEventKind.StartTable or TomlParseEventKind.StartArray:
+                SourceLimits.Check(parser.Current.Line, _open.Count, top.Path.Length, _found.Count);
+                top.HasTables |= kind == TomlParseEventKind.StartTable;
+                _open.Push(key is null ? new Level(top.Path, null, top.Values) : new Level(SourceLimits.Below(top.Path, key), key, []));
+                break;
+            case TomlParseEventKind.EndTable or TomlParseEventKind.EndArray:
+                _open.Pop();
+                if (kind == TomlParseEventKind.EndArray && top.Key is not null && (top.Values.Count > 0 || !top.HasTables))
+                    _found.Add((_open.Peek().Path, top.Key, [.. top.Values]));
+                break;
+            default:
+                if (Value(parser) is not { } value) break;
+                if (key is null) top.Values.Add(value);
+                else _found.Add((top.Path, key, [value]));
+                break;
         }
-        Expect(end);
-        return name.ToString();
     }
 
-    private ImmutableArray<string> Values()
+    /// <summary>Null: the event is no value.</summary>
+    private static string? Value(TomlParser parser) => parser.Current.Kind switch
     {
-        if (Next() != '[') return [Value()];
-        _at++;
-        var values = ImmutableArray.CreateBuilder<string>();
-        while (Next() != ']')
-        {
-            values.Add(Value());
-            if (Next() == ',') _at++;
-            else if (Next() != ']') throw Fault("a list without a comma or its end");
-        }
-        _at++;
-        return values.ToImmutable();
-    }
-
-    private string Value()
-    {
-        if (Next() is '"' or '\'') return Quoted();
-        var word = WordPattern().Match(_text, _at);
-        if (!word.Success) throw Fault("a value that is neither a text, a number, a switch nor a list of them");
-        _at += word.Length;
-        return word.Value;
-    }
-
-    private string Quoted()
-    {
-        var quote = _text[_at];
-        var marks = _text.AsSpan(_at).StartsWith(quote == '"' ? Triple : "'''", StringComparison.Ordinal) ? new string(quote, 3) : $"{quote}";
-        var from = _at + marks.Length;
-        var to = from;
-        while (to < _text.Length && !_text.AsSpan(to).StartsWith(marks, StringComparison.Ordinal)) to += quote == '"' && _text[to] == '\\' ? 2 : 1;
-        if (to >= _text.Length) throw Fault("a text without its end");
-        var content = _text[from..to];
-        if (marks.Length == 1 && content.Contains('\n', StringComparison.Ordinal)) throw Fault("a text without its end");
-        _at = to + marks.Length;
-        if (marks.Length > 1 && content.StartsWith('\n')) content = content[1..];
-        return quote == '"' ? EscapePattern().Replace(content, e => Unescaped(e.Value)) : content;
-    }
-
-    private string Unescaped(string escape) => escape[1] switch
-    {
-        'n' => "\n",
-        't' => "\t",
-        '"' or '\\' => escape[1..],
-        // A backslash at the end of a line joins it with the next one.
-        _ when string.IsNullOrWhiteSpace(escape[1..]) => "",
-        _ => throw Fault($"the escape {escape}"),
+        TomlParseEventKind.String => parser.GetString(),
+        TomlParseEventKind.Integer => $"{parser.Current.GetInt64()}",
+        TomlParseEventKind.Float => $"{parser.Current.GetDouble()}",
+        TomlParseEventKind.Boolean => parser.Current.GetBoolean() ? "true" : "false",
+        TomlParseEventKind.DateTime => $"{parser.Current.GetTomlDateTime()}",
+        _ => null,
     };
 
-    private void Expect(char expected)
+    /// <summary>A table or list that has not ended yet.</summary>
+    /// <param name="Key">Null: it is the document, or an element of a list.</param>
+    private sealed record Level(string Path, string? Key, List<string> Values)
     {
-        if (Next() != expected) throw Fault($"no {expected}");
-        _at++;
+        public bool HasTables { get; set; }
     }
-
-    private FormatException Fault(string what) => new($"line {_text[..Math.Min(_at, _text.Length)].Count(c => c == '\n') + 1}: {what}");
-
-    [GeneratedRegex(@"\G[A-Za-z0-9+\-_.:]+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex WordPattern();
-
-    [GeneratedRegex(@"\\(\s*\n\s*|.)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex EscapePattern();
 }

@@ -59,11 +59,11 @@ public sealed class ImportLossTests
         Assert.Equal([], read.Diagnostics.Where(d => d.Severity == Severity.Error).Select(d => d.Render("cm.cfg")));
     }
 
-    /// <summary>The files without a part. The nodes of keepalived may all have the same line.</summary>
+    /// <summary>The files without a part. The files of the nodes may all have the same line.</summary>
     private static ImmutableSortedDictionary<string, string> Without(
         ImmutableSortedDictionary<string, string> files, string file, string reduced, string part)
     {
-        if (!ImportSamples.IsKeepalived(file)) return files.SetItem(file, reduced);
+        if (!ImportSamples.IsKeepalived(file) && ImportSamples.ManagerOf(file) is null) return files.SetItem(file, reduced);
         return files.ToImmutableSortedDictionary(
             f => f.Key, f => string.Join('\n', f.Value.Split('\n').Select(l => l.Trim() == part ? "" : l)));
     }

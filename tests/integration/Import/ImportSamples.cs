@@ -28,6 +28,7 @@ internal static class ImportSamples
         .. Files("import/samples", "*.xml"), .. Files("import/samples", "*.txt").Where(f => !f.Contains("columns")),
         "import/keepalived", .. Directories("import/samples/keepalived"), .. Files("cases/import", "*.conf"),
         "import/heartbeat", .. Directories("import/samples/heartbeat"), "import/samples/drbd-reactor", .. Directories("cases/import"),
+        .. Directories("import/samples/promoters"), .. Directories("import/samples/replicas"),
     ];
 
     public static string PathOf(string sample) => $"{Root}/{sample}";
@@ -53,8 +54,10 @@ internal static class ImportSamples
     {
         if (files.TryGetValue("ha.cf", out var settings))
             return HeartbeatImport.Of(settings, files.GetValueOrDefault("haresources", ""), "", Hosts);
-        if (files.TryGetValue("drbd.xml", out var resources))
+        if (ManagerOf(files.Keys.First()) is { } manager) return ReplicaImport.Of(manager, [.. files.Select(f => (f.Key, f.Value))], Hosts);
+        if (files.Keys.Any(f => f.EndsWith(".toml", StringComparison.Ordinal)))
         {
+            var resources = files.GetValueOrDefault("drbd.xml", "");
             var import = new ReactorImport(name => DrbdFile.ReadAll(resources).FirstOrDefault(f => f.Name == name), _ => "[Mount]\nWhat=/dev/drbd1001\nType=ext4\n");
             return import.Of([.. files.Where(f => f.Key.EndsWith(".toml", StringComparison.Ordinal)).Select(f => f.Value)], Hosts);
         }
@@ -63,7 +66,16 @@ internal static class ImportSamples
         return PacemakerImport.Of(files.Values.Single(), Hosts);
     }
 
-    public static bool IsKeepalived(string file) => file.EndsWith(".conf", StringComparison.Ordinal);
+    public static bool IsKeepalived(string file) => file.EndsWith(".conf", StringComparison.Ordinal) && ManagerOf(file) is null;
+
+    /// <summary>Null: it is no file of a manager of PostgreSQL.</summary>
+    public static ReplicaManager? ManagerOf(string file) => file switch
+    {
+        _ when file.EndsWith(".yml", StringComparison.Ordinal) => ReplicaManager.Patroni,
+        _ when file.StartsWith("repmgr-", StringComparison.Ordinal) => ReplicaManager.Repmgr,
+        _ when file.StartsWith("pg_autoctl-", StringComparison.Ordinal) => ReplicaManager.AutoFailover,
+        _ => null,
+    };
 
     /// <summary>Everything that an import prints.</summary>
     public static string Print(ImportedCluster cluster)

@@ -91,6 +91,21 @@ public sealed class ImportTests : IDisposable
     [InlineData("heartbeat/web")]
     [InlineData("heartbeat/old")]
     [InlineData("drbd-reactor")]
+    [InlineData("two-volume-groups.xml")]
+    [InlineData("quotes.txt")]
+    [InlineData("keepalived/pgrep")]
+    [InlineData("promoters/lvm")]
+    [InlineData("promoters/two-targets")]
+    [InlineData("promoters/vm")]
+    [InlineData("promoters/volumes")]
+    [InlineData("replicas/auto-failover")]
+    [InlineData("replicas/patroni-anchors")]
+    [InlineData("replicas/patroni-debian")]
+    [InlineData("replicas/patroni-directory")]
+    [InlineData("replicas/patroni-rules")]
+    [InlineData("replicas/repmgr-roles")]
+    [InlineData("replicas/repmgr-tab")]
+    [InlineData("replicas/repmgr-uri")]
     public void Import_OfASample_GivesExactlyThis(string sample)
     {
         var cluster = ImportSamples.Import(ImportSamples.Read($"import/samples/{sample}"));
@@ -246,6 +261,14 @@ public sealed class ImportTests : IDisposable
 
         Assert.Equal(1, result.Exit);
         Assert.Contains("/nonexistent/ha.cf cannot be read", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Import_DeviceWithoutEnd_IsRefusedAtTheLimit()
+    {
+        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["import", "patroni", "/dev/zero"], Token);
+
+        Assert.Equal((1, "drcm: /dev/zero has more than 4194304 bytes; name the right file\n"), (result.Exit, result.Errors));
     }
 
     [Fact]

@@ -28,6 +28,8 @@ internal static class SampleEdits
         "haresources" or "authkeys" or "hosts" => [],
         "ha.cf" => [($"{text}\n{Unknown} 1\n", file)],
         _ when file.EndsWith(".xml", StringComparison.Ordinal) => ExtendedXml(text),
+        _ when file.EndsWith(".yml", StringComparison.Ordinal) => ExtendedYaml(text),
+        _ when ImportSamples.ManagerOf(file) is not null => ExtendedLines(text, l => l.Contains('='), $"\n{Unknown} = 1"),
         // The server of a load balancer is not imported, whatever its options are.
         _ when ImportSamples.IsKeepalived(file) => ExtendedLines(text, l => l.TrimEnd().EndsWith('{') && !l.StartsWith("virtual_server"), $"\n{Unknown} 1"),
         _ when file.EndsWith(".toml", StringComparison.Ordinal) => ExtendedLines(text, l => l.Contains(" = ") && l[^1] != '[', $"\n{Unknown} = 1"),
@@ -47,6 +49,14 @@ internal static class SampleEdits
         var lines = text.Split('\n');
         foreach (var (at, line) in lines.Index().Where(l => takesOptions(l.Item)))
             yield return (string.Join('\n', [.. lines[..at], $"{line}{option}", .. lines[(at + 1)..]]), line);
+    }
+
+    /// <summary>A new key before each key.</summary>
+    private static IEnumerable<(string Text, string Where)> ExtendedYaml(string text)
+    {
+        var lines = text.Split('\n');
+        foreach (var (at, line) in lines.Index().Where(l => l.Item.Contains(':') && char.IsAsciiLetter(l.Item.TrimStart()[0])))
+            yield return (string.Join('\n', [.. lines[..at], $"{line[..^line.TrimStart().Length]}{Unknown}: 1", .. lines[at..]]), line);
     }
 
     /// <summary>A new pair in each set of pairs, and a new attribute in each other element.</summary>
