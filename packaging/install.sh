@@ -105,7 +105,11 @@ for page in "$root"/docs/man/*.8; do generate "/usr/share/man/man8/$(basename "$
 put 644 "$root/README.md" "$doc/README.md"
 put 644 "$root/CHANGELOG.md" "$doc/CHANGELOG.md"
 put 644 "$root/LICENSE" "$doc/copyright"
-while IFS= read -r file; do put 644 "$file" "$doc/${file#"$root/"}"; done < <(find "$root/docs" -name '*.md' -type f | sort)
+while IFS= read -r file; do put 644 "$file" "$doc/${file#"$root/"}"; done < <(find "$root/docs" -name '*.png' -type f | sort)
+# Links to the examples lead to where they are installed.
+while IFS= read -r file; do
+    generate "$doc/${file#"$root/"}" sed 's,](\.\./etc/examples/,](../examples/,g; s,](\.\./ops/prometheus/,](../examples/prometheus/,g' "$file"
+done < <(find "$root/docs" -name '*.md' -type f | sort)
 for file in "$root"/etc/examples/*; do put 644 "$file" "$doc/examples/$(basename "$file")"; done
 while IFS= read -r file; do put 644 "$file" "$doc/examples/${file#"$root/ops/"}"; done < <(find "$root/ops/grafana" "$root/ops/prometheus" -type f | sort)
 

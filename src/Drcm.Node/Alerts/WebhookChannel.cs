@@ -44,7 +44,8 @@ internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock)
         }
         catch (Exception e) when (e is HttpRequestException or IOException or UnauthorizedAccessException or FormatException)
         {
-            return AlertResult.Failed(e.Message);
+            return AlertResult.Failed(e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError, InnerException: { } tls }
+                ? $"no TLS connection: {tls.Message}" : e.Message);
         }
     }
 

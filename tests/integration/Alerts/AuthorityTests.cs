@@ -43,6 +43,7 @@ public sealed class AuthorityTests : IDisposable
 
         Assert.Equal(isTrusted ? "POST /hook HTTP/1.1" : null, await receiving);
         Assert.Equal(isTrusted, told.Exit == 0);
+        Assert.Equal(!isTrusted, $"{told.Output}{told.Errors}".Contains("certificate", StringComparison.Ordinal));
         Assert.False(_certificates.WasAsked);
     }
 

@@ -42,6 +42,7 @@ public sealed partial class CheckPluginTests : IDisposable
 
     [Theory]
     [InlineData("/nowhere", "-t", "600", "-s", "/nowhere")]
+    [InlineData("/nowhere", "-v", "-t600", "-s/nowhere")]
     [InlineData("there is no option -w", "-w", "1")]
     [InlineData("-s needs a value", "-s")]
     [InlineData("not '1;id'", "--timeout=1;id")]

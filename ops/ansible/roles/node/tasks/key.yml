@@ -8,8 +8,8 @@
   ansible.builtin.set_fact:
     _drcm_key_host: "{{ (_drcm_with_quorum + _drcm_members + holders) | first | default('') }}"
   vars:
-    hosts: "{{ _drcm_staying | map('extract', hostvars) }}"
-    holders: "{{ hosts | selectattr('_drcm_own_key.stat.exists') | map(attribute='inventory_hostname') }}"
+    peers: "{{ _drcm_staying | map('extract', hostvars) }}"
+    holders: "{{ peers | selectattr('_drcm_own_key.stat.exists') | map(attribute='inventory_hostname') }}"
   run_once: true
 
 - name: Create the key of a new cluster

@@ -73,9 +73,9 @@
     # A member runs drcm, and has a configuration in its log.
     - name: Note the members of the cluster
       ansible.builtin.set_fact:
-        _drcm_members: "{{ hosts | selectattr('_drcm_is_member') | map(attribute='inventory_hostname') }}"
-        _drcm_staying: "{{ hosts | selectattr('_drcm_stays') | map(attribute='inventory_hostname') }}"
-        _drcm_with_quorum: "{{ hosts | selectattr('_drcm_has_quorum') | map(attribute='inventory_hostname') }}"
+        _drcm_members: "{{ peers | selectattr('_drcm_is_member') | map(attribute='inventory_hostname') }}"
+        _drcm_staying: "{{ peers | selectattr('_drcm_stays') | map(attribute='inventory_hostname') }}"
+        _drcm_with_quorum: "{{ peers | selectattr('_drcm_has_quorum') | map(attribute='inventory_hostname') }}"
       vars:
-        hosts: "{{ ansible_play_hosts | map('extract', hostvars) }}"
+        peers: "{{ ansible_play_hosts | map('extract', hostvars) }}"
       run_once: true

@@ -17,9 +17,9 @@
 
 - name: Note them
   ansible.builtin.set_fact:
-    _drcm_due: "{{ hosts | selectattr('_drcm_installed', 'changed') | map(attribute='inventory_hostname') }}"
+    _drcm_due: "{{ peers | selectattr('_drcm_installed', 'changed') | map(attribute='inventory_hostname') }}"
   vars:
-    hosts: "{{ ansible_play_hosts | map('extract', hostvars) }}"
+    peers: "{{ ansible_play_hosts | map('extract', hostvars) }}"
   run_once: true
 
 - name: Upgrade node by node
