@@ -1,11 +1,10 @@
+using Drcm.Node.Storage;
+
 namespace Drcm.Cli.Configuration;
 
 /// <summary>Reads and writes configuration files. A failure becomes a message with its remedy.</summary>
 internal static class ConfigFiles
 {
-    /// <summary>Limit in bytes: the reader's limit in characters, with four bytes for each.</summary>
-    private const long BytesMax = 4L * CmLimits.TextLengthMax;
-
     /// <exception cref="ControlException">The file cannot be read.</exception>
     public static CmConfigFile Read(string path) => TryRead(path, out var file, out var problem) ? file : throw new ControlException(problem, "", ExitCodes.Failed);
 
@@ -19,10 +18,12 @@ internal static class ConfigFiles
                 problem = $"{path} is a directory; give the path of a cm.cfg with --config";
             else if (!File.Exists(path))
                 problem = $"{path} does not exist; drcm config template --output {path} makes one";
-            else if (new FileInfo(path).Length > BytesMax)
-                problem = $"{path} is larger than {BytesMax} bytes; give the path of a cm.cfg with --config";
             else
-                file = CmConfigReader.Read(File.ReadAllText(path));
+                file = CmConfigReader.Read(LimitedFile.Config(path));
+        }
+        catch (FileTooLargeException)
+        {
+            problem = $"{path} is larger than {LimitedFile.ConfigBytesMax} bytes; give the path of a cm.cfg with --config";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Net.NetworkInformation;
 using System.Runtime.InteropServices;
 using Drcm.Cli.Programs;
+using Drcm.Node.Storage;
 using Drcm.StateMachine.Configuration.Fencing;
 using Drcm.StateMachine.Configuration.Ocf;
 
@@ -15,7 +16,7 @@ internal sealed partial class LinuxHost : IHostFacts
     private const int ReadAccess = 4;
 
     /// <summary>The same limit as in the daemon.</summary>
-    private const long TextBytesMax = 1024 * 1024;
+    private const int TextBytesMax = 1024 * 1024;
 
     private const string SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -60,16 +61,16 @@ internal sealed partial class LinuxHost : IHostFacts
         }
     }
 
-    public string? Read(string path) => Read(path, file => File.ReadAllText(file, System.Text.Encoding.Latin1));
+    public string? Read(string path) => Read(path, file => System.Text.Encoding.Latin1.GetString(LimitedFile.Bytes(file, TextBytesMax)));
 
-    public byte[]? ReadBytes(string path) => Read(path, File.ReadAllBytes);
+    public byte[]? ReadBytes(string path) => Read(path, file => LimitedFile.Bytes(file, TextBytesMax));
 
     private static T? Read<T>(string path, Func<string, T> read)
         where T : class
     {
         try
         {
-            return new FileInfo(path).Length <= TextBytesMax ? read(path) : null;
+            return read(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

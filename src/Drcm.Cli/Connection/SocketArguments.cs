@@ -1,3 +1,5 @@
+using Drcm.Node.Storage;
+
 namespace Drcm.Cli.Connection;
 
 /// <summary>Options that select the daemon for a command: a socket, a run directory, or a cm.cfg that contains one.</summary>
@@ -27,7 +29,7 @@ internal sealed class SocketArguments(bool hasConfig = true)
         var path = config ?? CommonOptions.DefaultConfig;
         try
         {
-            return CmConfigReader.Read(File.ReadAllText(path)).Local.RunDir;
+            return CmConfigReader.Read(LimitedFile.Config(path)).Local.RunDir;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -1,11 +1,12 @@
 using System.Text.Json;
+using Command = System.CommandLine.Command;
 using Drcm.Cli.Configuration;
 using Drcm.Cli.Forecasts;
 using Drcm.Node.Archive;
+using Drcm.Node.Storage;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Forecasts;
-using Command = System.CommandLine.Command;
 
 namespace Drcm.Cli.Simulation;
 
@@ -140,14 +141,14 @@ internal static class SimulateCommand
     {
         try
         {
-            using var file = File.OpenRead(path);
+            using var file = new MemoryStream(LimitedFile.Bytes(path, 2 * ReportArchive.BytesMax));
             using var stream = ReportArchive.IsOne(file) ? StateIn(file) : file;
             return Of(JsonSerializer.Deserialize(stream, ControlJson.Default.StateFile) ?? throw new JsonException());
         }
         catch (JsonException)
         {
             throw new ControlException($"{path} is no state of a cluster",
-                $"write one with drcm status --state > {path}", ExitCodes.Failed);
+                "name an archive of drcm report, or a file that drcm status --state has written", ExitCodes.Failed);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -155,7 +156,7 @@ internal static class SimulateCommand
         }
     }
 
-    private static Stream StateIn(FileStream archive)
+    private static Stream StateIn(Stream archive)
     {
         var state = new MemoryStream();
         _ = ReportArchive.Copy(archive, ReportArchive.State, state)
@@ -168,6 +169,7 @@ internal static class SimulateCommand
     {
         if (file.Format > StateFile.NewestFormat)
             throw new ControlException($"drcm {file.Release} wrote the state", "use the drcm of that release", ExitCodes.Failed);
+        if (!file.HasSoundTimes()) throw new ControlException("the state is damaged: its times of starts and stops are wrong", "copy it again", ExitCodes.Failed);
         try
         {
             return new Imagined(file.ToState(), file.ToTimes(), file.At);

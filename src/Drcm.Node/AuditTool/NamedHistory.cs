@@ -42,6 +42,10 @@ internal static class NamedHistory
             arguments = AuditArguments.Parse(words, madeAt, isNowKnown: true);
             AuditReports.Print(history, GroupMembers.AddTo(arguments, arguments.Config ?? config), output);
         }
+        catch (Microsoft.Data.Sqlite.SqliteException e)
+        {
+            throw new IOException($"the history in {path} is damaged ({e.Message.TrimEnd('.')}); copy the report again, or make a new one", e);
+        }
         finally
         {
 #pragma warning disable RS0030 // A temporary folder of this process.

@@ -1,3 +1,4 @@
+using Drcm.Node.Storage;
 using Drcm.StateMachine.Configuration;
 
 namespace Drcm.Node.Identity;
@@ -92,7 +93,7 @@ internal static class IdentityReader
     }
 
     private static string ReadText(string file) =>
-        StartupException.Unless(() => File.ReadAllText(file), $"cannot read {file}", "name another file with --config, or write a first one with drcm config template");
+        StartupException.Unless(() => LimitedFile.Config(file), $"cannot read {file}", "name another file with --config, or write a first one with drcm config template");
 
     /// <summary>The boot ID of the kernel.</summary>
     public static string ReadBootId() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();

@@ -1,4 +1,5 @@
 using Drcm.Consensus.Inspection;
+using Drcm.Node.Storage;
 using Drcm.StateMachine.Configuration;
 
 namespace Drcm.Node.LogTool;
@@ -32,7 +33,7 @@ internal sealed record LogPlace(string SpoolDir, IReadOnlyDictionary<string, str
     {
         try
         {
-            return CmConfigReader.Read(File.ReadAllText(named ?? DefaultConfig));
+            return CmConfigReader.Read(LimitedFile.Config(named ?? DefaultConfig));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

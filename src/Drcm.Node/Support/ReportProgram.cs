@@ -8,6 +8,7 @@ using Drcm.Node.Identity;
 using Drcm.Node.Keys;
 using Drcm.Node.LogTool;
 using Drcm.Node.Observation;
+using Drcm.Node.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
@@ -84,7 +85,7 @@ internal static class ReportProgram
     {
         try
         {
-            var local = CmConfigReader.Read(File.ReadAllText(arguments.ConfigFile)).Local;
+            var local = CmConfigReader.Read(LimitedFile.Config(arguments.ConfigFile)).Local;
             return new ReportPlace(arguments.ConfigFile, local with
             {
                 LogDir = arguments.LogDir ?? local.LogDir,

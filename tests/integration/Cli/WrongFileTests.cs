@@ -1,0 +1,39 @@
+using Drcm.Integration.Tests.Scripts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Cli;
+
+/// <summary>Commands that are given a device, or a damaged file.</summary>
+public sealed class WrongFileTests : IDisposable
+{
+    private readonly TemporaryDirectory _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Theory]
+    [InlineData("config", "check", "--config")]
+    [InlineData("status", "--config")]
+    [InlineData("simulate", "--each", "--state")]
+    public async Task Command_FileWithoutEnd_IsRefused(params string[] words)
+    {
+        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, [.. words, "/dev/zero"], TestContext.Current.CancellationToken);
+
+        Assert.NotEqual(0, result.Exit);
+        Assert.Contains("is larger than", result.Output + result.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{\"format\": 1, \"rel", "is no state of a cluster")]
+    [InlineData(
+        """{"format":1,"release":"2","at":"2026-01-01T00:00:00Z","state":"","starts_ms":{"ip:web":1e300},"stops_ms":{}}""",
+        "the state is damaged")]
+    public async Task Simulate_DamagedState_SaysSoAndDoesNotAdviseToOverwriteIt(string content, string says)
+    {
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm, ["simulate", "--each", "--state", _files.Write("state", content)], TestContext.Current.CancellationToken);
+
+        Assert.Equal(1, result.Exit);
+        Assert.Contains(says, result.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain(">", result.Errors, StringComparison.Ordinal);
+    }
+}
