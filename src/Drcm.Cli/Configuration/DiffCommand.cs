@@ -30,8 +30,8 @@ internal static class DiffCommand
         Console.WriteLine(changes.IsEmpty ? "Both have the same effect." : "What changes:");
         foreach (var change in changes) Console.WriteLine($"  {change}");
         Console.WriteLine();
-        var lines = UnidiffRenderer.GenerateUnidiff(SecretText.Hide(former), SecretText.Hide(present), formerName, presentName);
-        if (SecretText.Hide(former) == SecretText.Hide(present)) lines = "The texts differ only in secrets, which are not shown.";
+        var lines = UnidiffRenderer.GenerateUnidiff(Secrets.Shown(former), Secrets.Shown(present), formerName, presentName);
+        if (Secrets.Shown(former) == Secrets.Shown(present)) lines = "The texts differ only in secrets, which are not shown.";
         foreach (var line in lines.TrimEnd().Split('\n')) Console.WriteLine(line.TrimEnd('\r'));
         if (from is null)
         {

@@ -42,6 +42,6 @@ internal static class VersionFiles
     /// <param name="former">Null: there was none before.</param>
     public static ImmutableArray<string> Changes(string? former, string text) =>
         former is null ? [] : CmConfigReader.Read(former).Definition is { } from && CmConfigReader.Read(text).Definition is { } to
-            ? [.. DefinitionChanges.Between(from, to).Select(SecretText.Hide)]
+            ? DefinitionChanges.Between(from, to)
             : ["this release cannot compare it with the one before"];
 }

@@ -16,7 +16,9 @@ internal sealed record ScriptRunRow(
 
     public static ScriptRunRow Of(ScriptCall call, ScriptResult result, DateTimeOffset at) => new(
         at, call.Resource.ToString(), call.Action.Word(), call.Context.Token.Value, result.ExitCode, OutcomeOf(result), result.Elapsed,
-        result.Output.Length <= OutputCharsMax ? result.Output : $"…{result.Output[^OutputCharsMax..]}");
+        EndOf(result.ShownOutput));
+
+    private static string EndOf(string output) => output.Length <= OutputCharsMax ? output : $"…{output[^OutputCharsMax..]}";
 
     private static string OutcomeOf(ScriptResult result) => result switch
     {

@@ -1,6 +1,7 @@
 using Drcm.Node.Audit;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Audit;
+using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
 using Microsoft.Data.Sqlite;
 
@@ -62,7 +63,7 @@ internal sealed class AuditQueries : IDisposable
         + "and e.event in (select id from names where name in ('resource.failed', 'resource.repaired')) "
         + "and e.is_effective order by e.id",
         r => new FailureRow(
-            r.GetString(0), r.GetInt64(1), r.GetInt64(2), Time(r.GetInt64(3)), r.GetString(4), r.GetString(5))
+            r.GetString(0), r.GetInt64(1), r.GetInt64(2), Time(r.GetInt64(3)), Secrets.Shown(r.GetString(4)), Secrets.Shown(r.GetString(5)))
         {
             IsRepaired = r.GetBoolean(6),
         },
@@ -89,7 +90,7 @@ internal sealed class AuditQueries : IDisposable
         + "where id >= ($1 + 1) * 2048 and id < ($2 + 1) * 2048 order by id",
         r => new EventLine(
             r.GetInt64(0), r.GetInt32(1), r.GetInt64(2), Time(r.GetInt64(3)), r.GetString(4), r.GetString(5), Cells.Text(r, 6), Cells.Text(r, 7), Cells.Text(r, 8),
-            r.IsDBNull(9) ? null : r.GetInt64(9), Cells.Text(r, 10), r.GetString(11), r.GetBoolean(12)),
+            r.IsDBNull(9) ? null : r.GetInt64(9), Secrets.Shown(Cells.Text(r, 10)), Secrets.Shown(r.GetString(11)), r.GetBoolean(12)),
         span.After, span.UpTo);
 
     /// <summary>The entries between two times.</summary>

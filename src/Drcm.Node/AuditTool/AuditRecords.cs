@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Configuration;
 using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.AuditTool;
@@ -19,7 +20,7 @@ internal sealed record OwnershipRow(
         kind == "failback" && cause is "death" or "fenced" or "reboot" or "failures" or "trouble" or "failed_stop" ? "takeover" : kind;
 
     public static OwnershipRow Of(SqliteDataReader r) => new(
-        r.GetString(0), r.GetInt64(1), r.GetString(2), KindOf(r.GetString(3), r.GetString(4)), r.GetString(4), r.GetString(5), AuditQueries.Time(r.GetInt64(6)), Cells.Time(r, 7),
+        r.GetString(0), r.GetInt64(1), r.GetString(2), KindOf(r.GetString(3), r.GetString(4)), r.GetString(4), Secrets.Shown(r.GetString(5)), AuditQueries.Time(r.GetInt64(6)), Cells.Time(r, 7),
         r.IsDBNull(8) ? null : r.GetInt64(8), Cells.Time(r, 9), Cells.Text(r, 10));
 
     /// <summary>The assignment was in force after this entry.</summary>
@@ -35,7 +36,7 @@ internal sealed record OutageRow(
     public const string Columns = "select slot, from_idx, from_ms, silence_ms, cause, why, until_idx, until_ms, owner from outages";
 
     public static OutageRow Of(SqliteDataReader r) => new(
-        r.GetString(0), r.GetInt64(1), AuditQueries.Time(r.GetInt64(2)), TimeSpan.FromMilliseconds(r.GetInt64(3)), r.GetString(4), r.GetString(5),
+        r.GetString(0), r.GetInt64(1), AuditQueries.Time(r.GetInt64(2)), TimeSpan.FromMilliseconds(r.GetInt64(3)), r.GetString(4), Secrets.Shown(r.GetString(5)),
         r.IsDBNull(6) ? null : r.GetInt64(6), Cells.Time(r, 7), Cells.Text(r, 8));
 
     /// <summary>The entry under which the history has it; <see cref="FromIndex"/> may be later.</summary>

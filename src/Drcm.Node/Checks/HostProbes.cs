@@ -1,4 +1,5 @@
 using System.Net.Http;
+using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Drcm.Node.Certificates;
 using Drcm.StateMachine.Configuration;
@@ -9,7 +10,7 @@ namespace Drcm.Node.Checks;
 /// <summary>A check that only a later release can make.</summary>
 internal sealed class UnknownProbe(string target) : Probe
 {
-    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken) => new(new Look($"this release cannot check {target}"));
+    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken) => new(new Look($"this release cannot check {Secrets.Shown(target)}"));
 }
 
 /// <summary>A port accepts connections.</summary>
@@ -52,12 +53,15 @@ internal sealed class HttpProbe(Uri url) : Probe
     {
         try
         {
-            using var answer = await _client.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return (int)answer.StatusCode < 400 ? Look.Good : new Look($"{url} answers {(int)answer.StatusCode}");
+            using var request = new HttpRequestMessage(HttpMethod.Get, url);
+            // HttpClient ignores the user and password of a URL.
+            if (url.UserInfo.Length > 0) request.Headers.Authorization = Login(url.UserInfo);
+            using var answer = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            return (int)answer.StatusCode < 400 ? Look.Good : new Look($"{Secrets.Shown(url.AbsoluteUri)} answers {(int)answer.StatusCode}");
         }
         catch (HttpRequestException e)
         {
-            return new Look($"{url}: {(e.InnerException ?? e).Message}");
+            return new Look($"{Secrets.Shown(url.AbsoluteUri)}: {(e.InnerException ?? e).Message}");
         }
     }
 
@@ -66,6 +70,9 @@ internal sealed class HttpProbe(Uri url) : Probe
         _client.Dispose();
         base.Dispose();
     }
+
+    private static AuthenticationHeaderValue Login(string account) => new(
+        "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(account.Contains(':') ? account : $"{account}:"))));
 }
 
 internal sealed class FileProbe(string path) : Probe

@@ -15,7 +15,6 @@ internal static class UnappliedEdit
         if (file.Definition is { } same && ConfigDigest.Of(same) == ConfigDigest.OfText(state.DefinitionText)) return [];
         var why = file.Definition is { } own ? string.Join("; ", DefinitionChanges.Between(inForce, own)) : "it has errors";
         if (why.Length == 0) return [];
-        why = SecretText.Hide(why);
         // The log keeps the first reason of a finding, so each edit has a name of its own.
         return [new UnfitReport(new HostFault(HostFaultKind.Edit, ConfigDigest.OfText(why)[..8]).ToString(), why)];
     }

@@ -11,7 +11,7 @@ internal sealed class RotatingFile : IDisposable
     private FileStream? _stream;
     private bool _isClosed;
 
-    /// <param name="path">Created at the first write, with mode 0644 less the umask.</param>
+    /// <param name="path">Created at the first write, with mode 0640 less the umask. An older log that every user may read gets that mode too.</param>
     /// <param name="bytesMax">Size above which the file is rotated before the next write.</param>
     /// <param name="keep">Number of old files to keep. With 0, the file is truncated instead of renamed.</param>
     public RotatingFile(string path, long bytesMax, int keep)
@@ -82,13 +82,27 @@ internal sealed class RotatingFile : IDisposable
         }
     }
 
-    private FileStream Open() => new(_path, new FileStreamOptions
+    private FileStream Open()
+    {
+        // Only files with content are changed, never a device such as /dev/null.
+        foreach (var path in Enumerable.Range(1, _keep).Select(n => $"{_path}.{n}").TakeWhile(File.Exists).Prepend(_path))
+        {
+            BestEffort.Do(() =>
+            {
+                if (new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 } log && log.UnixFileMode.HasFlag(UnixFileMode.OtherRead))
+                    log.UnixFileMode &= ~UnixFileMode.OtherRead;
+            });
+        }
+        return OpenOrCreate();
+    }
+
+    private FileStream OpenOrCreate() => new(_path, new FileStreamOptions
     {
         Mode = FileMode.Append,
         Access = FileAccess.Write,
         Share = FileShare.ReadWrite | FileShare.Delete,
         BufferSize = 0,
-        UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead,
+        UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
     });
 
     private void Rotate()

@@ -26,6 +26,12 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
     /// <summary>Why the resource is degraded although it runs, in the words of its agent; null: it is not degraded.</summary>
     public string? Degraded { get; init; }
 
+    /// <summary>Words and variables of the call, whose secrets the output may quote.</summary>
+    public string Command { private get; init; } = "";
+
+    /// <summary><see cref="Output"/> as people may see it.</summary>
+    public string ShownOutput => Shown(Output);
+
     public bool Succeeded => (ExitCode == 0 || Degraded is not null) && !Killed;
 
     /// <summary>One clause for events and logs, for example <c>exit 1 after 12 ms: no such device</c>.</summary>
@@ -44,9 +50,11 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
             };
             var lastLine = Output.AsSpan().TrimEnd();
             lastLine = lastLine[(lastLine.LastIndexOf('\n') + 1)..].Trim();
-            return lastLine.IsEmpty ? how : $"{how}: {lastLine}";
+            return lastLine.IsEmpty ? how : $"{how}: {Shown(lastLine.ToString())}";
         }
     }
+
+    private string Shown(string text) => text.Length == 0 ? "" : Secrets.Of(Command).Hide(text);
 
     private string Time => Elapsed < TimeSpan.FromSeconds(10)
         ? $"{Elapsed.TotalMilliseconds:0} ms"
@@ -57,7 +65,7 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
         ? this
         : this with
         {
-            Degraded = OcfExit.IsDegraded(code) && action != ScriptAction.Stop ? OcfExit.Reason(Output) ?? "" : null,
+            Degraded = OcfExit.IsDegraded(code) && action != ScriptAction.Stop ? Shown(OcfExit.Reason(Output) ?? "") : null,
             Meaning = OcfExit.Words(code),
             IsFinal = IsFinal || OcfExit.IsFinal(code),
             // The last line of the output is shown to people.

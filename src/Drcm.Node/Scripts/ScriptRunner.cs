@@ -22,6 +22,7 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
                 ScriptResult result;
                 // A background process gets a new reader for its output before the end of the script is reported.
                 using (var run = new ScriptRun(call, _options)) result = run.Execute(cancellationToken);
+                if (result.Output.Length > 0) result = result with { Command = string.Join(' ', call.Words.Concat(call.Environment)) };
                 completion.SetResult(call.IsOcf ? result.OfOcf(call.Action) : result);
             },
             StackBytes)

@@ -23,7 +23,7 @@ internal sealed partial class ConfigurationVersions(string configFile, string sp
             var kept = Directory.Exists(_directory) ? Directory.GetFiles(_directory, "*.cfg").Order(StringComparer.Ordinal).ToArray() : [];
             if (kept.Contains(path) || (kept.Length >= ConfigurationVersion.CountMax && string.CompareOrdinal(path, kept[0]) < 0)) return;
             Directory.CreateDirectory(_directory);
-            var mode = SecretText.IsIn(version.Text) ? OwnerOnly : OwnerOnly | UnixFileMode.GroupRead;
+            var mode = Secrets.AreIn(version.Text) ? OwnerOnly : OwnerOnly | UnixFileMode.GroupRead;
             DurableFile.Replace(path, Encoding.UTF8.GetBytes(version.Render()), written => File.SetUnixFileMode(written, mode));
             foreach (var old in kept.SkipLast(ConfigurationVersion.CountMax - 1)) File.Delete(old);
         },

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json;
 using Drcm.Node.Archive;
+using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
 
 namespace Drcm.Node.Support;

@@ -1,4 +1,5 @@
 using Drcm.Node.Audit;
+using Drcm.StateMachine.Configuration;
 using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.Support;

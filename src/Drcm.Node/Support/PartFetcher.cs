@@ -2,6 +2,7 @@ using System.Text.Json;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Control;
 using Drcm.Node.Datagrams;
+using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
 
 namespace Drcm.Node.Support;

@@ -37,7 +37,7 @@ public static class DefinitionChanges
         .. Rows(from.Groups, to.Groups, g => g.Name, g => $": {Members(g)}", (before, g) => $": {Members(before)} -> {Members(g)}"),
         .. Listings(from, to),
         .. Uses(from, to),
-        .. Rows(from.Checks, to.Checks, c => c.Name, c => $": {c.Target}", (_, c) => $": {c.Target}"),
+        .. Rows(from.Checks, to.Checks, c => c.Name, c => $": {Secrets.Shown(c.Target)}", (_, c) => $": {Secrets.Shown(c.Target)}"),
         .. Rows(from.Replications, to.Replications, r => $"replication {r.Name}", r => $" of {r.Directory} with {r.Follows}", removed: ": pushed no longer; the copies stay where they are"),
         .. Timing(from, to),
         .. Rows(from.Alerts, to.Alerts, r => $"alerts to {r.Label}", _ => ""),

@@ -35,10 +35,11 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
             ? $"{file}: {Word}: {What}; {Remedy}"
             : $"{file}:{Line}:{Column}: {Word}: {What}; {Remedy}";
 
-    /// <summary>A text as messages show it. Long texts are cut.</summary>
+    /// <summary>A text as messages show it. Secrets are hidden, and long texts are cut.</summary>
     public static string Shown(string text)
     {
         const int max = 60;
+        text = Secrets.Shown(text);
         return text.Length <= max ? $"\"{text}\"" : $"\"{text[..max]}...\"";
     }
 

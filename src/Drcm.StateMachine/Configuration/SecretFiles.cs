@@ -33,6 +33,11 @@ public static class SecretFiles
     }
 
     private static string? WhosePassword(ClusterDefinition definition) =>
-        definition.Nodes.Any(n => n.Fence?.Options.Any(SecretText.HasPassword) == true) ? "a fence agent"
-        : definition.Resources.FirstOrDefault(r => r.Columns.Any(SecretText.HasPassword))?.Id.ToString();
+        definition.Nodes.Any(n => n.Fence?.Options.Any(IsPassword) == true) ? "a fence agent"
+        : definition.Resources.FirstOrDefault(r => r.Columns.Any(IsPassword))?.Id.ToString()
+            ?? definition.Checks.FirstOrDefault(c => IsPassword(c.Target))?.Name
+            ?? definition.Alerts.FirstOrDefault(a => IsPassword(a.Url))?.Label;
+
+    /// <summary>A value such as that of <c>key=/root/.ssh/id</c> only names a file.</summary>
+    private static bool IsPassword(string text) => Secrets.AreIn(text.Replace("key=/", "/", StringComparison.OrdinalIgnoreCase));
 }

@@ -15,7 +15,7 @@ public sealed record AlertsStatus(ImmutableArray<IncidentLine> Incidents, Immuta
         return new AlertsStatus(
             [
                 .. alerts.Incidents.Select(i => new IncidentLine(
-                    i.Key, i.Value.Severity, i.Value.Step, i.Value.Since, i.Value.What, i.Value.Why, i.Value.At, i.Value.Number, [.. i.Value.Owed], i.Value.By.Value)),
+                    i.Key, i.Value.Severity, i.Value.Step, i.Value.Since, Secrets.Shown(i.Value.What), Secrets.Shown(i.Value.Why), i.Value.At, i.Value.Number, [.. i.Value.Owed], i.Value.By.Value)),
             ],
             [.. rows.Select(r => Row(r, alerts))],
             [

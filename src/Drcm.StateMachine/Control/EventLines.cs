@@ -33,8 +33,9 @@ public static class EventLines
             (subject.Slot?.Resource ?? subject.Resource)?.ToString(),
             subject.Slot?.ToString(),
             subject.Token,
-            subject.Detail,
-            reasoned.Reason,
+            // Earlier releases stored these texts with their secrets.
+            Secrets.Shown(subject.Detail),
+            Secrets.Shown(reasoned.Reason),
             isEffective);
     }
 

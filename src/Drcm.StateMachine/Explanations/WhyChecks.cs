@@ -14,7 +14,7 @@ internal static class WhyChecks
         {
             var against = bad.Where(b => b.Check.Name == check).ToArray();
             var good = up.Except(against.Select(b => b.Node)).Select(n => n.Value).ToArray();
-            string[] sides = [.. good.Length > 0 ? [$"good on {Words.List(good)}"] : Array.Empty<string>(), .. against.Select(b => b.Check.Why.Length == 0 ? $"not known yet on {b.Node}" : $"bad on {b.Node} ({b.Check.Why})")];
+            string[] sides = [.. good.Length > 0 ? [$"good on {Words.List(good)}"] : Array.Empty<string>(), .. against.Select(b => b.Check.Why.Length == 0 ? $"not known yet on {b.Node}" : $"bad on {b.Node} ({Secrets.Shown(b.Check.Why)})")];
             if (sides.Length > 0) yield return $"{check}: {string.Join("; ", sides)}";
         }
     }

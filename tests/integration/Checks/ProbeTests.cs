@@ -71,6 +71,19 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
+    public async Task Http_UrlWithAnAccount_SendsItAndDoesNotShowIt()
+    {
+        using var server = new Alerts.HttpCatcher();
+        var caught = server.CatchAsync(401);
+        using var probe = new HttpProbe(new Uri(server.Url.Replace("://", "://ann:p%40ss@", StringComparison.Ordinal)));
+
+        var look = await probe.LookAsync(Test);
+
+        Assert.Equal($"Basic {Convert.ToBase64String("ann:p@ss"u8)}", (await caught).Headers["Authorization"]);
+        Assert.StartsWith("http://ann:***@127.0.0.1:", look.Why, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Http_NobodyListens_SaysWhy()
     {
         using var probe = new HttpProbe(new Uri($"http://127.0.0.1:{FreePort.Next()}/"));

@@ -21,6 +21,15 @@ public sealed class RotatingFileTests : IDisposable
     }
 
     [Fact]
+    public void Append_NewAndOlderLogs_AreClosedToOtherUsers()
+    {
+        File.SetUnixFileMode(_directory.Write("x.log", "line 1\n"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);
+        using var file = new RotatingFile(_directory["x.log"], 10, 1);
+        file.Append("line 2\n");
+        Assert.All(["x.log", "x.log.1"], name => Assert.False(File.GetUnixFileMode(_directory[name]).HasFlag(UnixFileMode.OtherRead)));
+    }
+
+    [Fact]
     public void Append_KeepNone_StartsAnew()
     {
         using var file = new RotatingFile(_directory["x.log"], 10, 0);

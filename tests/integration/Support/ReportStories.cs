@@ -58,7 +58,8 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
                 s => s.Cluster.Applied >= index && Has(In(node, "cm.cfg"), Password)
                     && HistoryReaches(node, index), Test);
         }
-        Assert.All(secrets, secret => Assert.True(Has(In(1, "log/application_resource.log"), secret), secret));
+        // The log hides only the secret that is in the command of the script.
+        Assert.All(secrets, secret => Assert.Equal(secret != Parameter, Has(In(1, "log/application_resource.log"), secret)));
 
         var (all, files) = await ReportAsync("all.tar.gz");
 

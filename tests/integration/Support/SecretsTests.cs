@@ -3,6 +3,7 @@ using Drcm.Integration.Tests.Scripts;
 using Drcm.Node.Support;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Forecasts;
 using Xunit;
 
@@ -51,6 +52,27 @@ public sealed class SecretsTests : IDisposable
     public void Hide_OrdinaryText_Stays(string line) =>
         Assert.Equal(
             line, Of("# fence = agent, key=value\nwebhook, url=https://h/alerts\nfence = a, passive=true").Hide(line));
+
+    [Theory]
+    [InlineData("fence = a, password=\"a, b\", ip=h", "fence = a, password=***, ip=h")]
+    [InlineData("fence = a, api-token=abc\nnodename = n1", "fence = a, api-token=***\nnodename = n1")]
+    [InlineData("db, db, ocf:a:b user=db password='a, b'", "db, db, ocf:a:b user=db password='***'")]
+    [InlineData("run postgres://ann:abc@db/shop, stop", "run postgres://ann:***@db/shop, stop")]
+    [InlineData("webhook, \"url=https://h?for=a,b\", name=chat", "webhook, \"url=https://h?***\", name=chat")]
+    [InlineData("/usr/bin/redis-cli -h db -a abc ping", "/usr/bin/redis-cli -h db -a *** ping")]
+    [InlineData("run secret_id=abc bypass=1", "run secret_id=*** bypass=1")]
+    [InlineData("ip = 192.0.2.1 # see https://example.com/a", "ip = 192.0.2.1 # see https://example.com/a")]
+    public void Shown_Text_HidesOnlySecrets(string line, string shown) => Assert.Equal(shown, Secrets.Shown(line));
+
+    [Fact]
+    public void EventLine_StoredByAnEarlierRelease_HasNoSecret()
+    {
+        var stored = new ReasonedEvent(new AlertSent("http://u:Sesame77@h/ answers 401"), "+ check:a: http://h/?token=Sesame77");
+
+        var line = EventLines.Of(default, 0, default, new EventBatch(default, "node:n1", [stored]), stored, isEffective: true);
+
+        Assert.Equal(("http://u:***@h/ answers 401", "+ check:a: http://h/?token=***"), (line.Detail, line.Reason));
+    }
 
     [Fact]
     public void Hide_SecretIsCutOff_TheRestIsHidden() =>

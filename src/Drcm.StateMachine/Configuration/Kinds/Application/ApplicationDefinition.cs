@@ -40,12 +40,12 @@ public sealed record ApplicationDefinition : ResourceDefinition
     /// <summary>Without an <see cref="EnsureScript"/>: what happens when the application ends.</summary>
     public RestartPolicy Restart { get; init; }
 
-    public override string StopCommand => $"as {User}, {StopProgram}";
+    public override string StopCommand => $"as {User}, {Secrets.Shown(StopProgram)}";
 
     /// <summary>Only the nickname identifies an application.</summary>
     public override string Identity => $"application:{Id.Nickname}";
 
-    public override string Summary => $"{User}:{Group} {(EnsureScript.Length == 0 ? $"started> {StartProgram}" : $"watching> {EnsureScript}")}";
+    public override string Summary => $"{User}:{Group} {(EnsureScript.Length == 0 ? $"started> {Secrets.Shown(StartProgram)}" : $"watching> {Secrets.Shown(EnsureScript)}")}";
 
     internal override ImmutableArray<string> Columns =>
         [Id.Nickname, $"{User}:{Group}", StartProgram, StopProgram, .. EnsureScript.Length == 0 ? Array.Empty<string>() : [EnsureScript]];

@@ -39,7 +39,7 @@ public sealed record FilesystemDefinition : ScriptedDefinition
 
     internal override string IdentityAt(int level) => level < FeatureLevel.Third ? $"filesystem:{Source} {Target.TrimEnd('/')}" : Identity;
 
-    public override string Summary => $"{Source} {Target}";
+    public override string Summary => $"{Secrets.Shown(Source)} {Target}";
 
     internal override ImmutableArray<string> Columns => [Id.Nickname, Source, Target, Script];
 

@@ -20,7 +20,7 @@ public sealed record ServiceDefinition : ScriptedDefinition
     public override string StopCommand =>
         Agent is not null ? $"stop {ServiceName}"
         : ScriptWords.First(Script).EndsWith("/service.sh", StringComparison.Ordinal) ? $"systemctl stop {ServiceName}"
-        : $"{Script} {ServiceName} {ScriptAction.Stop.Word()}";
+        : $"{Secrets.Shown(Script)} {ServiceName} {ScriptAction.Stop.Word()}";
 
     /// <summary>The same for <c>nginx</c> and <c>nginx.service</c>.</summary>
     public override string Identity => $"service:{Unit ?? ServiceName}";

@@ -1,12 +1,12 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using System.Text.RegularExpressions;
-using Drcm.StateMachine.Configuration;
 
-namespace Drcm.Node.Support;
+namespace Drcm.StateMachine.Configuration;
 
 /// <summary>Replaces secrets in any text: the known ones wherever they appear, and others by
 /// <see cref="SecretPlaces"/>.</summary>
-internal sealed class Secrets
+public sealed class Secrets
 {
     /// <summary>A shorter secret would match ordinary text everywhere. It is hidden only after its name.</summary>
     private const int CharsMin = 4;
@@ -27,6 +27,26 @@ internal sealed class Secrets
 
     /// <summary>Knows no secret, and hides only by name.</summary>
     public static Secrets ByName { get; } = new([]);
+
+    /// <summary>Also knows the secrets in a command, whose output may quote them without their names.</summary>
+    public static Secrets Of(string command)
+    {
+        try
+        {
+            string[] values = [.. SecretPlaces.In(command).Select(r => command[r]).Where(v => v is not ("true" or "false" or "none"))];
+            return values.Length == 0 ? ByName : new Secrets(values);
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            return new Secrets([command]);
+        }
+    }
+
+    /// <summary>The text as people may see it.</summary>
+    [return: NotNullIfNotNull(nameof(text))]
+    public static string? Shown(string? text) => text is null ? null : ByName.Hide(text);
+
+    public static bool AreIn(string text) => ByName.Hide(text) != text;
 
     public string Hide(string text) =>
         text.Contains('\n') ? string.Join('\n', text.Split('\n').Select(HideInLine)) : HideInLine(text);
@@ -58,6 +78,7 @@ internal sealed class Secrets
 
     private IEnumerable<Range> Known(string line)
     {
+        if (_pieces.Set.Count == 0) yield break;
         for (var at = 0; line.AsSpan(at).IndexOfAny(_search) is >= 0 and var found; at++)
         {
             at += found;

@@ -1,18 +1,23 @@
+using System.Buffers;
 using System.Text.RegularExpressions;
-using Drcm.StateMachine.Configuration;
 
-namespace Drcm.Node.Support;
+namespace Drcm.StateMachine.Configuration;
 
 /// <summary>Finds secrets in a line by what stands before them: options of fence agents, parameters of OCF agents and
 /// mounts, words of commands, and parts of URLs. The line may be from cm.cfg, a comment in it, or a log.</summary>
-internal static partial class SecretPlaces
+public static partial class SecretPlaces
 {
     /// <summary>A part of a URL's path with so many characters is probably a token.</summary>
     private const int TokenCharsMin = 20;
 
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase;
 
-    private const string Passwords = "pass(word|wd|phrase)?|pwd|secret|token";
+    private const string Passwords = "(?<!by)pass(word|wd|phrase)?|pwd|secret|token";
+
+    /// <summary>Each place has one of these. Most lines have none, and need no pattern.</summary>
+    private static readonly SearchValues<string> Hints = SearchValues.Create(
+        ["=", "://", " -", "\t-", "--", "pass", "pwd", "secret", "token", "bearer", "authorization", "key:"],
+        StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A comma belongs to a value unless another value or option follows it.</summary>
     private const string InnerComma = """,(?![\s"]|$|[\w-]+=)""";
@@ -24,6 +29,7 @@ internal static partial class SecretPlaces
     /// <exception cref="RegexMatchTimeoutException">The line is too difficult.</exception>
     public static IEnumerable<Range> In(string line)
     {
+        if (!line.AsSpan().ContainsAny(Hints)) yield break;
         if (Fence().Match(line) is { Success: true } fence)
         {
             foreach (Match option in FenceOption().Matches(line, fence.Index + fence.Length))
@@ -68,7 +74,11 @@ internal static partial class SecretPlaces
         $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
         + $$"""|({{Passwords}})("\s*:\s*|:\s+){{Value}}|--([a-z]+-)?({{Passwords}})\s+{{Value}}"""
         + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token))\s+{{Value}}|\s(-u|--user)\s+["']?[\w.@-]+:{{Value}}"""
-        + $$"""|\b(mysql|mariadb)[\w-]*(\s+[^\s,]+){0,12}?\s+(?-i:-p){{Value}}""",
+        + $$"""|\b(mysql|mariadb)[\w-]*(\s+[^\s,]+){0,12}?\s+(?-i:-p){{Value}}"""
+        + $$"""|\b(redis|valkey)-cli(\s+[^\s,]+){0,12}?\s+(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
+        + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""
+        + $$"""|(passw|secret|token)(?![\w.-]*(file|script|path)=)[\w.-]{1,40}={{Value}}"""
+        + $$"""|([?&](auth|sig|signature)|_auth)={{Value}}""",
         Options, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Named();
 
