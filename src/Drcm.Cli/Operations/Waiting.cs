@@ -11,6 +11,9 @@ internal sealed class Waiting
     /// start.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
 
+    /// <summary>A primary first writes a checkpoint, and waits until its successor has replayed nearly all.</summary>
+    private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(10);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ControlClient _client;
@@ -66,9 +69,15 @@ internal sealed class Waiting
             var open = _goals.Select(g => (Goal: g, Now: status.Slots.FirstOrDefault(s => s.Slot == g.Slot)))
                 .Where(g => !g.Goal.IsReached(g.Now)).ToArray();
             if (open.Length == 0 && IsKnown(status, index)) return [];
-            var now = string.Join('\n', open.Select(o => Goal.Trace(o.Now)));
+            string[] handovers =
+            [
+                .. status.Databases.Where(d => d.MovesTo is { } next && open.Any(o => o.Goal.Node == next))
+                    .Select(d => $"{d.Database} still prepares its handover to {d.MovesTo}, and moves when that is done; drcm postgres status shows it"),
+            ];
+            var now = string.Join('\n', open.Select(o => Goal.Trace(o.Now)).Concat(handovers));
             if (now != seen || open.Any(o => Goal.IsUnderWay(o.Now))) (seen, since) = (now, _clock.GetTimestamp());
-            if (_clock.GetElapsedTime(since) > Quiet) return [.. open.Select(o => o.Goal.WhyMissed(o.Now))];
+            if (handovers is [] && _clock.GetElapsedTime(since) > Quiet) return [.. open.Select(o => o.Goal.WhyMissed(o.Now))];
+            if (_clock.GetElapsedTime(since) > HandoverPatience) return [.. handovers];
             await Task.Delay(Pause, _clock, cancellationToken);
         }
     }

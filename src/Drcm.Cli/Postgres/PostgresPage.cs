@@ -16,6 +16,7 @@ internal static class PostgresPage
     private static string Heading(DatabaseLine line) => line switch
     {
         { Primary: { } primary, WhyCommitsWait: { } why } => $"{line.Database}: {primary} is the primary, but {why}.",
+        { Primary: { } primary, MovesTo: { } next } => $"{line.Database}: {primary} is the primary, and prepares the handover to {next}.",
         { Primary: { } primary } => $"{line.Database}: {primary} is the primary.",
         { WhyNoPrimary: { } why } => $"{line.Database} has NO PRIMARY: {why}.",
         _ => $"{line.Database} has no primary at this moment; it is about to get one.",

@@ -18,6 +18,8 @@ internal static class PostgresPlanText
     {
         { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data, which replaces its own.",
         { IsStandby: true } => $"{host.Node} is a standby of this database already, and copies nothing.",
+        { WasPrimary: true } => $"{host.Node} HAD A PRIMARY of this database, so it may have NEWER ROWS in {host.Directory}. They are replaced, and stay beside "
+            + $"the copy for 7 days. To continue with them, run this command on {host.Node} instead.",
         { HasUserData: true } => $"{host.Node} copies the data. It has OTHER DATABASES ({DatabaseFindings.Size(host.Bytes)}) in {host.Directory}: "
             + "they are replaced, and stay beside the copy for 7 days.",
         { Directory.Length: > 0 } => $"{host.Node} copies the data, which replaces the empty PostgreSQL in {host.Directory}.",

@@ -22,7 +22,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     private readonly CopyWork _work;
     private readonly CopyCare _care;
     private readonly ServerWatch _watch;
-    private readonly BeginWatch _begin;
+    private readonly IdleWatch _idle;
     private readonly MaintenanceHold _hold = new();
     private readonly DatabaseServer _server;
     private CopyOrder? _order;
@@ -39,7 +39,7 @@ internal sealed class CopyDriver : IAsyncDisposable
         _site = site;
         _workSession = new LocalSession(site.Files);
         _watch = new ServerWatch(site);
-        _begin = new BeginWatch(site, _hold);
+        _idle = new IdleWatch(site, _hold);
         _server = new DatabaseServer(site.Files);
         _care = new CopyCare(site, _hold);
         _state = new WorkState(() => Progressed?.Invoke());
@@ -60,7 +60,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
     public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
         : WalRoom.WhyFull(_site.Files)
-            ?? Array.Find([_begin.Problem, _state.Failure], text => text.Length > 0) ?? _state.Trouble;
+            ?? Array.Find([_idle.Problem, _state.Failure], text => text.Length > 0) ?? _state.Trouble;
 
     /// <summary>What has to be corrected in the settings, also while an order is carried out; empty: nothing is known.</summary>
     public string Faults => _state.Faults;
@@ -229,7 +229,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     {
         if (!ReferenceEquals(_done, order) && await WhyHungAsync(order, cancellationToken) is { } why)
         {
-            (_state.Failure, _hasFailedToBegin) = (why, true);
+            (_state.Failure, _hasFailedToBegin) = (why, _idle.MayGiveUp);
             return;
         }
         _done = order;
@@ -241,7 +241,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     private async Task<string?> WhyHungAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         if (order is Promote or FallSilent)
-            return await _begin.RunAsync(end => _work.RunAsync(order, end), cancellationToken);
+            return await _idle.RunAsync(end => _work.RunAsync(order, end), cancellationToken);
         await _work.RunAsync(order, cancellationToken);
         return null;
     }
@@ -249,7 +249,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     private void Fail(string why)
     {
         _state.Failure = why;
-        _firstFailure = _begin.MayGiveUp ? _firstFailure ?? Stopwatch.GetTimestamp() : null;
+        _firstFailure = _idle.MayGiveUp ? _firstFailure ?? Stopwatch.GetTimestamp() : null;
         _hasFailedToBegin = _firstFailure is { } first && Stopwatch.GetElapsedTime(first) >= _site.BeginPatience;
     }
 }

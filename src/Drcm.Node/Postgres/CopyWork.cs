@@ -14,6 +14,7 @@ internal sealed class CopyWork
     private readonly OwnServer _own;
     private readonly StandbyOrders _standby;
     private readonly PrimaryOrders _primary;
+    private readonly StandingReplay _replay;
 
     public CopyWork(CopySite site, LocalSession local, MaintenanceHold hold, CopyCare care, WorkState state)
     {
@@ -21,10 +22,11 @@ internal sealed class CopyWork
         _own = new OwnServer(site, local, hold, care.Archive);
         _standby = new StandbyOrders(site, local, hold, _own, state, care.Removal);
         _primary = new PrimaryOrders(site, local, care, _own, state);
+        _replay = new StandingReplay(site);
     }
 
-    /// <summary>See <see cref="ReplayHolds.Left"/>.</summary>
-    public string ReplayProblem => _own.Holds.Left;
+    /// <summary>Why a standby replays nothing, as a clause; empty: it does.</summary>
+    public string ReplayProblem => _own.Holds.Left is [_, ..] left ? left : _replay.Problem;
 
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
@@ -59,17 +61,29 @@ internal sealed class CopyWork
     public async Task LookAfterAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         if (order is FallSilent && !_own.Running.IsReady) return;
+        var gone = _own.Running is var server && server.LacksSocket(_site.Files) ? $"{server.SocketFile} is gone" : null;
+        // The order is repeated for a server that has ended.
+        if (gone is not null && order is Follow or FallSilent && !_hold.IsOn)
+        {
+            _site.Notice($"{_site.Database}: PostgreSQL restarts, because {gone}");
+            await _own.StopAtOnceAsync();
+            return;
+        }
         var session = await _local.GetAsync(cancellationToken);
         if (order is Follow or FallSilent && await _own.Limits.HoldUpAsync(session, cancellationToken))
         {
-            // The order is repeated for a server that has ended.
             await _own.StopAtOnceAsync();
             return;
         }
         if (order is Follow or FallSilent) await _own.Holds.EndAsync(session, cancellationToken);
         await _care.KeepAccessAsync(session, cancellationToken);
-        if (order is Follow follow) await _standby.StreamAsync(follow, cancellationToken);
-        var faults = await _care.RunAsync(order, session, cancellationToken);
+        if (order is Follow follow)
+        {
+            await _standby.StreamAsync(follow, cancellationToken);
+            await _replay.LookAsync(await _local.GetAsync(cancellationToken), cancellationToken);
+        }
+        var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
+        string[] faults = [gone is null ? "" : $"{gone}; {remedy} makes it again", .. await _care.RunAsync(order, session, cancellationToken)];
         (_state.Faults, _state.Trouble) = (Joined(faults), Joined([_state.FailedPromotion, .. faults]));
         await _care.TidyAsync(cancellationToken);
     }

@@ -20,6 +20,11 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>It accepts sessions, and has not been told to stop.</summary>
     public bool IsReady { get; init; }
 
+    public string SocketFile => $"{Socket}/.s.PGSQL.{Port}";
+
+    /// <summary>Somebody has removed the socket, and only a start makes it again. Open sessions do not notice that.</summary>
+    public bool LacksSocket(DatabaseFiles files) => IsReady && Socket.StartsWith('/') && !files.Owner.Read(() => File.Exists(SocketFile));
+
     /// <returns>Null: no server runs on this data.</returns>
     public static Postmaster? Of(DatabaseFiles files)
     {

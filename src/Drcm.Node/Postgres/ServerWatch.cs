@@ -138,7 +138,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         try
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint($"{server.Socket}/.s.PGSQL.{server.Port}"), end);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(server.SocketFile), end);
             _ = await socket.SendAsync(Knock, end);
             _ = await socket.ReceiveAsync(new byte[1], end);
         }

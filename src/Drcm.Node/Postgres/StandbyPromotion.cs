@@ -5,15 +5,17 @@ namespace Drcm.Node.Postgres;
 /// <summary>Makes a standby the primary.</summary>
 internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings settings, ServerLimits limits)
 {
+    /// <summary>A condition for the row of the startup process in <c>pg_stat_activity</c>.</summary>
+    public const string WaitsForQuery = "wait_event like 'RecoveryConflict%' or wait_event_type in ('Lock', 'BufferPin')";
+
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Ends the sessions of clients if replay waits for one of their queries. Otherwise it could wait for
     /// <c>max_standby_streaming_delay</c>, by default 30 s.</summary>
-    private const string Question = """
+    private const string Question = $"""
         select pg_is_in_recovery(), (select count(pg_terminate_backend(c.pid)) from pg_stat_activity c
           where c.backend_type = 'client backend' and c.application_name <> $1
-          and exists (select from pg_stat_activity where backend_type = 'startup'
-            and (wait_event like 'RecoveryConflict%' or wait_event_type in ('Lock', 'BufferPin'))))
+          and exists (select from pg_stat_activity where backend_type = 'startup' and ({WaitsForQuery})))
         """;
 
     /// <summary>Returns when the server accepts writing sessions. It acknowledges their commits as the list

@@ -24,6 +24,7 @@ internal sealed class StandbySilence(DatabaseFiles files)
     /// primary.</returns>
     /// <exception cref="DatabaseException">The server does not answer, uses other settings, or somebody has promoted it. It may
     /// be repeated.</exception>
+    /// <exception cref="IOException">The WAL cannot be read.</exception>
     /// <exception cref="OperationCanceledException">A receiver may still run.</exception>
     public async Task<WalEnd> ReachAsync(Postmaster server, DatabaseSession session, CancellationToken cancellationToken)
     {
@@ -39,12 +40,25 @@ internal sealed class StandbySilence(DatabaseFiles files)
             foreach (var receiver in before.Receivers) Postmaster.EndProcess(files, receiver);
             if (before.IsSilent)
             {
-                var end = await DatabaseSession.ReadWalEndAsync(server, files.Owner, cancellationToken);
+                var (end, isFromFiles) = await EndAsync(server, cancellationToken);
                 // A receiver that was requested before this new session was accepted has a process by now.
                 var after = await LookAsync(session, cancellationToken);
-                if (after.IsSilent && after.Received == before.Received && before.IsComplete(end)) return end;
+                if (after.IsSilent && after.Received == before.Received && (isFromFiles || before.IsComplete(end))) return end;
             }
             await Task.Delay(LookInterval, cancellationToken);
+        }
+    }
+
+    /// <summary>Backups may have taken all of <c>max_wal_senders</c>. The files have all WAL that a receiver has flushed at its end.</summary>
+    private async Task<(WalEnd End, bool IsFromFiles)> EndAsync(Postmaster server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await DatabaseSession.ReadWalEndAsync(server, files.Owner, cancellationToken), false);
+        }
+        catch (DatabaseException e) when (e.IsFull)
+        {
+            return (await Task.Run(() => WalReader.EndOf(files, cancellationToken), cancellationToken), true);
         }
     }
 

@@ -29,6 +29,7 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs, string debian =
                 Bytes = SizeOf(Path.Combine(files.Data, "base")),
                 HasUserData = KeptData.HasUserData(files),
                 IsStandby = control.IsStandby && $"{control.System}" == needs.System,
+                WasPrimary = !control.IsStandby && $"{control.System}" == needs.System,
             };
             if (differences.OfAccess(files, host.IsStandby) is { } access) host = host with { Warnings = host.Warnings.Add(access) };
             if (host.IsStandby) host = host with { Warnings = [.. host.Warnings, .. InitWarnings.OfMounts(self.Value, files)] };

@@ -13,7 +13,8 @@ internal static class DatabaseDoubts
         var (name, nickname) = (seen.Slot.Resource.ToString(), seen.Slot.Resource.Nickname);
         if (seen.Primary is not { } primary)
         {
-            if (seen.WhyNoPrimary is null) yield return $"{name} has no confirmed primary at this moment";
+            var awaited = seen.Awaited.Any() ? $"; the takeover has no answer of {string.Join(", ", seen.Awaited)}" : "";
+            if (seen.WhyNoPrimary is null) yield return $"{name} has no confirmed primary at this moment{awaited}";
             yield break;
         }
         foreach (var node in seen.Nodes.Where(n => !IsLogged(state, n, name)))

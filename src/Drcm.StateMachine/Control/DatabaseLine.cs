@@ -37,6 +37,9 @@ public sealed record DatabaseLine(
     /// <summary>Why the primary acknowledges no commit; null if it does.</summary>
     public string? WhyCommitsWait { get; init; }
 
+    /// <summary>The node to which the primary prepares a handover; null if there is none.</summary>
+    public string? MovesTo { get; init; }
+
     /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They raise no alert.</summary>
     public ImmutableArray<string> Doubts { get => field.IsDefault ? [] : field; init; } = [];
 
@@ -50,6 +53,7 @@ public sealed record DatabaseLine(
             [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))])
         {
             IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
+            MovesTo = database?.Move?.Node.Value,
         };
     }
 }
@@ -92,6 +96,7 @@ public sealed record CopyLine(
             return problem.Why;
         if (node == seen.Primary) return seen.FaultOf(node) ?? "";
         var unlike = state.Nodes[node].Unfit.GetValueOrDefault(DatabaseRemarks.Settings(seen.Slot.Resource.Nickname));
-        return seen.WhyNotSuccessor(node) ?? seen.FaultOf(node) ?? (unlike is null ? "" : $"differs from the primary: {unlike.Why}");
+        return seen.WhyNotSuccessor(node) ?? seen.FaultOf(node) ?? (seen.Awaited.Contains(node) ? "has not answered in the takeover" : null)
+            ?? (unlike is null ? "" : $"differs from the primary: {unlike.Why}");
     }
 }

@@ -26,6 +26,9 @@ public sealed record PostgresPlan(
 public sealed record PostgresHost(
     string Node, string Problem, string Directory = "", long Bytes = 0, bool HasUserData = false, bool IsStandby = false, bool IsSilent = false)
 {
+    /// <summary>True if its data are of this database, and last ran as a primary.</summary>
+    public bool WasPrimary { get; init; }
+
     /// <summary>What clients of the primary would miss there, each as a sentence with the remedy.</summary>
     public ImmutableArray<string> Warnings { get => field.IsDefault ? [] : field; init; } = [];
 }

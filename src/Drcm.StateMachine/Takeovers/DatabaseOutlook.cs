@@ -18,6 +18,11 @@ public sealed record DatabaseOutlook(
     /// <summary>Nodes of which one takes over if the primary's host fails now, without losing an acknowledged row.</summary>
     public IEnumerable<NodeId> Successors => Nodes.Where(n => WhyNotSuccessor(n) is null);
 
+    /// <summary>Nodes that are up, and have not said in the present takeover where their WAL ends.</summary>
+    public IEnumerable<NodeId> Awaited => State is { IsTakenOver: true, IsStopped: false } state
+        ? Nodes.Where(n => View.Up.Contains(n) && !(View.Of(n) is { IsSilent: true } report && report.Entry == state.TakeoverAt))
+        : [];
+
     /// <summary>Why no node would take over if the primary's host failed now; null: one would, or there is no primary.</summary>
     public string? WhyNoSuccessor
     {

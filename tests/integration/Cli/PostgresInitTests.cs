@@ -12,6 +12,7 @@ public sealed class PostgresInitTests
         [
             new PostgresHost("n2", "", "/var/lib/postgresql/17/main", 3 << 20, HasUserData: true),
             new PostgresHost("n3", "", IsSilent: true),
+            new PostgresHost("n4", "", "/var/lib/postgresql/17/main", 3 << 20, HasUserData: true) { WasPrimary = true },
         ]);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -26,6 +27,7 @@ public sealed class PostgresInitTests
 
         Assert.Equal(0, result.Exit);
         Assert.Contains("OTHER DATABASES (3 MB) in /var/lib/postgresql/17/main", result.Output, StringComparison.Ordinal);
+        Assert.Contains("n4 HAD A PRIMARY of this database", result.Output, StringComparison.Ordinal);
         Assert.Contains("systemctl unmask postgresql@17-main.service", result.Output, StringComparison.Ordinal);
         Assert.Empty(served.Source.Commands);
     }

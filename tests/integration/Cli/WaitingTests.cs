@@ -1,5 +1,6 @@
 using Drcm.Cli.Operations;
 using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Forecasts;
 using Drcm.StateMachine.Nodes;
@@ -132,6 +133,20 @@ public sealed class WaitingTests
 
         Assert.Equal([$"{Web} does not run on n3: no such device; drcm why {Web} says more"],
             await waiting.MissedAsync(Index, Test));
+    }
+
+    /// <summary>The checkpoint of a large database takes minutes, and no slot changes meanwhile.</summary>
+    [Fact]
+    public async Task Move_PrimaryPreparesItsHandoverForLong_IsWaitedFor()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Forecast = served.Source.Forecast with { Steps = [Stop, Start] };
+        var waiting = await Waiting.BeginAsync(served.Client, Asked(), Test, new Hurry());
+        var shop = new DatabaseLine("postgres:shop", "n1", SyncMode.Available, 1, 1, true, [], 0, null, null, []) { MovesTo = "n2" };
+        foreach (var status in Enumerable.Repeat(Showing(Running with { Owner = "n1" }) with { Databases = [shop] }, 200)) served.Source.Coming.Enqueue(status);
+        served.Source.Coming.Enqueue(Showing(Running with { Token = 62 }));
+
+        Assert.Empty(await waiting.MissedAsync(Index, Test));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Drcm.Node.Native;
 using Drcm.Node.Postgres;
 using Drcm.StateMachine.Databases;
+using Npgsql.Replication;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
@@ -105,6 +106,27 @@ public sealed class StandbySilenceTests
         await standby.StartAsync();
 
         Assert.True(await ReachAsync(standby) >= new WalEnd(2, written));
+    }
+
+    [Fact]
+    public async Task ReachAsync_AllWalSendersAreInUse_CountsAllReceivedWal()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var standby = await primary.MakeStandbyAsync();
+        await primary.AskAsync(Fill);
+        var written = WalText.Position(await primary.AskAsync("select pg_current_wal_flush_lsn()"))!.Value;
+        await standby.UntilAsync($"select pg_last_wal_receive_lsn() >= '{WalText.Of(written)}'", "t");
+        var (server, owner) = (standby.Server.Running!, standby.Files.Owner);
+        PhysicalReplicationConnection[] backups =
+        [
+            .. Enumerable.Range(0, int.Parse((await standby.AskAsync("show max_wal_senders"))!))
+                .Select(_ => new PhysicalReplicationConnection($"Host={server.Socket};Port={server.Port};Username={owner.Name}")),
+        ];
+        foreach (var backup in backups) await await AccountThread.RunAsync(owner, () => backup.Open(None));
+
+        Assert.True(await ReachAsync(standby) >= new WalEnd(2, written));
+
+        foreach (var backup in backups) await backup.DisposeAsync();
     }
 
     private static async Task<WalEnd> ReachAsync(TestDatabase standby)

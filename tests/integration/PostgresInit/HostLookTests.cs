@@ -37,6 +37,18 @@ public sealed class HostLookTests
     }
 
     [Fact]
+    public async Task RunAsync_DataRanAsAPrimary_SaysSoOnlyForTheSameDatabase()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var needs = NeedsOf(database.Files);
+
+        var same = await new HostLook(new NodeId("n2"), needs with { System = $"{ControlFile.Of(database.Files).System}" }).RunAsync(None);
+        var other = await new HostLook(new NodeId("n2"), needs with { System = "1" }).RunAsync(None);
+
+        Assert.Equal((true, false), (same.WasPrimary, other.WasPrimary));
+    }
+
+    [Fact]
     public async Task RunAsync_NoClusterAndAnotherPort_AsksForOneWithThatPort()
     {
         await using var database = await TestDatabase.MakeAsync();

@@ -1,10 +1,12 @@
 namespace Drcm.Node.Postgres;
 
-/// <summary>Ends the way to the first primary if PostgreSQL hangs without an error, so that the log can withdraw the
-/// database.</summary>
-internal sealed class BeginWatch(CopySite site, MaintenanceHold hold)
+/// <summary>Ends a server that hangs without an error while the cluster waits for it. In a takeover, it then starts again and reports. On the way to the
+/// first primary, the log can withdraw the database.</summary>
+internal sealed class IdleWatch(CopySite site, MaintenanceHold hold)
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
+    private readonly DatabaseServer _server = new(site.Files);
 
     /// <summary>It is set well before the end, so that it is in the log by then; empty: the server works.</summary>
     public string Problem { get; private set; } = "";
@@ -17,21 +19,21 @@ internal sealed class BeginWatch(CopySite site, MaintenanceHold hold)
     public async Task<string?> RunAsync(Func<CancellationToken, Task> start, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var first = _server.Running?.Id;
         var work = start(end.Token);
         try
         {
-            if (!await HangsAsync(work))
+            if (!await HangsAsync(work, first))
             {
                 await work;
                 return null;
             }
             await end.CancelAsync();
+            hold.MayStart = true;
             // A promotion cannot be cancelled, but fails without its server. The site's own server may still serve.
-            var server = new DatabaseServer(site.Files);
             do
             {
-                if (server.Running is not { IsReady: true } running || running.IsOwn(site.Files))
-                    await server.StopAtOnceAsync();
+                if (_server.Running is not { IsReady: true } running || running.IsOwn(site.Files)) await _server.StopAtOnceAsync();
             }
             while (!await HasEndedAsync(work));
             site.Notice($"{site.Database}: {Problem}");
@@ -50,18 +52,22 @@ internal sealed class BeginWatch(CopySite site, MaintenanceHold hold)
     }
 
     /// <summary>Counts looks, because a pause of the whole host is no hang of the server.</summary>
-    private async Task<bool> HangsAsync(Task work)
+    /// <param name="first">The main process before the work.</param>
+    private async Task<bool> HangsAsync(Task work, int? first)
     {
         var (effort, idle) = (new ServerEffort(), TimeSpan.Zero);
         while (!await HasEndedAsync(work))
         {
-            var isIdle = MayGiveUp && !effort.HasWorked(ServerEffort.WorkersOf(site.Files));
+            var isBeginning = MayGiveUp;
+            var (patience, when) = isBeginning ? (site.IdlePatience, "on its way to the primary") : (site.HungAfter(), "in a takeover");
+            var isIdle = (isBeginning || MayRestart(first)) && !effort.HasWorked(ServerEffort.WorkersOf(site.Files));
             idle = isIdle ? idle + LookInterval : TimeSpan.Zero;
-            Problem = idle >= site.IdlePatience / 2
-                ? $"PostgreSQL hangs on its way to the primary, without an error; see {ServerLog.PathOf(site.Files)}"
-                : "";
-            if (idle >= site.IdlePatience) return true;
+            Problem = idle >= patience / 2 ? $"PostgreSQL hangs {when}, without an error; see {ServerLog.PathOf(site.Files)}" : "";
+            if (idle >= patience) return true;
         }
         return false;
     }
+
+    /// <summary>A start that the work has made is left alone: the next one would be no faster.</summary>
+    private bool MayRestart(int? first) => _server.Running is { } running && running.IsOwn(site.Files) && (running.IsReady || running.Id == first);
 }

@@ -1,0 +1,91 @@
+using Drcm.Node.Native;
+using Drcm.Node.Postgres;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Databases;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Postgres;
+
+/// <summary>A takeover needs the answer of each standby that may have confirmed a row, also of one that looks well and is not.</summary>
+[Calm]
+public sealed class SickStandbyTests
+{
+    private static readonly NodeId Primary = new("a");
+    private static readonly NodeId Sick = new("b");
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Takeover_ReplayHangs_IsNamedBeforeAndAnswersAfterARestart()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        trio.HungAfter = TimeSpan.FromSeconds(2);
+        await FreezeReplayAsync(trio[Sick].Database);
+
+        await Wait.UntilAsync("the standby says so", async _ =>
+        {
+            await trio[Primary].Database.AskAsync("select pg_logical_emit_message(true, 'test', '')");
+            return trio[Sick].SettingsProblem.Contains("replay stands still", StringComparison.Ordinal);
+        }, Test);
+
+        await TakeOverAsync(trio);
+    }
+
+    [Fact]
+    public async Task Promote_ReplayHangs_FailsAndAnswersInTheNextTakeover()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio.CutAsync(Primary);
+        var silent = await trio.StopAsync(Sick);
+        await FreezeReplayAsync(trio[Sick].Database);
+        trio.HungAfter = TimeSpan.FromSeconds(2);
+
+        trio.PromoteTo(Sick, silent.End, SyncList.Nobody);
+        await trio.UntilAsync(Sick, r => r.Used == trio.State.Last.At && r.Role is CopyRole.Down or CopyRole.Standby);
+
+        var again = await trio.StopAsync(Sick);
+        Assert.Equal((silent.Copy, silent.End), (again.Copy, again.End));
+    }
+
+    [Fact]
+    public async Task Follow_SocketIsRemoved_RestartsAndCanTakeOver()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var before = trio[Sick].Database.Server.Running!;
+
+        File.Delete(before.SocketFile);
+
+        await Wait.UntilAsync(() => trio[Sick].Database.Server.Running is { IsReady: true } now && now.Id != before.Id, Test);
+        await TakeOverAsync(trio);
+    }
+
+    [Fact]
+    public async Task Serve_SocketIsRemoved_ServesOnAndSaysSo()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var before = trio[Primary].Database.Server.Running!;
+
+        File.Delete(before.SocketFile);
+
+        await Wait.UntilAsync(() => trio[Primary].Problem.Contains($"{before.SocketFile} is gone", StringComparison.Ordinal), Test);
+        Assert.Equal(before, trio[Primary].Database.Server.Running);
+    }
+
+    private static async Task FreezeReplayAsync(TestDatabase standby) =>
+        _ = Posix.Kill(int.Parse((await standby.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
+
+    /// <summary>The sick standby has a new row when the primary fails, and then serves it.</summary>
+    private static async Task TakeOverAsync(DatabaseTrio trio)
+    {
+        await trio[Primary].Database.AskAsync("create table t as select 1 as i");
+        var written = await trio[Primary].Database.AskAsync("select pg_current_wal_flush_lsn()");
+        await trio.UntilAsync(Sick, r => r.End.Position >= WalText.Position(written));
+        await trio.CutAsync(Primary);
+
+        trio.PromoteTo(Sick, (await trio.StopAsync(Sick)).End, SyncList.Nobody);
+
+        await trio.UntilAsync(Sick, r => r.IsInForce);
+        Assert.Equal("1", await trio[Sick].Database.AskAsync("select i from t"));
+    }
+}
