@@ -17,6 +17,7 @@ internal static class HostInit
             mount -t overlay -o "lowerdir=/$top,upperdir=$disk/scratch/$top,workdir=$disk/scratch/$top.work" overlay "/$top"
         done
         mount -t tmpfs run /run
+        [ ! -d /dev/shm ] || mount -t tmpfs memory /dev/shm
         mkdir -p /etc/drcm /etc/cron.d /var/run/drcm /var/log/drcm /var/spool/drcm
         mount --bind "$disk/etc-drcm" /etc/drcm
         mount --bind "$disk/cron.d" /etc/cron.d

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Drcm.Chaos.Databases;
 using Drcm.Integration.Tests.Membership;
 using Drcm.Integration.Tests.Scripts;
@@ -14,6 +15,7 @@ namespace Drcm.Integration.Tests.Postgres;
 internal sealed class TestDatabase : IAsyncDisposable
 {
     private const int Port = 5432;
+    private const int SegmentLine = 6;
 
     private static int _addresses;
 
@@ -75,6 +77,7 @@ internal sealed class TestDatabase : IAsyncDisposable
             unix_socket_directories = '{directory.Root}'
             port = {Port}
             shared_buffers = 16MB
+            dynamic_shared_memory_type = mmap
             log_line_prefix = '%m [%p] %b '
 
             """);
@@ -150,7 +153,7 @@ internal sealed class TestDatabase : IAsyncDisposable
         await new StandbyPromotion(Server, Settings, new ServerLimits(Files)).RunAsync(session, list ?? SyncList.Nobody, CancellationToken.None);
     }
 
-    /// <summary>As a power cut does: no process writes a last word.</summary>
+    /// <summary>As a power cut does: no process writes a last word, and no memory stays.</summary>
     public void Kill()
     {
         // A process that is just being started is not in the first list.
@@ -158,6 +161,10 @@ internal sealed class TestDatabase : IAsyncDisposable
         {
             foreach (var process in processes) _ = Posix.Kill(process, Posix.SigKill);
         }
+        // A server that is killed leaves a System V segment, of which a machine has only some thousands.
+        if (Files.Owner.TextOf(Postmaster.FileOf(Files)).Split('\n').ElementAtOrDefault(SegmentLine)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [_, var id]) return;
+        using var removal = Process.Start(new ProcessStartInfo("ipcrm", ["-m", id]) { RedirectStandardError = true })!;
+        removal.WaitForExit();
     }
 
     public ValueTask DisposeAsync()
