@@ -33,6 +33,8 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
     /// restart.</summary>
     public async Task<WalEnd> ReachSilenceAsync(CopyOrder order, CancellationToken cancellationToken)
     {
+        // Ending the administrator's stop early would make it one of drcm, which a start follows.
+        if (Server.Running is { IsStopping: true }) hold.RefuseStart();
         if (Origin.HasRunByHand)
         {
             hold.RefuseChange();

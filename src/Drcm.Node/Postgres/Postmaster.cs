@@ -20,6 +20,9 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>It accepts sessions, and has not been told to stop.</summary>
     public bool IsReady { get; init; }
 
+    /// <summary>It has been told to stop. Its last checkpoint can take minutes.</summary>
+    public bool IsStopping { get; init; }
+
     public string SocketFile => $"{Socket}/.s.PGSQL.{Port}";
 
     /// <summary>Somebody has removed the socket, and only a start makes it again. Open sessions do not notice that.</summary>
@@ -29,9 +32,10 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     public static Postmaster? Of(DatabaseFiles files)
     {
         var lines = files.Owner.TextOf(FileOf(files)).Split('\n');
+        var state = lines.ElementAtOrDefault(StateLine)?.Trim();
         return lines.Length > SocketLine && int.TryParse(lines[0], out var id) && int.TryParse(lines[PortLine], out var port)
             && IsAtWork(id, files.Data)
-            ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary) { IsReady = lines.ElementAtOrDefault(StateLine)?.Trim() is "ready" or "standby" }
+            ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary) { IsReady = state is "ready" or "standby", IsStopping = state is "stopping" }
             : null;
     }
 

@@ -139,6 +139,26 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(B, r => r.Receipt == WalReceipt.Streaming);
     }
 
+    [Fact]
+    public async Task Maintenance_StopOfThePrimaryTakesLong_EndsInOrderAndStaysStopped()
+    {
+        const int freeze = 19, thaw = 18;
+        await using var trio = await DatabaseTrio.StartAsync();
+        var primary = trio[A].Database;
+        var (server, checkpointer) = (primary.Server.Running!.Id, Postmaster.Named(primary.Files, "checkpointer").Single());
+        trio[A].IsMaintained = true;
+        _ = Posix.Kill(checkpointer, freeze);
+
+        primary.Server.End();
+
+        await trio.UntilAsync(A, _ => trio[A].Problem.Contains("until the maintenance ends", StringComparison.Ordinal) || primary.Server.Running?.Id != server);
+        Assert.Equal(server, primary.Server.Running?.Id);
+        _ = Posix.Kill(checkpointer, thaw);
+        await trio.UntilAsync(A, r => r.Role == CopyRole.Down && primary.Server.Running is null);
+        trio[A].IsMaintained = false;
+        await trio.UntilAsync(A, r => r.IsSilent);
+    }
+
     /// <summary>The standby still takes itself for streaming.</summary>
     [Fact]
     public async Task Report_ReceiverOfAStandbyHangs_PrimarySaysSoUntilItConfirms()
