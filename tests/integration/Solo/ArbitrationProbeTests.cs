@@ -79,6 +79,24 @@ public sealed class ArbitrationProbeTests
     }
 
     [Fact]
+    public async Task Ask_OwnLinkGoesDownAndUp_AnswersComeAgain()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        await using var network = await TestNetwork.CreateAsync(2, Test);
+        var (here, peer) = (network.Hosts[0], network.Hosts[1]);
+        using var probe = new ArbitrationProbe();
+        await network.Client.RunAsync(["ip", "address", "add", $"{Gateway}/24", "dev", "eth0"], Test);
+
+        SampleAnswer Ask(TimeSpan limit) => here.Within(() => probe.Ask(new SampleQuestion([Gateway], [peer.Address], MonotonicClock.Now, limit), Test));
+
+        Assert.Equal(new SampleAnswer(true, true, true), Ask(Long));
+        await here.RunAsync(["ip", "link", "set", "eth0", "down"], Test);
+        Assert.Equal([default, default], [Ask(Short), Ask(Short)]);
+        await here.RunAsync(["ip", "link", "set", "eth0", "up"], Test);
+        Assert.Equal(new SampleAnswer(true, true, true), Ask(Long));
+    }
+
+    [Fact]
     public async Task Ask_TooLate_NobodyHasAnswered()
     {
         using var probe = new ArbitrationProbe();
