@@ -33,7 +33,7 @@ public sealed class SecretStories : IDisposable
         await _cluster.UntilAsync(1, "app1 runs", s => s.Slots.All(l => l.IsRunning), Test);
         var shown = new Dictionary<string, string>(StringComparer.Ordinal) { ["apply"] = applied.Output + applied.Errors };
 
-        foreach (var command in (string[])["status", "status --json", "status --check", "why app1", "events", "alerts list", "audit"])
+        foreach (var command in (string[])["status", "status --json", "status --check", "why app1", "events tail -n 100", "alerts list", "audit"])
             Add(command, await _cluster.RunAsync(1, command.Split(' '), Test));
         foreach (var command in (string[])["history", "check"])
             Add(command, await RunProgram.ToEndAsync(RunProgram.Drcm, ["config", command, "--config", _cluster.ConfigOf(1)], Test));
@@ -48,7 +48,7 @@ public sealed class SecretStories : IDisposable
             shown[log] = await File.ReadAllTextAsync(log, Test);
 
         Assert.Empty(shown.SelectMany(s => s.Value.Split('\n').Where(l => l.Contains(Marker, StringComparison.Ordinal)).Select(l => $"{s.Key}: {l}")));
-        Assert.All(["apply", "events", "api/v1/status"], name => Assert.Contains("***", shown[name], StringComparison.Ordinal));
+        Assert.All(["apply", "events tail -n 100", "api/v1/status"], name => Assert.Contains("***", shown[name], StringComparison.Ordinal));
 
         void Add(string name, ProgramResult result) => shown[name] = result.Output + result.Errors;
     }
