@@ -35,8 +35,14 @@ internal static class CheckBench
     private static async Task DrcmAsync(string name, string check, int runs, Func<TestHost, Task<IService>> serve)
     {
         var none = CancellationToken.None;
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Default, Configuration(check), _ => { }, none, isPair: true);
-        await MeasureAsync(name, cluster.Network, runs, serve);
+        var answers = new List<double>();
+        // In one cluster, the address would stay away from a check that fails again and again.
+        for (var run = 0; run < runs; run++)
+        {
+            await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Default, Configuration(check), _ => { }, none, isPair: true);
+            answers.AddRange(await MeasureAsync(cluster.Network, [run], serve));
+        }
+        Print(name, answers);
     }
 
     private static async Task KeepalivedAsync(string name, string tracked, string key, int runs, string program)
@@ -46,7 +52,7 @@ internal static class CheckBench
         foreach (var host in network.Hosts) routers.Add(await Keepalived.StartAsync(host, [Address], $"global_defs {{\n script_user root\n enable_script_security\n}}\n{tracked}", $"{key} {{\n alive\n }}"));
         try
         {
-            await MeasureAsync(name, network, runs, host => ProcessAsync(host, program));
+            Print(name, await MeasureAsync(network, Enumerable.Range(0, runs), host => ProcessAsync(host, program)));
         }
         catch (OperationCanceledException)
         {
@@ -55,12 +61,12 @@ internal static class CheckBench
         }
     }
 
-    private static async Task MeasureAsync(string name, TestNetwork network, int runs, Func<TestHost, Task<IService>> serve)
+    private static async Task<List<double>> MeasureAsync(TestNetwork network, IEnumerable<int> runs, Func<TestHost, Task<IService>> serve)
     {
         var services = new List<IService>();
         foreach (var host in network.Hosts) services.Add(await serve(host));
         var answers = new List<double>();
-        for (var run = 0; run < runs; run++)
+        foreach (var run in runs)
         {
             using var asker = network.Client.Ask(Address);
             var owner = network.Hosts[0].Name;
@@ -79,6 +85,11 @@ internal static class CheckBench
             }
         }
         foreach (var service in services) await service.DisposeAsync();
+        return answers;
+    }
+
+    private static void Print(string name, List<double> answers)
+    {
         answers.Sort();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name,-44}{answers[0],9:0}{answers[answers.Count / 2],9:0}{answers[^1],9:0}"));
     }

@@ -59,7 +59,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("the first reading of the log", TellUpToDateAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("leadership", FollowLeadershipAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the node loop", parts.Loop.Ended));
-        _pumps.Add(WatchAsync("cm.cfg", new OwnFileMonitor(parts.Identity.ConfigFile).RunAsync(ReadOwnFile, _stopping.Token)));
+        _pumps.Add(WatchAsync("cm.cfg", parts.OwnFile.RunAsync(ReadOwnFile, _stopping.Token)));
         _pumps.Add(WatchAsync("the databases", parts.Databases.Failed.WaitAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the key rotation", parts.Rotator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the replication", parts.Replicator.RunAsync(_stopping.Token)));
@@ -280,4 +280,5 @@ internal sealed record DaemonParts(
     Postgres.OwnCopies Databases,
     Drbd.DiskMonitor Disks,
     Actions.ExitMonitor<ResourceId> Exits,
-    Scripts.ResourceLogs Logs);
+    Scripts.ResourceLogs Logs,
+    OwnFileMonitor OwnFile);

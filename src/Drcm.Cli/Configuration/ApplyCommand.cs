@@ -45,7 +45,9 @@ internal static class ApplyCommand
         var text = FoundOptions.Add(file, found);
         var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text);
         if (isDryRun) return OperatorAction.Foretell(await client.ForecastAsync(request, cancellationToken), asJson);
-        if (!asJson) await ShowPlanAsync(client, request, cancellationToken);
+        var staysDown = !asJson && await ShowPlanAsync(client, request, cancellationToken);
+        if (staysDown && preview.Dropped.IsEmpty && !isSure && !Console.IsInputRedirected)
+            Confirmation.Ask("config apply", "With this file, not everything that stops starts again.", "yes", "that it is to stay down", "");
         var waiting = waits ? await Waiting.BeginAsync(client, request, cancellationToken) : null;
         var answer = await client.CommandAsync(request, cancellationToken);
         return waiting is null ? Report(answer) : await waiting.EndAsync(answer, asJson, Report, cancellationToken);
@@ -71,16 +73,19 @@ internal static class ApplyCommand
     }
 
     /// <summary>Prints what will stop, start and move. A daemon of an earlier release cannot tell; the file is applied all the same.</summary>
-    private static async Task ShowPlanAsync(ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+    /// <returns>Whether something would stay down.</returns>
+    private static async Task<bool> ShowPlanAsync(ControlClient client, ControlRequest request, CancellationToken cancellationToken)
     {
         try
         {
             var plan = await client.ForecastAsync(request, cancellationToken);
             if (plan.Refused.IsEmpty && !plan.Steps.IsEmpty) ForecastPage.Print(plan with { Notes = [] }, Console.Out);
+            return plan.Refused.IsEmpty && plan.Outages.Any(o => o.LastsMs is null);
         }
         catch (ControlException)
         {
             // If there is no leader either, the command itself says so.
+            return false;
         }
     }
 

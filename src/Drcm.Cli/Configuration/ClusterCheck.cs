@@ -35,6 +35,7 @@ internal static class ClusterCheck
     /// <summary>What the nodes could not start with a file that is about to be applied, one line each.</summary>
     /// <param name="config">The cm.cfg that names the nodes.</param>
     /// <param name="errors">Receives a line for each node that is up and was not checked.</param>
+    /// <exception cref="ControlException">A daemon would not start again with the file.</exception>
     public static ImmutableArray<string> Lacks(string config, string file, ClusterStatus status, TextWriter errors)
     {
         // Older releases do not answer the question.
@@ -44,6 +45,12 @@ internal static class ClusterCheck
         if (whyNot.Length > 0) errors.WriteLine($"The nodes were not checked for this file: {whyNot}");
         foreach (var answer in answers.Where(a => a.WhyNot is not null))
             errors.WriteLine($"{answer.Node} was not checked for this file: {answer.WhyNot}");
+        foreach (var answer in answers)
+        {
+            // No rollback reaches a daemon that does not start.
+            if (answer.Findings.FirstOrDefault(f => HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname }) is { What: { } what, Why: var why })
+                throw ControlException.Invalid($"with this file, {UnfitNode.TitleOf(answer.Node, what)}: {why}; nothing was changed", UnfitNode.RemedyOf(answer.Node, what));
+        }
         return [.. answers.SelectMany(a => a.Findings, (a, f) => $"{UnfitNode.TitleOf(a.Node, f.What)}: {f.Why}")];
     }
 

@@ -4,7 +4,7 @@ using System.Diagnostics;
 using System.Net.NetworkInformation;
 using System.Runtime.InteropServices;
 using Drcm.Cli.Programs;
-using Drcm.Node.Storage;
+using Drcm.Node.Identity;
 using Drcm.StateMachine.Configuration.Fencing;
 using Drcm.StateMachine.Configuration.Ocf;
 
@@ -14,6 +14,8 @@ namespace Drcm.Cli.Configuration;
 internal sealed partial class LinuxHost : IHostFacts
 {
     private const int ReadAccess = 4;
+    private const int WriteAccess = 2;
+    private const int ReadOnlyFileSystem = 30;
 
     /// <summary>The same limit as in the daemon.</summary>
     private const int TextBytesMax = 1024 * 1024;
@@ -115,6 +117,8 @@ internal sealed partial class LinuxHost : IHostFacts
         }
     }
 
+    public bool IsReadOnly(string directory) => Access(directory, WriteAccess) != 0 && Marshal.GetLastPInvokeError() == ReadOnlyFileSystem;
+
     public OcfMetadata AskOcf(string path) => _ocf.GetOrAdd(path, p =>
         Run(p, OcfCall.MetaData, OcfCall.Common, out var problem) is { } run ? OcfMetadata.Read(run.Exit, run.Output) : OcfMetadata.None($"cannot be started: {problem}"));
 
@@ -213,6 +217,6 @@ internal sealed partial class LinuxHost : IHostFacts
     [LibraryImport("libc", EntryPoint = "if_nametoindex", StringMarshalling = StringMarshalling.Utf8)]
     private static partial uint InterfaceIndex(string name);
 
-    [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport("libc", EntryPoint = "access", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Access(string path, int mode);
 }

@@ -1,4 +1,4 @@
-using Drcm.Node.Storage;
+using Drcm.Node.Identity;
 
 namespace Drcm.Cli.Connection;
 

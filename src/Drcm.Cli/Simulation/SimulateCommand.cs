@@ -3,7 +3,7 @@ using Command = System.CommandLine.Command;
 using Drcm.Cli.Configuration;
 using Drcm.Cli.Forecasts;
 using Drcm.Node.Archive;
-using Drcm.Node.Storage;
+using Drcm.Node.Identity;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Forecasts;

@@ -19,6 +19,7 @@ internal sealed partial class CheckMonitor : IDisposable
     private readonly SortedDictionary<string, CheckRun> _runs = new(StringComparer.Ordinal);
     private ImmutableArray<CheckDefinition> _wanted;
     private ImmutableArray<UnfitReport> _told;
+    private ImmutableArray<UnfitReport> _unsteady = [];
     private bool _hasStarted;
 
     public CheckMonitor(NodeId self, ClusterDefinition definition, ScriptRunner runner, ILogger<CheckMonitor> logger)
@@ -35,7 +36,7 @@ internal sealed partial class CheckMonitor : IDisposable
     /// <summary>This node's copy of a replicated database; null: it has none.</summary>
     public Func<string, CopyReport?> CopyOf { get; init; } = _ => null;
 
-    /// <summary>Receives all checks that are not good, after each change.</summary>
+    /// <summary>Receives all checks that are not good or not steady, after each change.</summary>
     public Action<ImmutableArray<UnfitReport>>? Changed { get; set; }
 
     public void Start()
@@ -111,11 +112,12 @@ internal sealed partial class CheckMonitor : IDisposable
         lock (_lock)
         {
             ImmutableArray<UnfitReport> unfit = [.. _runs.Values.Select(r => r.Report).OfType<UnfitReport>()];
-            if (unfit.SequenceEqual(_told)) return;
+            ImmutableArray<UnfitReport> unsteady = [.. _runs.Values.Select(r => r.Record.Unsteady).OfType<UnfitReport>()];
+            if (unfit.SequenceEqual(_told) && unsteady.SequenceEqual(_unsteady)) return;
             foreach (var bad in unfit.Where(u => u.Why.Length > 0 && !_told.Contains(u))) LogBad(bad.What, bad.Why);
             foreach (var good in _told.Where(t => t.Why.Length > 0 && !unfit.Any(u => u.What == t.What) && _runs.Values.Any(r => r.Record.Check.Name == t.What))) LogGood(good.What);
-            _told = unfit;
-            Changed?.Invoke(unfit);
+            (_told, _unsteady) = (unfit, unsteady);
+            Changed?.Invoke(unfit.AddRange(unsteady));
         }
     }
 

@@ -1,3 +1,4 @@
+using Drcm.Node.Clock;
 using Drcm.StateMachine.KeepAlive;
 using Drcm.StateMachine.Nodes;
 
@@ -9,13 +10,16 @@ internal sealed class CheckRun : IDisposable
     /// <summary>A look may take this long, even if it is made more often.</summary>
     private static readonly TimeSpan PatienceMin = TimeSpan.FromSeconds(1);
 
+    /// <summary>A check that is told of changes still looks this often, in case one was not told.</summary>
+    private static readonly TimeSpan SettledInterval = TimeSpan.FromSeconds(30);
+
     private readonly CheckRecord _record;
     private readonly Probe _probe;
     private readonly Action _changed;
     private readonly SemaphoreSlim _news = new(0);
     private readonly CancellationTokenSource _end = new();
 
-    /// <param name="changed">Called on any thread when <see cref="Report"/> has changed.</param>
+    /// <param name="changed">Called on any thread when what the record reports has changed.</param>
     public CheckRun(CheckRecord record, Probe probe, Action changed)
     {
         (_record, _probe, _changed) = (record, probe, changed);
@@ -46,11 +50,10 @@ internal sealed class CheckRun : IDisposable
                 var began = Environment.TickCount64;
                 var look = await LookAsync();
                 _end.Token.ThrowIfCancellationRequested();
-                if (_record.Take(look)) _changed();
-                // Only a look that contradicts what is known has to be confirmed by the next one.
-                var isSettled = _probe.TellsChanges && look.Why is null == Report is null;
-                var left = interval - TimeSpan.FromMilliseconds(Environment.TickCount64 - began);
-                await _news.WaitAsync(isSettled ? Timeout.InfiniteTimeSpan : left > TimeSpan.Zero ? left : TimeSpan.Zero, _end.Token);
+                if (_record.Take(look, MonotonicClock.Now)) _changed();
+                var isSettled = _probe.TellsChanges && _record.IsSettled && interval < SettledInterval;
+                var left = (isSettled ? SettledInterval : interval) - TimeSpan.FromMilliseconds(Environment.TickCount64 - began);
+                await _news.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _end.Token);
             }
         }
         catch (OperationCanceledException)

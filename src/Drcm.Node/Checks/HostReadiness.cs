@@ -17,13 +17,22 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
 
     private const int OutputMax = 1024 * 1024;
 
+    /// <summary>Gives the name by which the daemon finds its node; null: <c>--node</c> names it.</summary>
+    public Func<string>? Hostname { get; init; }
+
+    /// <summary>A finding if the node is in the configuration, and its daemon would not find it there at a start.</summary>
+    public ImmutableArray<UnfitReport> OfHostname(ClusterDefinition? definition) =>
+        Hostname?.Invoke() is { } name && definition?.Nodes.FirstOrDefault(n => n.Id == self) is { } here && definition.NodeOf(name)?.Id != self
+            ? [new UnfitReport(new HostFault(HostFaultKind.Hostname).ToString(), $"uname -n prints {name}, and cm.cfg has {here.Hostname}")]
+            : [];
+
     /// <summary>With this node's cm.cfg. What the daemon watches all the time is left out.</summary>
     /// <returns>Each finding with its first reason; null: the program has failed, or an upgrade is replacing it.</returns>
     public Task<ImmutableArray<UnfitReport>?> LookAsync(CancellationToken cancellationToken) => RunAsync(
         configFile, f => f.GetProperty("is_watched").GetBoolean() ? "" : Text(f, "prevents") + Text(f, "fault"),
         cancellationToken);
 
-    /// <summary>The resources of another cm.cfg that this host could not start.</summary>
+    /// <summary>What this host could not start with another cm.cfg: resources, or the daemon itself.</summary>
     /// <exception cref="IOException">The run directory cannot be written.</exception>
     public async Task<ImmutableArray<UnfitReport>?> TryAsync(string file, CancellationToken cancellationToken)
     {
@@ -31,7 +40,7 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
         try
         {
             DurableFile.Replace(path, Encoding.UTF8.GetBytes(file));
-            return await RunAsync(path, f => Text(f, "prevents"), cancellationToken);
+            return (await RunAsync(path, f => Text(f, "prevents"), cancellationToken))?.InsertRange(0, OfHostname(CmConfigReader.Read(file).Definition));
         }
         finally
         {

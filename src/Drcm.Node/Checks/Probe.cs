@@ -5,7 +5,7 @@ namespace Drcm.Node.Checks;
 /// <summary>Looks at what one check is about, on this host.</summary>
 internal abstract class Probe : IDisposable
 {
-    /// <summary>True if <see cref="Changed"/> is called after each change, so that nobody has to look again before.</summary>
+    /// <summary>True if <see cref="Changed"/> is called after each change, so that looks may be rare.</summary>
     public virtual bool TellsChanges => false;
 
     /// <summary>Called on any thread.</summary>

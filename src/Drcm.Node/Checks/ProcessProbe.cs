@@ -4,7 +4,7 @@ using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Node.Checks;
 
-/// <summary>A process with this name runs. While one does, nothing is searched: the kernel tells its end.</summary>
+/// <summary>A process with this name runs. The kernel tells its end. If another one runs at that moment, as after an update of nginx, the check stays good.</summary>
 internal sealed class ProcessProbe : Probe
 {
     /// <summary>The kernel keeps only so much of a name in <c>/proc/PID/comm</c>.</summary>
@@ -25,14 +25,17 @@ internal sealed class ProcessProbe : Probe
 
     public override ValueTask<Look> LookAsync(CancellationToken cancellationToken)
     {
-        if (_exits.IsFollowing(_name)) return new(Look.Good);
         var hadEnded = _wasFound;
         var found = ProcessStat.All().Where(p => p.IsAlive && IsNamed(p.Id)).ToDictionary(p => p.Id);
         _wasFound = found.Count > 0;
-        if (!_wasFound) return new(new Look($"no process {_name} runs", hadEnded));
+        if (!_wasFound)
+        {
+            _exits.Forget(_name);
+            return new(new Look($"no process {_name} runs", hadEnded));
+        }
         // The end of a child says nothing: servers replace their workers.
         _exits.Follow(_name, [.. found.Values.Where(p => !found.ContainsKey(p.Parent)).Select(p => p.Id)]);
-        return new(hadEnded ? new Look($"{_name} has ended, and was started again", IsEnd: true) : Look.Good);
+        return new(Look.Good);
     }
 
     public override void Dispose()

@@ -25,7 +25,7 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
         try
         {
             var bus = _bus ??= await ConnectAsync();
-            var path = await CallAsync(bus, Call(bus, "/org/freedesktop/systemd1", $"{Systemd}.Manager", "LoadUnit", name), static (m, _) => m.GetBodyReader().ReadObjectPathAsString());
+            var path = await PathAsync(bus, name);
             _ = await bus.AddMatchAsync(
                 new MatchRule { Type = MessageType.Signal, Path = path, Interface = Properties, Member = "PropertiesChanged", Arg0 = UnitInterface },
                 static (message, _) =>
@@ -38,7 +38,7 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
                 emitOnCapturedContext: false,
                 ObserverFlags.EmitOnConnectionClosed | ObserverFlags.EmitOnConnectionFailed | ObserverFlags.EmitOnReaderFailed);
             // Asked after the match was added, so that no change is missed.
-            return await CallAsync(bus, Call(bus, path, Properties, "GetAll", UnitInterface), static (m, _) => m.GetBodyReader().ReadDictionaryOfStringToVariantValue());
+            return await PropertiesAsync(bus, path);
         }
         catch (DBusExceptionBase e)
         {
@@ -50,6 +50,19 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
         finally
         {
             _turn.Release();
+        }
+    }
+
+    /// <returns>All present properties of a unit that is followed; null: systemd does not answer in time, which says nothing of the unit.</returns>
+    public async Task<IReadOnlyDictionary<string, VariantValue>?> ReadAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return _bus is { } bus ? await PropertiesAsync(bus, await PathAsync(bus, name).WaitAsync(cancellationToken)).WaitAsync(cancellationToken) : null;
+        }
+        catch (Exception e) when (e is DBusExceptionBase or ObjectDisposedException or OperationCanceledException)
+        {
+            return null;
         }
     }
 
@@ -74,6 +87,12 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
             throw;
         }
     }
+
+    private static Task<string> PathAsync(DBusConnection bus, string name) =>
+        CallAsync(bus, Call(bus, "/org/freedesktop/systemd1", $"{Systemd}.Manager", "LoadUnit", name), static (m, _) => m.GetBodyReader().ReadObjectPathAsString());
+
+    private static Task<Dictionary<string, VariantValue>> PropertiesAsync(DBusConnection bus, string path) =>
+        CallAsync(bus, Call(bus, path, Properties, "GetAll", UnitInterface), static (m, _) => m.GetBodyReader().ReadDictionaryOfStringToVariantValue());
 
     private static Task<T> CallAsync<T>(DBusConnection bus, MessageBuffer call, MessageValueReader<T> read) => bus.CallMethodAsync(call, read);
 

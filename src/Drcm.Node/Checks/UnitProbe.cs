@@ -13,6 +13,7 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
     private string _state = "";
     private ulong _activeSince;
     private bool _hasEnded;
+    private volatile bool _hasNews;
 
     public override bool TellsChanges => _isFollowed;
 
@@ -26,10 +27,18 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
             lock (_lock) Read(present);
             _isFollowed = true;
         }
+        else if (!_hasNews && await units.ReadAsync(_unit, cancellationToken) is { } asked)
+        {
+            // News that came meanwhile may be newer than this answer.
+            lock (_lock)
+            {
+                if (!_hasNews) Read(asked);
+            }
+        }
         lock (_lock)
         {
             var hasEnded = _hasEnded;
-            _hasEnded = false;
+            _hasEnded = _hasNews = false;
             return !IsActive ? new Look($"{_unit} is {_state}", hasEnded) : hasEnded ? new Look($"{_unit} has ended, and was started again", IsEnd: true) : Look.Good;
         }
     }
@@ -48,6 +57,7 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
 
     private void Take(IReadOnlyDictionary<string, VariantValue>? news)
     {
+        _hasNews = true;
         if (news is null) _isFollowed = false;
         else lock (_lock) Read(news);
         Changed?.Invoke();

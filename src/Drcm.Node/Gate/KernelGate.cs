@@ -23,12 +23,19 @@ internal sealed record GateOrder(ImmutableArray<ScopedAddress> Gated, ImmutableA
 /// A late renewal only closes the gate early.</summary>
 internal sealed partial class KernelGate : IDisposable
 {
-    /// <summary>Time between two orders that let nothing pass. The second one has an effect only if somebody has flushed the kernel's ruleset.</summary>
+    /// <summary>Time between two orders that let nothing pass. The second one has an effect only if somebody has changed the kernel's ruleset.</summary>
     private static readonly TimeSpan ClosedInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How much later than ordered the gate may close. Normally, a change takes less than a millisecond.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>Least time between two repairs. A firewall may change all the time, and the gate cannot tell which table it was.</summary>
+    private static readonly TimeSpan RepairInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The tables of thousands of addresses take long. Their repairs get one part in so many of the time.</summary>
+    private const int RepairShare = 20;
+
+    private readonly RulesetWatch _ruleset = new();
     private readonly Lock _lock = new();
     private readonly AutoResetEvent _changed = new(initialState: false);
     private readonly string _table;
@@ -40,6 +47,7 @@ internal sealed partial class KernelGate : IDisposable
     private GateOrder? _order;
     private GateOrder? _newest;
     private TimeSpan _newestAt;
+    private TimeSpan _repairAt;
     private bool _isEnding;
     private ImmutableArray<ScopedAddress> _gated;
     private ImmutableArray<ScopedAddress> _open;
@@ -106,6 +114,7 @@ internal sealed partial class KernelGate : IDisposable
             else _changed.WaitOne();
         }
         _renewal.Dispose();
+        _ruleset.Dispose();
         _nft?.Dispose();
     }
 
@@ -114,9 +123,11 @@ internal sealed partial class KernelGate : IDisposable
         if (order.Gated.IsEmpty && (_gated.IsDefaultOrEmpty || order.Until is null)) return RemoveTables();
         if (_nft is null && !TryOpen()) return false;
         var started = MonotonicClock.Now;
-        // A program that flushes the kernel's whole ruleset also removes these tables. They are then recreated.
-        var problem = AreSame(order.Gated, _gated) ? Open(order, isNew: false) : "new";
+        var isToRepair = started >= _repairAt && !_gated.IsDefault && _ruleset.HasChanged();
+        // After a flush of the whole ruleset, the renewal fails.
+        var problem = AreSame(order.Gated, _gated) && !isToRepair ? Open(order, isNew: false) : "new";
         if (problem.Length > 0) problem = Open(order, isNew: true);
+        if (isToRepair) _repairAt = started + TimeSpan.FromTicks(Math.Max(RepairInterval.Ticks, RepairShare * (MonotonicClock.Now - started).Ticks));
         if (problem.Length > 0) _covered = [];
         else if (!AreSame(order.Gated, _gated)) _covered = order.Gated.ToFrozenSet();
         (_gated, _open) = problem.Length == 0 ? (order.Gated, order.Open) : default;
@@ -147,7 +158,9 @@ internal sealed partial class KernelGate : IDisposable
         return false;
     }
 
-    private string Open(GateOrder order, bool isNew)
+    private string Open(GateOrder order, bool isNew) => _ruleset.Own(() => Write(order, isNew), isWhole: isNew);
+
+    private string Write(GateOrder order, bool isNew)
     {
         if (!isNew && AreSame(order.Open, _open) && order.Until - MonotonicClock.Now is { TotalMilliseconds: >= 1 } rest && _renewal.TryRenew(rest)) return "";
         _text.Clear();

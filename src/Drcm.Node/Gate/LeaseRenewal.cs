@@ -7,8 +7,8 @@ namespace Drcm.Node.Gate;
 /// renewal would take three times as long. One thread only.</summary>
 internal sealed class LeaseRenewal(string table) : IDisposable
 {
-    private const int NetlinkNetfilter = 12;
-    private const ushort Tables = 10;
+    internal const int NetlinkNetfilter = 12;
+    internal const ushort Tables = 10;
     private const ushort BatchBegin = 0x10;
     private const ushort BatchEnd = 0x11;
     private const ushort AddElements = (Tables << 8) | 12;
@@ -86,7 +86,7 @@ internal sealed class LeaseRenewal(string table) : IDisposable
         return Attribute(ListElement, Attribute(ElementKey, Attribute(DataValue, key)), Attribute(ElementTimeout, timeout));
     }
 
-    private static byte[] Message(ushort type, ushort flags, byte family, params byte[][] attributes)
+    internal static byte[] Message(ushort type, ushort flags, byte family, params byte[][] attributes)
     {
         ReadOnlySpan<byte> about = [family, 0, 0, (byte)Tables];
         var content = Joined(attributes);

@@ -1,4 +1,3 @@
-using Drcm.Node.Storage;
 using Drcm.StateMachine.Configuration;
 
 namespace Drcm.Node.Identity;
@@ -26,6 +25,7 @@ internal static class IdentityReader
             Definition = definition,
             Local = local,
             Self = FindSelf(arguments, definition),
+            IsNamed = arguments.Node is not null,
             BootId = ReadBootId(),
             AnnouncedBootId = AnnouncedBootId(definition, Environment.GetEnvironmentVariable("DRCM_BOOT_ID")),
             AuthKey = ReadAuthKey(arguments.ConfigFile),

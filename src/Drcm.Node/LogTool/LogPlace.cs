@@ -1,5 +1,5 @@
 using Drcm.Consensus.Inspection;
-using Drcm.Node.Storage;
+using Drcm.Node.Identity;
 using Drcm.StateMachine.Configuration;
 
 namespace Drcm.Node.LogTool;

@@ -33,6 +33,16 @@ internal static class ProcessGroups
     internal static bool IsMember(ProcessStat process, ProcessGroup group) =>
         process.Group == group.Id && process.Session == group.Id && process.StartTime >= group.StartTime && process.IsAlive;
 
+    /// <summary>Kills what the members have started in other groups, as <c>su</c> and <c>timeout</c> do. Only the parents show that, so it comes before their end.</summary>
+    internal static void KillOffspring(ProcessGroup group)
+    {
+        ProcessStat[] all = [.. ProcessStat.All().Where(p => p.StartTime >= group.StartTime)];
+        var children = all.ToLookup(p => p.Parent);
+        var found = all.Where(p => p.Session == group.Id).ToHashSet();
+        for (var parents = found.ToArray(); parents.Length > 0;) parents = [.. parents.SelectMany(p => children[p.Id]).Where(found.Add)];
+        foreach (var process in found.Where(p => p.Group != group.Id)) _ = Posix.Kill(process.Id, Posix.SigKill);
+    }
+
     /// <summary>Whether the leader still runs: the script has not ended.</summary>
     internal static bool IsLed(ProcessGroup group) => ProcessStat.Of(group.Id) is { IsAlive: true } leader && leader.StartTime == group.StartTime;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Drcm.Node.Native;
 using Drcm.Node.Scripts.Native;
+using Drcm.StateMachine.Configuration;
 
 namespace Drcm.Node.Scripts;
 
@@ -104,6 +105,8 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
             {
                 if (!cancellationToken.IsCancellationRequested && Elapsed < phaseEnd) continue;
                 isTimedOut = !cancellationToken.IsCancellationRequested;
+                // Other actions may have started the resource itself.
+                if (call.Action == ScriptAction.Status) ProcessGroups.KillOffspring(group);
                 if (call.IsAcquirer && !isTimedOut)
                 {
                     (phase, phaseEnd) = (Phase.Killing, Elapsed + options.DeathLimit);

@@ -78,6 +78,7 @@ internal static class DaemonAssembly
         var holder = new AddressHolder(new NeighbourProbe()) { LinksOf = interfaces.Of };
         var floating = Floating(identity, holder, interfaces, loggers);
         var logs = new ResourceLogs(local, TimeProvider.System) { Writer = writer };
+        var configuration = new ConfigurationWriter(identity.ConfigFile, local.SpoolDir, applied, edited, loggers.CreateLogger<ConfigurationWriter>());
         var databases = new Postgres.OwnCopies(identity.Id, spool.Incarnation);
         var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases);
         var copies = new CopyHistory(local.SpoolDir);
@@ -124,7 +125,7 @@ internal static class DaemonAssembly
                 Log: log,
                 Promises: spool.PromiseFile,
                 RunTable: runTable,
-                Configuration: new ConfigurationWriter(identity.ConfigFile, local.SpoolDir, applied, edited, loggers.CreateLogger<ConfigurationWriter>()),
+                Configuration: configuration,
                 Versions: new ConfigurationVersions(identity.ConfigFile, local.SpoolDir, loggers.CreateLogger<ConfigurationVersions>()),
                 Addresses: addresses,
                 OwnPaths: new OwnPaths(identity.Id, local.BindToKeepAliveIp, udp, paths, loggers.CreateLogger<OwnPaths>()),
@@ -174,7 +175,7 @@ internal static class DaemonAssembly
             Tell = (report, cancellationToken) => commands.RunAsync($"node:{identity.Id}", DiskReports.Request(report), cancellationToken),
             Changed = (reports, unfit) => loop.Notice((host, _) => host.DisksSeen(reports, unfit)),
         };
-        var readiness = ReadinessAssembly.Assemble(identity, loop, log.Requests, udp);
+        var readiness = ReadinessAssembly.Assemble(identity, loop, log.Requests, udp, configuration);
         var rotator = new KeyRotator(identity.Id, ring, loop, log, log.Requests, loggers.CreateLogger<KeyRotator>());
         var watch = new GuardSupervisor(guard, (isGuarded, why) => loop.Notice((host, _) => host.GuardChanged(isGuarded, why)), loggers.CreateLogger<GuardSupervisor>());
         var audit = new AuditWriter(
@@ -209,7 +210,8 @@ internal static class DaemonAssembly
             () => new NodeGauges(identity.Id, figures, meter, loop.Counts, () => udp.Unsent, log.Counters, () => loop.LeaderChanges, () => audit.Applied),
             figures.RefreshAsync,
             loggers);
-        return new DaemonParts(identity, log, log.Peers, udp, loop, control, rotator, guard, watch, floating, audit, http, replicator, alerts, addresses, mounts, links, checks, readiness, databases, disks, exits, logs);
+        return new DaemonParts(identity, log, log.Peers, udp, loop, control, rotator, guard, watch, floating, audit, http, replicator, alerts, addresses, mounts, links, checks, readiness, databases, disks, exits, logs,
+            new OwnFileMonitor(identity.ConfigFile, configuration));
     }
 
     private static void Replicate(

@@ -4,6 +4,7 @@ using Drcm.Node.Datagrams;
 using Drcm.Node.Identity;
 using Drcm.Node.Loop;
 using Drcm.Node.Scripts;
+using Drcm.Node.Storage;
 using Drcm.StateMachine.KeepAlive;
 
 namespace Drcm.Node.Startup;
@@ -11,11 +12,14 @@ namespace Drcm.Node.Startup;
 /// <summary>Connects the parts that find out whether this node could take over.</summary>
 internal static class ReadinessAssembly
 {
-    public static ReadinessMonitor Assemble(NodeIdentity identity, NodeLoop loop, IPeerRequests requests, UdpLink udp)
+    public static ReadinessMonitor Assemble(NodeIdentity identity, NodeLoop loop, IPeerRequests requests, UdpLink udp, ConfigurationWriter writer)
     {
         var self = identity.Id;
         var host = new HostReadiness(
-            self, Path.Combine(AppContext.BaseDirectory, "drcm"), identity.ConfigFile, identity.Local.RunDir, new ScriptRunner());
+            self, Path.Combine(AppContext.BaseDirectory, "drcm"), identity.ConfigFile, identity.Local.RunDir, new ScriptRunner())
+        {
+            Hostname = identity.IsNamed ? null : Dns.GetHostName,
+        };
         var visits = new PeerVisits(self, requests, udp, () => loop.AskAsync((core, _) => core.State.Definition));
         var peers = new PeerReadiness(self, visits, () => loop.AskAsync((core, now) => core.SnapshotAt(now)));
         var ofHost = ImmutableArray<UnfitReport>.Empty;
@@ -23,14 +27,15 @@ internal static class ReadinessAssembly
             async cancellationToken =>
             {
                 ofHost = await host.LookAsync(cancellationToken) ?? ofHost;
-                var edit = UnappliedEdit.Of(loop.State, identity.ConfigFile);
-                return [.. edit, .. ofHost, .. await peers.LookAsync(cancellationToken)];
+                var edit = UnappliedEdit.Of(loop.State, identity.ConfigFile, writer.Problem);
+                return [.. edit, .. host.OfHostname(loop.State.Definition), .. ofHost, .. await peers.LookAsync(cancellationToken)];
             },
             what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true)
         {
             Changed = found => loop.Notice((own, _) => own.ReadinessSeen(found)),
             Stagger = () => PeerReadiness.TurnOf(self, loop.State.Definition ?? identity.Definition),
         };
+        writer.Failed = monitor.LookAgain;
         new LookRequests(self, monitor, host).Open(requests);
         return monitor;
     }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Drcm.Node.Storage;
 
 /// <summary>Writes each applied configuration to this node's own cm.cfg, once: later edits by a person stay. The former file is kept as <c>cm.cfg.previous</c>.
-/// If the disk refuses the write, that is only logged, because the cluster uses the configuration in the log.</summary>
+/// If the disk refuses the write, it is tried again later; the cluster uses the configuration in the log. Thread-safe.</summary>
 /// <param name="applied">The configuration that the daemon found in its spool at its start.</param>
 /// <param name="edited">The node's cm.cfg, if it was edited before the start.</param>
 internal sealed partial class ConfigurationWriter(string configFile, string spoolDir, AppliedConfiguration? applied, EditedFile? edited, ILogger<ConfigurationWriter> logger)
@@ -16,15 +16,43 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
 
     private readonly string _mark = Path.Combine(spoolDir, "configured");
 
+    private readonly Lock _lock = new();
+    private volatile Refused? _refused;
+
+    /// <summary>Why cm.cfg is still the former one; empty: it is not.</summary>
+    public string Problem => _refused?.Why ?? "";
+
+    /// <summary>Called when there is a new <see cref="Problem"/>.</summary>
+    public Action? Failed { get; set; }
+
     /// <param name="definition">The configuration as canonical text.</param>
     /// <param name="file">Text of the applied file; empty: there is nothing to write.</param>
     /// <returns>Digest of this node's cm.cfg after the call; empty if the file cannot be read or used.</returns>
     public string Keep(LogIndex index, string definition, string file)
     {
-        if (file.Length > 0) BestEffort.Do(() => KeepFile(index, definition, file), why => LogNotKept(configFile, index.Value, why));
-        var text = OwnFile.Text(configFile);
-        if (index > _appliedAt) Remember(new AppliedConfiguration(index, ConfigDigest.OfText(text), definition));
-        return OwnFile.DigestOf(text);
+        lock (_lock)
+        {
+            var (former, problem) = (_refused, "");
+            if (file.Length > 0) BestEffort.Do(() => KeepFile(index, definition, file), why => problem = why);
+            _refused = problem.Length > 0 ? new Refused(index, definition, file, problem) : null;
+            if (problem.Length > 0 && former?.Index != index)
+            {
+                LogNotKept(configFile, index.Value, problem);
+                Failed?.Invoke();
+            }
+            var text = OwnFile.Text(configFile);
+            if (index > _appliedAt || (former is not null && _refused is null)) Remember(new AppliedConfiguration(index, ConfigDigest.OfText(text), definition));
+            return OwnFile.DigestOf(text);
+        }
+    }
+
+    /// <summary>Repeats a write that the disk has refused.</summary>
+    public void TryAgain()
+    {
+        lock (_lock)
+        {
+            if (_refused is { } refused) _ = Keep(refused.Index, refused.Definition, refused.File);
+        }
     }
 
     /// <summary>Stores each configuration once. From then on, a cm.cfg with another text counts as edited.</summary>
@@ -67,9 +95,11 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     [LoggerMessage(2060, LogLevel.Information, "{File} is now the configuration of index {Index}; the former one is {Previous}")]
     private partial void LogKept(string file, long index, string previous);
 
-    [LoggerMessage(2061, LogLevel.Warning, "cannot keep the configuration of index {Index} as {File}: {Reason}; the cluster uses it anyway; copy the file by hand from another node")]
+    [LoggerMessage(2061, LogLevel.Warning, "cannot keep the configuration of index {Index} as {File}: {Reason}; the cluster uses it anyway, and drcm tries again")]
     private partial void LogNotKept(string file, long index, string reason);
 
     [LoggerMessage(2062, LogLevel.Warning, "cannot write to {Directory}: {Reason}; the next edit of cm.cfg takes effect only by drcm config apply")]
     private partial void LogNotRemembered(string directory, string reason);
+
+    private sealed record Refused(LogIndex Index, string Definition, string File, string Why);
 }

@@ -2,8 +2,8 @@ using Drcm.Node.Identity;
 
 namespace Drcm.Node.Storage;
 
-/// <summary>Notices that somebody has edited this node's cm.cfg, so that the status can say that the edit is not in force.</summary>
-internal sealed class OwnFileMonitor(string configFile)
+/// <summary>Notices that somebody has edited this node's cm.cfg, so that the status can say that the edit is not in force. It also repeats a write that has failed.</summary>
+internal sealed class OwnFileMonitor(string configFile, ConfigurationWriter writer)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
@@ -14,6 +14,8 @@ internal sealed class OwnFileMonitor(string configFile)
         while (true)
         {
             await Task.Delay(Interval, cancellationToken);
+            // A disk that hangs must not keep the daemon from ending.
+            await Task.Run(writer.TryAgain, cancellationToken).WaitAsync(cancellationToken);
             var seen = Look();
             if (seen == known) continue;
             known = seen;

@@ -8,7 +8,6 @@ using Drcm.Node.Identity;
 using Drcm.Node.Keys;
 using Drcm.Node.LogTool;
 using Drcm.Node.Observation;
-using Drcm.Node.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;

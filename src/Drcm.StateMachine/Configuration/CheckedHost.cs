@@ -2,7 +2,7 @@ using Drcm.StateMachine.Configuration.Ocf;
 
 namespace Drcm.StateMachine.Configuration;
 
-/// <summary>Finds checks that cannot be good on this host, because something is not there.</summary>
+/// <summary>Finds checks that cannot be good on this host, because something is not there, or that say nothing about it.</summary>
 internal static class CheckedHost
 {
     public static IEnumerable<Diagnostic> Check(ClusterDefinition definition, NodeDefinition? here, SourceMap sources, IHostFacts host)
@@ -12,7 +12,26 @@ internal static class CheckedHost
         {
             if (CheckTarget.Parse(check.Target) is { } target && (Missing(target, host) ?? MissingRow(definition, target)) is { } missing)
                 yield return Diagnostic.Warning(sources.Of(check.Name), $"this host has no {missing}, so {check.Name} is always bad here", "install it, or correct the row");
+            if (AskedAddress(definition, check) is { } ip)
+            {
+                yield return Diagnostic.Warning(sources.Of(check.Name), $"{check.Name} asks the floating address {ip.Address}: all nodes then look at its owner, so the address never moves",
+                    "ask 127.0.0.1, or check the service or its process");
+            }
         }
+    }
+
+    /// <summary>A floating address that the check asks, and that moves with what needs the check.</summary>
+    private static IpAddressDefinition? AskedAddress(ClusterDefinition definition, CheckDefinition check)
+    {
+        var asked = CheckTarget.Parse(check.Target) switch
+        {
+            { Kind: CheckKind.Tcp, Of: var endpoint } => CheckTarget.Endpoint(endpoint)?.Host,
+            { Kind: CheckKind.Http, Of: var url } => new Uri(url).IdnHost,
+            _ => null,
+        };
+        return asked is null || !Addresses.TryNormalize(asked, out var address) ? null
+            : Topology.Of(definition).InOrder.Where(s => s.Unit.Checks.Contains(check.Nickname)).Select(s => s.Resource).OfType<IpAddressDefinition>()
+                .FirstOrDefault(ip => Addresses.TryNormalize(ip.Address, out var own) && own == address);
     }
 
     private static string? MissingRow(ClusterDefinition definition, CheckTarget target) =>

@@ -30,19 +30,31 @@ public enum HostFaultKind
 
     /// <summary>cm.cfg has changes that nobody has applied.</summary>
     Edit,
+
+    /// <summary>The node cannot write the configuration in force to its cm.cfg.</summary>
+    Unwritten,
+
+    /// <summary>The daemon would not find its node in cm.cfg at its next start.</summary>
+    Hostname,
+
+    /// <summary>A check has failed again soon after it was good.</summary>
+    Unsteady,
 }
 
 /// <summary>The name of a finding that is about a host, and not about one resource: <c>mtu:n2</c>. It is reported like
 /// everything else that a node cannot serve. Title and remedy follow from the name, so keep-alives need not carry
 /// them.</summary>
-/// <param name="Subject">The other node, the address or the path; empty for the clock.</param>
+/// <param name="Subject">The other node, the address, the path or the check; empty if there is only one such finding.</param>
 public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
 {
     /// <summary>Longer paths are cut, so that a name fits into an event.</summary>
     private const int SubjectCharsMax = 200;
 
     /// <summary>It may be intended, or has a finding of its own: the status names it, but there is no alert.</summary>
-    public bool IsRemark => Kind is HostFaultKind.File or HostFaultKind.Edit;
+    public bool IsRemark => Kind is HostFaultKind.File or HostFaultKind.Edit or HostFaultKind.Unwritten or HostFaultKind.Unsteady;
+
+    /// <param name="check">As <c>check:haproxy</c>.</param>
+    public static string OfUnsteady(string check) => new HostFault(HostFaultKind.Unsteady, check).ToString();
 
     /// <summary>Null: the name is that of a check, a disk or a resource.</summary>
     public static HostFault? Of(string what)
@@ -70,6 +82,9 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         HostFaultKind.Room => $"{node} runs out of room",
         HostFaultKind.File => $"{Subject} differs between the nodes",
         HostFaultKind.Edit => $"the cm.cfg of {node} has changes that are not in force",
+        HostFaultKind.Unwritten => $"{node} cannot write its cm.cfg",
+        HostFaultKind.Hostname => $"drcm would not start again on {node}",
+        HostFaultKind.Unsteady => $"{Subject} fails again and again on {node}",
     };
 
     /// <summary>A clause.</summary>
@@ -83,6 +98,9 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         HostFaultKind.Room => "free space on that disk",
         HostFaultKind.File => "if that is not intended, copy the right one to the other nodes",
         HostFaultKind.Edit => "drcm config diff there shows all of them",
+        HostFaultKind.Unwritten => "make it writable, and drcm writes it. Do not apply that old file",
+        HostFaultKind.Hostname => $"correct the hostname of {node} in cm.cfg",
+        HostFaultKind.Unsteady => "drcm events tail --type node.unfit has the reasons",
     };
 
     private static string WordOf(HostFaultKind kind) => kind.ToString().ToLowerInvariant();

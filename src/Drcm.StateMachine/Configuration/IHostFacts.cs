@@ -51,6 +51,9 @@ public interface IHostFacts
     /// <summary>Bytes that are free on the disk of a directory, and its size; null if that is not known.</summary>
     (long Free, long Size)? RoomAt(string directory) => null;
 
+    /// <summary>True if the directory is on a file system that is mounted read-only.</summary>
+    bool IsReadOnly(string directory) => false;
+
     /// <summary>Has an OCF agent check its parameters on this host; changes nothing.</summary>
     /// <param name="environment"><c>NAME=value</c>.</param>
     /// <returns>What is wrong; empty if nothing is.</returns>

@@ -75,12 +75,15 @@ internal static class NodeFindings
         if (Active(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.Shutdown }) is { IsEmpty: false } leaving)
             yield return Several("node-leaving", leaving, "shutting down", "the next start of drcmd there ends that");
         // A node that has left the cluster receives no more reports about the files of the others.
-        if (status.Nodes.Any(n => n.Name == self) && Active(n => n.ConfigMatches == false) is { IsEmpty: false } differing)
+        if (status.Nodes.Any(n => n.Name == self) && Active(n => n.ConfigMatches == false && !IsUnwritten(n)) is { IsEmpty: false } differing)
         {
             yield return new(Degraded, "file-differs", differing,
                 $"The cm.cfg of {Names(differing)} differs from the configuration in force",
                 "'drcm config diff' there shows how. 'drcm config apply FILE' brings it into force, 'drcm config restore' undoes the edit");
         }
+
+        // That is no edit, and to apply the file would undo a change.
+        bool IsUnwritten(NodeLine node) => status.Unfit.Any(u => u.Node == node.Name && HostFault.Of(u.What) is { Kind: HostFaultKind.Unwritten });
 
         ImmutableArray<string> Active(Func<NodeLine, bool> which) => NodesWith(status, n => IsActive(n) && which(n));
     }

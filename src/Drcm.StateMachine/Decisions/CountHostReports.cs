@@ -68,7 +68,7 @@ internal static class CountHostReports
         }
     }
 
-    /// <summary>What nodes cannot serve. The first reason counts until the node can. Only that of a database or a disk changes.</summary>
+    /// <summary>What nodes cannot serve. The first reason of a readiness finding counts until it ends. The others change.</summary>
     public static void Unfit(Plan plan, LeaderView view)
     {
         foreach (var (node, report) in CurrentReports.OfUp(plan.State, view))
@@ -77,8 +77,7 @@ internal static class CountHostReports
             {
                 var known = node.Unfit.GetValueOrDefault(what)?.Why;
                 // Earlier releases report each new figure in a reason.
-                var isNew = known is not null && why.Length > 0 && known != why
-                    && (DatabaseRemarks.IsOfDatabase(what) || DrbdSource.ResourceOf(what) is not null) && plan.State.Level >= FeatureLevel.Fourth;
+                var isNew = known is not null && why.Length > 0 && known != why && HasChangingReason(what) && plan.State.Level >= FeatureLevel.Fourth;
                 if (isNew) plan.Emit(new NodeFit(node.Id, what), $"{node.Id} has another reason for {what}");
                 if (isNew || (why.Length > 0 && known is null)) plan.Emit(new NodeUnfit(node.Id, what, why), $"{UnfitNode.TitleOf(node.Id.Value, what)}: {why}");
             }
@@ -91,6 +90,9 @@ internal static class CountHostReports
             }
         }
     }
+
+    private static bool HasChangingReason(string what) => DatabaseRemarks.IsOfDatabase(what) || DrbdSource.ResourceOf(what) is not null
+        || CheckDefinition.NicknameIn(what) is not null || HostFault.Of(what) is { Kind: HostFaultKind.Unsteady };
 
     /// <summary>A daemon that has just started reports the gap in a WAL archive only after some seconds.</summary>
     private static bool HasGap(ClusterState state, NodeReport report, string what) => state.Databases.Values.Any(

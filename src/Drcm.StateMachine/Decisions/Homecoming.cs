@@ -15,6 +15,9 @@ internal sealed record Homecoming(
     /// <summary>The home node died again and again, and has not been up for long enough.</summary>
     public bool IsHomeUnstable { get; init; }
 
+    /// <summary>The check that has failed again and again at home, and has not been good for long enough; null: there is none.</summary>
+    public string? Unsteady { get; init; }
+
     /// <summary>The database whose WAL archive has to catch up first; null: there is none.</summary>
     public string? Archive { get; init; }
 
@@ -28,6 +31,9 @@ internal sealed record Homecoming(
         if (state.Nodes.GetValueOrDefault(home) is { DelaysFailback: true }
             && moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual))
             return new Homecoming(Cause: null) { IsHomeUnstable = true };
+        if (moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual) && running.Unit.Checks.Select(CheckDefinition.NameOf)
+            .FirstOrDefault(c => state.Nodes.GetValueOrDefault(home)?.Unfit.ContainsKey(HostFault.OfUnsteady(c)) == true) is { } unsteady)
+            return new Homecoming(Cause: null) { Unsteady = unsteady };
         foreach (var slot in moving)
         {
             if (!IsDue(view, slot)) return new Homecoming(null, Policy: slot.Resource.Failback);
@@ -51,6 +57,7 @@ internal sealed record Homecoming(
     /// <summary>What follows "it stays on n2"; empty: nobody has to know, because the configuration says so.</summary>
     public string WhyNot(Running running) => Apart is not null ? $", apart from {Apart}, which is on {running.Home}"
         : Check is not null ? $" until {Check} is good on {running.Home}"
+        : Unsteady is not null ? $" until {Unsteady} has stayed good on {running.Home}"
         : IsHomeUnstable ? $" until {running.Home}, which {Deaths.Often}, {Deaths.Quiet}"
         : Copy is not null ? $" until {running.Home} has a complete copy of {Copy}"
         : Archive is not null ? $" until the WAL archive of {Archive} has caught up"

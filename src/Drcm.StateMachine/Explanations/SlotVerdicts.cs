@@ -70,6 +70,7 @@ internal sealed class SlotVerdicts(ClusterState state, WhyFacts facts, Board boa
     private (string Rule, string Sentence) Failback(int candidate, NodeId home) => Homecoming.Of(state, board, topology, slot) switch
     {
         { Check: { } check } => ("check", $"{home} could take it; it stays until {check} is good on {home}"),
+        { Unsteady: { } check } => ("check", $"{home} could take it; {check} has failed there again and again, so failback waits until it has stayed good"),
         { IsHomeUnstable: true } =>
             ("failback", $"{home} could take it; {home} {Deaths.Often}, so failback waits until it {Deaths.Quiet}"),
         { Policy.Kind: FailbackKind.Manual } => ("failback", $"{home} could take it; failback is manual: an operator brings it home"),

@@ -97,6 +97,7 @@ internal sealed class WhatWouldMove(
         { Policy: { Kind: FailbackKind.Delayed, Delay: var delay } } => $"{home} has been up for {Words.Seconds(delay)}",
         { IsHomeUnstable: true } => $"{home} {Deaths.Quiet}, or {Deaths.EndingCommand(home.Value)}",
         { Check: { } check } => $"{check} is good on {home}",
+        { Unsteady: { } check } => $"{check} has stayed good on {home}",
         { Apart: { } other } => $"{other} leaves {home}",
         { Copy: { } row } => $"{home} has a complete copy of {row}",
         { Archive: { } database } => $"the WAL archive of {database} has caught up",
@@ -141,6 +142,7 @@ internal sealed class WhatWouldMove(
         return homecoming switch
         {
             { IsHomeUnstable: true } => $"; it fails back when {node} {Deaths.Quiet}",
+            { Unsteady: { } check } => $"; it fails back when {check} has stayed good there",
             { Policy.Kind: FailbackKind.Manual } => "; it stays all the same until an operator moves it (failback = manual)",
             { Policy: { } policy } => $"; it fails back {Words.Seconds(policy.Delay)} later",
             { Apart: { } other } => $"; it stays apart from {other}, which is there",

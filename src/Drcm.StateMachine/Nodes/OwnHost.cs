@@ -41,7 +41,7 @@ public sealed class OwnHost
     internal ImmutableArray<UnfitReport> Unfit(NodeState? known)
     {
         var all = _badChecks.AddRange(DatabaseReasons.ToSend(_unfitCopies, known)).AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
-        return all.Length <= UnfitReport.CountMax ? all : all[..UnfitReport.CountMax];
+        return all.Length <= UnfitReport.CountMax ? all : [.. all.OrderBy(u => HostFault.Of(u.What) is not null).Take(UnfitReport.CountMax)];
     }
 
     private bool Runs(string what) =>
@@ -78,7 +78,7 @@ public sealed class OwnHost
     /// <summary>The present state of all interfaces for this node's floating addresses.</summary>
     public void LinksSeen(TimeSpan now, ImmutableArray<SeenLink> links) => Links.See(now, links);
 
-    /// <summary>All checks that are not good at present.</summary>
+    /// <summary>All checks that are not good or not steady at present.</summary>
     public void UnfitSeen(ImmutableArray<UnfitReport> bad) => _badChecks = bad;
 
     /// <summary>The present state of this host's copies of DRBD resources.</summary>

@@ -43,5 +43,19 @@ public sealed class HostReadinessTests : IDisposable
             unready!.Value.Where(u => !u.What.StartsWith("room:", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("n2", "h2.exmaple.com", "h2.example.com", true)]
+    [InlineData("n2", "h2.example.com", "h2.example.com", false)]
+    [InlineData("n2", "h2.exmaple.com", null, false)]
+    [InlineData("removed", "h2.exmaple.com", "h3.example.com", false)]
+    public async Task TryAsync_AnotherHostname_IsFoundIfTheDaemonNeedsIt(string node, string written, string? real, bool isFound)
+    {
+        var host = new HostReadiness(new NodeId(node), TestPrograms.Cli, _directory["cm.cfg"], _directory.Root, new ScriptRunner()) { Hostname = real is null ? null : () => real };
+
+        var found = await host.TryAsync($"[CM_SERVER]\n[CM_NODE]\nnodename = n2\nhostname = {written}\nkeep_alive_ip = 127.0.0.1\n", TestContext.Current.CancellationToken);
+
+        Assert.Equal(isFound, found!.Value.Any(f => f.What == "hostname"));
+    }
+
     public void Dispose() => _directory.Dispose();
 }

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Drcm.Integration.Tests.Scripts;
 using Drcm.Node.Checks;
+using Drcm.Node.Native;
 using Drcm.Node.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
@@ -146,6 +147,50 @@ public sealed class ProbeTests : IDisposable
         await ended.Task.WaitAsync(Test);
         Assert.Equal(new Look($"no process {name} runs", IsEnd: true), await probe.LookAsync(Test));
         Assert.False(probe.TellsChanges);
+    }
+
+    [Fact]
+    public async Task Process_AnotherOneOfThatNameGoesOn_StaysGood()
+    {
+        var name = $"updated-{Environment.ProcessId}";
+        File.CreateSymbolicLink(_directory[name], "/bin/sleep");
+        using var probe = new ProcessProbe(name);
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        probe.Changed = () => ended.TrySetResult();
+        using var old = System.Diagnostics.Process.Start(_directory[name], "infinity");
+        using var next = System.Diagnostics.Process.Start(_directory[name], "infinity");
+        try
+        {
+            await Wait.UntilAsync(() => new[] { old, next }.All(p => File.ReadAllText($"/proc/{p.Id}/comm").StartsWith("updated-", StringComparison.Ordinal)), Test);
+            Assert.Equal(Look.Good, await probe.LookAsync(Test));
+
+            old.Kill();
+            await ended.Task.WaitAsync(Test);
+
+            Assert.Equal(Look.Good, await probe.LookAsync(Test));
+        }
+        finally
+        {
+            old.Kill();
+            next.Kill();
+        }
+    }
+
+    /// <summary>su, timeout and setsid take their program out of the process group.</summary>
+    [Fact]
+    public async Task Program_IsGivenUp_EndsWithAllThatItHasStarted()
+    {
+        var script = _directory.Write("look", $"#!/bin/sh\nsetsid sh -c 'echo $$ >{_directory["child"]}; exec sleep infinity' &\nwait\n", isProgram: true);
+        using var probe = Program(script);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Test);
+        var look = probe.LookAsync(limit.Token).AsTask();
+        var child = 0;
+        await Wait.UntilAsync(() => File.Exists(_directory["child"]) && int.TryParse(File.ReadAllText(_directory["child"]), out child), Test);
+
+        await limit.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => look);
+        await Wait.UntilAsync(() => ProcessStat.Of(child) is not { IsAlive: true }, Test);
     }
 
     public void Dispose() => _directory.Dispose();

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Drcm.Integration.Tests.Scripts;
 using Drcm.Node.Announcements;
 using Drcm.Node.Clock;
 using Drcm.Node.Gate;
@@ -86,6 +87,51 @@ public sealed class KernelGateTests
         await network.Hosts[0].RunAsync(["nft", "flush", "ruleset"], Test);
         Order(gate, done, Long);
         Assert.Contains(Table, (await network.Hosts[0].RunAsync(["nft", "list", "tables"], Test)).Output, StringComparison.Ordinal);
+    }
+
+    /// <summary>The saved tables have the gate's names, so a renewal succeeds in them.</summary>
+    [Theory]
+    [InlineData("(echo flush ruleset; cat $0) | nft -f -", true)]
+    [InlineData("(echo flush ruleset; cat $0) | nft -f -", false)]
+    [InlineData("nft -f $0", false)]
+    [InlineData($"nft flush table inet {Table}; nft flush table arp {Table}", false)]
+    public async Task Order_FirewallHasChangedTheTables_TheNextOneRepairsThem(string change, bool isOwner)
+    {
+        await using var network = await CreateAsync();
+        using var directory = new TemporaryDirectory();
+        using var gate = Start(network, out var done);
+        Own(!isOwner);
+        Assert.Equal(0, (await network.Hosts[0].RunAsync(["sh", "-c", "nft list ruleset >$0", directory["saved"]], Test)).ExitCode);
+        Own(isOwner);
+        Assert.Equal(0, (await network.Hosts[0].RunAsync(["sh", "-c", change, directory["saved"]], Test)).ExitCode);
+
+        Own(isOwner);
+
+        await (isOwner ? AssertReachableAsync(network) : AssertUnreachableAsync(network));
+
+        // The third address makes each order one that is carried out.
+        void Own(bool has)
+        {
+            var other = IPAddress.Parse("10.88.0.101");
+            gate.Order(new GateOrder([Four, Six, other], has ? [Four, Six, other] : [other], MonotonicClock.Now + Long));
+            Assert.True(done.Take(Test));
+        }
+    }
+
+    [Fact]
+    public async Task Order_NobodyElseChangesAnything_TheTablesStay()
+    {
+        await using var network = await CreateAsync();
+        using var gate = Start(network, out var done);
+        Order(gate, done, Long);
+        var first = await HandleAsync();
+
+        Order(gate, done, Long);
+        Order(gate, done, Long);
+
+        Assert.Equal(first, await HandleAsync());
+
+        async Task<string> HandleAsync() => (await network.Hosts[0].RunAsync(["nft", "--handle", "list", "table", "inet", Table], Test)).Output.Split('\n')[0];
     }
 
     [Fact]

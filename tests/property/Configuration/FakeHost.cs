@@ -67,6 +67,10 @@ internal sealed class FakeHost : IHostFacts
 
     public (long Free, long Size)? RoomAt(string directory) => Room.GetValueOrDefault(directory);
 
+    public string ReadOnlyDirectory { get; set; } = "";
+
+    public bool IsReadOnly(string directory) => directory == ReadOnlyDirectory;
+
     public FakeHost WithText(string path, string text)
     {
         _texts[path] = text;

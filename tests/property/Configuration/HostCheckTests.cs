@@ -29,6 +29,15 @@ public sealed class HostCheckTests
         AssertFinds(Severity.Error, what, FakeHost.Complete().Without(path));
 
     [Fact]
+    public void Check_PlaceOfACrontabIsReadOnly_Warns()
+    {
+        var host = FakeHost.Complete();
+        host.ReadOnlyDirectory = "/etc/cron.d";
+
+        AssertFinds(Severity.Warning, "the install location /etc/cron.d of cron:apps is read-only", host);
+    }
+
+    [Fact]
     public void Check_TemplateThatCronWouldRefuse_IsAnErrorThatNamesItsLine() =>
         AssertFinds(Severity.Error, "/etc/drcm/crontabs/apps:2: its minute cannot be read",
             FakeHost.Complete().WithText("/etc/drcm/crontabs/apps", "# jobs\nevery day root true\n"));

@@ -10,58 +10,98 @@ public sealed class CheckRecordTests
     private static readonly Look Bad = new("it does not answer");
 
     private readonly CheckRecord _record = new(Row(fall: 3, rise: 2));
+    private TimeSpan _now;
 
     [Fact]
     public void Take_FirstLook_DecidesAlone()
     {
         Assert.Equal("", _record.Report?.Why);
-        Assert.True(_record.Take(Look.Good));
+        Assert.True(Take(Look.Good));
         Assert.Null(_record.Report);
 
         var sick = new CheckRecord(Row(fall: 3, rise: 2));
-        Assert.True(sick.Take(Bad));
+        Assert.True(sick.Take(Bad, _now));
         Assert.Equal("it does not answer", sick.Report?.Why);
     }
 
     [Fact]
     public void Take_BadLooksInARow_CountFromTheThird()
     {
-        _record.Take(Look.Good);
-        Assert.False(_record.Take(Bad));
-        Assert.False(_record.Take(Bad));
-        Assert.False(_record.Take(Look.Good));
-        Assert.False(_record.Take(Bad));
-        Assert.False(_record.Take(Bad));
-        Assert.True(_record.Take(Bad));
+        Take(Look.Good);
+        Assert.False(Take(Bad));
+        Assert.False(Take(Bad));
+        Assert.False(Take(Look.Good));
+        Assert.False(Take(Bad));
+        Assert.False(Take(Bad));
+        Assert.True(Take(Bad));
         Assert.NotNull(_record.Report);
     }
 
     [Fact]
     public void Take_EndOfAProcess_CountsAtOnceAndTwoGoodLooksEndIt()
     {
-        _record.Take(Look.Good);
-        Assert.True(_record.Take(new Look("haproxy has ended", IsEnd: true)));
-        Assert.False(_record.Take(Look.Good));
-        Assert.False(_record.Take(Bad));
-        Assert.False(_record.Take(Look.Good));
-        Assert.True(_record.Take(Look.Good));
+        Take(Look.Good);
+        Assert.True(Take(Bad with { IsEnd = true }));
+        Assert.False(Take(Look.Good));
+        Assert.False(Take(Bad));
+        Assert.False(Take(Look.Good));
+        Assert.True(Take(Look.Good));
         Assert.Null(_record.Report);
     }
 
     [Fact]
-    public void Take_BadWithAnotherReason_KeepsTheFirst()
+    public void Take_ReasonChangesWithEachLook_TellsEverFewerOfThem()
     {
-        _record.Take(Bad);
-        Assert.False(_record.Take(new Look("another reason")));
-        Assert.Equal("it does not answer", _record.Report?.Why);
+        Take(Bad);
+
+        int[] told = [.. Enumerable.Range(1, 60).Where(second => Take(new Look($"reason {second}")))];
+
+        Assert.Equal([2, 6, 14, 30], told);
+        Assert.Equal(("reason 30", false), (_record.Report?.Why, _record.IsSettled));
+    }
+
+    /// <summary>Its unit runs again already, so no news would ever come.</summary>
+    [Fact]
+    public void Take_EndThatIsOver_AsksForAnotherLook()
+    {
+        Take(Look.Good);
+        Assert.True(_record.IsSettled);
+
+        Take(new Look("haproxy has ended, and was started again", IsEnd: true));
+
+        Assert.False(_record.IsSettled);
+    }
+
+    [Fact]
+    public void Take_FailsAgainSoon_DoublesTheWaitUntilItHasBeenQuiet()
+    {
+        Take(Look.Good);
+
+        Assert.Equal([0, 10, 20, 40, 80, 160, 300, 300], Enumerable.Range(0, 8).Select(_ => WaitAfterAFailure()));
+
+        _now += TimeSpan.FromHours(1);
+        Assert.Equal(0, WaitAfterAFailure());
     }
 
     [Fact]
     public void For_ChangedRow_KeepsWhatIsKnownOfTheSameThing()
     {
-        _record.Take(Bad);
+        Take(Bad);
         Assert.Equal(_record.Report, _record.For(Row(fall: 1, rise: 1)).Report);
         Assert.Equal("", _record.For(Row(fall: 1, rise: 1) with { Target = "file /other" }).Report?.Why);
+    }
+
+    /// <summary>One look in each second.</summary>
+    private bool Take(Look look) => _record.Take(look, _now += TimeSpan.FromSeconds(1));
+
+    private int WaitAfterAFailure()
+    {
+        Take(Bad with { IsEnd = true });
+        while (_record.Report is not null) Take(Look.Good);
+        var good = _now;
+        while (!_record.IsSettled) Take(Look.Good);
+        Assert.Null(_record.Unsteady);
+        return (int)(_now - good).TotalSeconds;
     }
 
     private static CheckDefinition Row(int fall, int rise) =>

@@ -255,6 +255,15 @@ public class MaintenanceStories
         Assert.Equal(["stop 192.0.2.9/24"], node.Done);
     }
 
+    [Fact]
+    public void DaemonIsShutDown_AddressOfAGroup_DoesNotWaitForTheServiceThatStays()
+    {
+        var node = Maintained(Group.Replace("site, ", "site, ip:x, ", StringComparison.Ordinal) + "\n[CM_IPADDRS]\nx, 192.0.2.9, 24, eth0, /ip.sh");
+        node.IsClosing = true;
+        node.Run();
+        Assert.Equal(["stop 192.0.2.9/24"], node.Done);
+    }
+
     /// <summary>Somebody may have started the address again, so it is stopped once, and not again and again.</summary>
     [Fact]
     public void StoppedByHandBeforeTheDaemonIsKilled_LeaseEnds_IsReleasedOnce()

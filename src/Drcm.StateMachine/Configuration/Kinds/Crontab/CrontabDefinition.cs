@@ -80,6 +80,11 @@ public sealed record CrontabDefinition : ScriptedDefinition
             yield return Diagnostic.Error(sources.Of(Id, "install_location"),
                 $"the install location {InstallLocation} of {Id} is missing", $"mkdir -p {InstallLocation}") with { Prevents = Id };
         }
+        else if (host.IsReadOnly(InstallLocation))
+        {
+            yield return Diagnostic.Warning(sources.Of(Id, "install_location"),
+                $"the install location {InstallLocation} of {Id} is read-only", "mount its file system for writing") with { Prevents = Id };
+        }
         foreach (var finding in base.Check(sources, host)) yield return finding;
     }
 

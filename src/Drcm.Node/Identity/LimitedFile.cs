@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Configuration;
 
-namespace Drcm.Node.Storage;
+namespace Drcm.Node.Identity;
 
 /// <summary>Reads a file that a user has named. The limit counts while it is read, because pipes and devices have no
 /// length. Both programs compile this file.</summary>

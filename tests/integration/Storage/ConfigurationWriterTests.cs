@@ -1,0 +1,28 @@
+using Drcm.Integration.Tests.Scripts;
+using Drcm.Node.Storage;
+using Drcm.StateMachine;
+using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Storage;
+
+public sealed class ConfigurationWriterTests
+{
+    [Fact]
+    public void TryAgain_TheDiskHasRefused_SaysWhyUntilTheFileIsWritten()
+    {
+        using var directory = new TemporaryDirectory();
+        var file = directory.Write("cm.cfg", "# old\n");
+        // Modes do not stop root.
+        var obstacle = Directory.CreateDirectory($"{file}.previous");
+        var writer = new ConfigurationWriter(file, directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance);
+
+        writer.Keep(new LogIndex(7), "", "# new\n");
+        writer.TryAgain();
+        Assert.Equal(("# old\n", true), (File.ReadAllText(file), writer.Problem.Length > 0));
+
+        obstacle.Delete();
+        writer.TryAgain();
+        Assert.Equal(("# new\n", ""), (File.ReadAllText(file), writer.Problem));
+    }
+}
