@@ -163,7 +163,7 @@ internal sealed class TestDatabase : IAsyncDisposable
         }
         // A server that is killed leaves a System V segment, of which a machine has only some thousands.
         if (Files.Owner.TextOf(Postmaster.FileOf(Files)).Split('\n').ElementAtOrDefault(SegmentLine)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [_, var id]) return;
-        using var removal = Process.Start(new ProcessStartInfo("ipcrm", ["-m", id]) { RedirectStandardError = true })!;
+        using var removal = Process.Start(new ProcessStartInfo("ipcrm", ["-m", id]) { UseShellExecute = false, RedirectStandardError = true })!;
         removal.WaitForExit();
     }
 
