@@ -8,7 +8,8 @@ internal sealed class ExistingTree(string directory, string text, CmConfigFile f
     /// <summary>Resource scripts that come with drcm.</summary>
     private static readonly ImmutableArray<string> Shipped =
     [
-        "cifs.sh", "crontab.sh", "ipv4addr.sh", "ipv4addr_copy_config.sh", "ipv4addr_copy_config_nmcli.sh", "ipv4addr_copy_nmcli.sh", "ipv4addr_multi.sh", "ipv4addr_nmcli.sh", "ipv6addr.sh", "nfs.sh", "service.sh",
+        "cifs.sh", "crontab.sh", "hetzner-ip.sh", "ipv4addr.sh", "ipv4addr_copy_config.sh", "ipv4addr_copy_config_nmcli.sh",
+        "ipv4addr_copy_nmcli.sh", "ipv4addr_multi.sh", "ipv4addr_nmcli.sh", "ipv6addr.sh", "nfs.sh", "service.sh",
     ];
 
     private readonly OriginalFile _original = new(text);
