@@ -111,6 +111,10 @@ internal sealed partial class ActionExecutor(
             if (request.Kind == ActionKind.Start && result.Outcome == ActionOutcome.Succeeded) _ = AnnounceAsync(request.Resource, cancellationToken);
             return result;
         }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new ActionResult(request.Id, ActionOutcome.Failed, e.Message);
+        }
         finally
         {
             _running.TryRemove(request.Id, out _);

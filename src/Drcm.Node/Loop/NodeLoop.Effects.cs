@@ -67,12 +67,12 @@ internal sealed partial class NodeLoop : INodeEffects
     void INodeEffects.Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor)
     {
         var batch = new EventBatch(_parts.Clock.Wall, actor, events);
-        _ = AppendAsync(expectedVersion, EventCodec.Encode(batch));
+        EndIfItFails(AppendAsync(expectedVersion, EventCodec.Encode(batch)));
     }
 
-    void INodeEffects.ChangeMembers(LogStep step) => _ = ChangeMembersAsync(step, _core.State.Definition);
+    void INodeEffects.ChangeMembers(LogStep step) => EndIfItFails(ChangeMembersAsync(step, _core.State.Definition));
 
-    void INodeEffects.Fence(FenceStep step) => _ = FenceAsync(step);
+    void INodeEffects.Fence(FenceStep step) => EndIfItFails(FenceAsync(step));
 
     void INodeEffects.ConfigurationInForce(LogIndex index, ClusterState state, string file)
     {
@@ -173,7 +173,7 @@ internal sealed partial class NodeLoop : INodeEffects
         if (whyNot.Length > 0)
             _own.Enqueue(now => _core.ActionDone(now, new ActionResult(request.Id, ActionOutcome.Failed, whyNot) { HasBegun = false }));
         else
-            _ = ActAsync(request);
+            EndIfItFails(ActAsync(request));
     }
 
     void IReconcilerEffects.Prepare(ResourceDefinition resource) => _parts.Actions.Prepare(resource);
@@ -194,11 +194,6 @@ internal sealed partial class NodeLoop : INodeEffects
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or PeerUnreachableException)
         {
             whyNot = e is OperationCanceledException ? $"it took more than {MemberChangePatience.TotalSeconds} s" : e.Message;
-        }
-        catch (LogDamagedException e)
-        {
-            _ended.TrySetException(e);
-            return;
         }
         Post(now =>
         {
@@ -248,10 +243,6 @@ internal sealed partial class NodeLoop : INodeEffects
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
             Post(now => _core.ProposalEnded(now, ProposalFate.Unknown, LogIndex.None));
-        }
-        catch (LogDamagedException e)
-        {
-            _ended.TrySetException(e);
         }
     }
 

@@ -35,14 +35,14 @@ internal sealed partial class NodeLoop
             Cluster = [.. definition.OwnAddresses.Select(IPAddress.Parse)],
             Held = [.. _core.HeldByPeer.Select(IPAddress.Parse)],
         };
-        _ = SampleAsync(id, question);
+        EndIfItFails(SampleAsync(id, question));
     }
 
     /// <summary>First withdraws the message that the guard would send for this daemon, because it belongs to the generation that ends.</summary>
     void INodeEffects.BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first)
     {
         LeaveWord();
-        _ = BeginGenerationAsync(_storing, promises, _core.State, first);
+        EndIfItFails(BeginGenerationAsync(_storing, promises, _core.State, first));
     }
 
     void INodeEffects.TakeOver(PromiseTable promises)
@@ -55,15 +55,8 @@ internal sealed partial class NodeLoop
     {
         // Leaves the loop's own thread, because sockets are opened.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        try
-        {
-            var answer = await _parts.Arbitration.AskAsync(question, _stopping.Token);
-            Post(now => _core.Sampled(now, id, answer));
-        }
-        catch (OperationCanceledException)
-        {
-            // The daemon ends.
-        }
+        var answer = await _parts.Arbitration.AskAsync(question, _stopping.Token);
+        Post(now => _core.Sampled(now, id, answer));
     }
 
     /// <summary>Writing the promise file is the deciding step, even if the process or the power fails: before it, the former log is this node's log; after
@@ -101,12 +94,6 @@ internal sealed partial class NodeLoop
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
             // The daemon ends.
-        }
-#pragma warning disable CA1031 // The thread's boundary: the daemon ends, and its next run finds either history whole.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            _ended.TrySetException(e);
         }
     }
 

@@ -199,6 +199,15 @@ internal sealed partial class NodeLoop : IDisposable
     /// <summary>After the end of the loop, inputs are dropped.</summary>
     private void Post(Action<TimeSpan> input) => _queue.Add(input);
 
+    /// <summary>The core waits for the result of such work, and would wait for ever after an exception. So that ends the daemon, and its next run adopts
+    /// what is running.</summary>
+    private void EndIfItFails(Task work) => _ = work.ContinueWith(
+        failed =>
+        {
+            if (!_stopping.IsCancellationRequested) _ended.TrySetException(failed.Exception!.InnerExceptions);
+        },
+        CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+
     private void Run()
     {
         try

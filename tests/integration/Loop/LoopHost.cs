@@ -108,6 +108,9 @@ internal sealed class LoopHost : IAsyncDisposable
 
     public int Stops { get; private set; }
 
+    /// <summary>What each start and stop throws; null: nothing.</summary>
+    public Exception? Fault { get; set; }
+
     public async ValueTask DisposeAsync()
     {
         IDisposable[] parts =
@@ -143,6 +146,7 @@ internal sealed class LoopHost : IAsyncDisposable
 
         public override Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
         {
+            if (host.Fault is { } fault) throw fault;
             if (host.IsRunning && action == ScriptAction.Stop) host.Stops++;
             host.IsRunning = action == ScriptAction.Start;
             return Task.FromResult(WorkStep.Done);

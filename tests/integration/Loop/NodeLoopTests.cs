@@ -56,6 +56,30 @@ public sealed class NodeLoopTests : IAsyncLifetime
     }
 
     [Fact]
+    public void Act_WorkThrows_EndsTheLoopInsteadOfWaitingForEver()
+    {
+        Host.Fault = new InvalidOperationException("a bug");
+        CutOff();
+
+        _cluster.RunUntil(() => _cluster.Loop.Ended.IsCompleted);
+
+        Assert.Same(Host.Fault, _cluster.Loop.Ended.Exception!.InnerException);
+    }
+
+    [Fact]
+    public void Act_DiskRefusesTheStop_IsAFailedStop()
+    {
+        Host.Fault = new IOException("Input/output error");
+        var slot = _cluster.State.Slots.Values.Single();
+        _cluster.Append(new EventBatch(Time.Wall, "user:test", [new ReasonedEvent(new SlotRevoked(slot.Id, slot.Token), "the test wants it")]));
+
+        _cluster.RunUntil(() => _cluster.State.Slots[slot.Id].Phase == SlotPhase.Unknown);
+
+        Assert.Contains(Host.Fault.Message, _cluster.State.Slots[slot.Id].LastFailure, StringComparison.Ordinal);
+        Assert.False(_cluster.Loop.Ended.IsCompleted);
+    }
+
+    [Fact]
     public void StepOnce_Ticks_ReportsTheWallClock()
     {
         _cluster.RunUntil(() => _cluster.Sent.Count > 0);
