@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Drcm.Cli.Forecasts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Configuration;
@@ -29,6 +30,28 @@ internal static class PlanBench
         Measure("  plan of a group's move, ms", state, new WhatIf.Commanded(new RequestMove(group, new NodeId("n3"))));
         var view = StillView.Of(state, DateTimeOffset.UnixEpoch);
         Rows("  one decision of the leader, ms", () => Decider.Decide(state, new Observe(view)));
+        var (few, many) = (EachLoss(1_000), EachLoss(10_000));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+            $"simulate --each with 3 nodes, s of processor time: {few:0.00} for 1,000 resources, {many:0.00} for 10,000; ratio {many / few:0}"));
+    }
+
+    /// <summary>One in five resources is an address, the others are services. Each node backs up all that it does not have.</summary>
+    private static double EachLoss(int resources)
+    {
+        var all = Enumerable.Range(0, resources).ToLookup(i => i % 5 == 0);
+        string Lists(string key, int node, IEnumerable<int> these) => $"""
+            node_{key} = {string.Join(',', these.Where(i => i / 5 % 3 == node).Select(i => $"r{i}"))}
+            node_backup_{key} = {string.Join(',', these.Where(i => i / 5 % 3 != node).Select(i => $"n{i / 5 % 3}:r{i}"))}
+            """;
+        var text = string.Join('\n', [
+            "[CM_SERVER]\n[CM_IPADDRS]", .. all[true].Select(i => $"r{i}, 10.1.{i / 250}.{(i % 250) + 1}, 16, eth0, /etc/ip.sh"),
+            "[CM_SERVICES]", .. all[false].Select(i => $"r{i}, r{i}, /etc/service.sh"),
+            .. Enumerable.Range(0, 3).Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 192.0.2.{n + 1}\n"
+                + $"{Lists("floating_ip_addrs", n, all[true])}\n{Lists("services", n, all[false])}"),
+        ]);
+        var before = Environment.CpuUsage.TotalTime;
+        _ = Losses.Of(new Imagined(StillView.AfterStart(CmConfigReader.Read(text).Definition!), RunTimes.None, DateTimeOffset.UnixEpoch));
+        return (Environment.CpuUsage.TotalTime - before).TotalSeconds;
     }
 
     private static void Measure(string name, ClusterState state, WhatIf happens) =>

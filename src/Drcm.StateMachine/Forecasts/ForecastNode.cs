@@ -31,7 +31,8 @@ internal sealed class ForecastNode : IReconcilerEffects
     {
         (_report, _times, _share) = (report, times, new NodeShare(report.Node));
         var owned = state.Slots.Values.Where(s => s.Owner == report.Node).ToArray();
-        var running = owned.Where(s => IsRunning(s, report)).ToArray();
+        var absent = report.Slots.Where(r => r.Phase is RunPhase.Starting or RunPhase.Stopped).Select(r => (r.Slot, r.Token)).ToHashSet();
+        var running = owned.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Assigned) && !absent.Contains((s.Id, s.Token))).ToArray();
         _here = [.. running.Select(s => s.Id.Resource)];
         _unstoppable = [.. owned.Where(s => s.Phase == SlotPhase.Unknown).Select(s => s.Id.Resource)];
         foreach (var slot in report.Slots.Where(s => s is { Phase: RunPhase.Starting, Failures: > 0 }))
@@ -97,9 +98,9 @@ internal sealed class ForecastNode : IReconcilerEffects
     public ImmutableArray<RunningAction> Finish(TimeSpan now)
     {
         ImmutableArray<RunningAction> ended = [.. _running.Where(r => r.Ends <= now)];
+        _running.RemoveAll(r => r.Ends <= now);
         foreach (var action in ended)
         {
-            _running.Remove(action);
             var (resource, isStart) = (action.Request.Resource.Id, action.Request.Kind == ActionKind.Start);
             if (!action.Fails && isStart) _here.Add(resource);
             else if (!action.Fails) _here.Remove(resource);
@@ -126,11 +127,6 @@ internal sealed class ForecastNode : IReconcilerEffects
     {
         // The steps say the same.
     }
-
-    private static bool IsRunning(SlotState slot, NodeReport report) =>
-        slot.Phase is SlotPhase.Started or SlotPhase.Revoked or SlotPhase.Releasing or SlotPhase.Unknown
-        && !report.Slots.Any(r => r.Slot == slot.Id && r.Token == slot.Token
-            && r.Phase is RunPhase.Starting or RunPhase.Stopped);
 
     /// <summary>Begins starts and stops, and answers at once what only looks.</summary>
     /// <returns>True: something was answered, so the reconciler has more to do.</returns>

@@ -16,6 +16,7 @@ internal sealed class NodeShare(NodeId node)
     {
         if (ReferenceEquals(state, _state)) return _share;
         if (!ReferenceEquals(state.Definition, _whole)) Follow(state);
+        if (ReferenceEquals(_part, _whole)) return state;
         var slots = _slots.Select(s => state.Slots.GetValueOrDefault(s)).OfType<SlotState>();
         _state = state;
         return _share = state with
@@ -38,7 +39,8 @@ internal sealed class NodeShare(NodeId node)
         }
         mine.UnionWith(state.Slots.Values.Where(s => s.Owner == node).Select(s => s.Id.Resource));
         mine.UnionWith(mine.ToArray().SelectMany(topology.AllBefore));
-        _part = _whole with
+        // To copy most of the state for each step costs more than it saves.
+        _part = mine.Count * 2 > _whole.Resources.Length ? _whole : _whole with
         {
             Resources = [.. _whole.Resources.Where(r => mine.Contains(r.Id))],
             Groups = [.. _whole.Groups.Where(g => g.Members.Any(mine.Contains))],

@@ -8,7 +8,7 @@ public partial class Reconciler
     private void Advance(
         LocalResource resource,
         ReconcilerInput input,
-        SortedDictionary<ResourceId, SlotState> wanted,
+        Dictionary<ResourceId, SlotState> wanted,
         bool isBarred,
         IReconcilerEffects effects)
     {
@@ -94,7 +94,7 @@ public partial class Reconciler
     private bool MayStart(
         LocalResource resource,
         ReconcilerInput input,
-        SortedDictionary<ResourceId, SlotState> wanted,
+        Dictionary<ResourceId, SlotState> wanted,
         bool isBarred)
     {
         if (isBarred || !MayAcquire(resource.Row, input) || !resource.Row.IsCoveredBy(wanted[resource.Id].HeldIdentity)) return false;

@@ -6,6 +6,9 @@ namespace Drcm.StateMachine.Reconciliation;
 /// node still has to stop them.</content>
 public partial class Reconciler
 {
+    /// <summary>Results of <see cref="Earlier"/> in this step. A search for each resource would take longer than a lease if there are thousands.</summary>
+    private readonly Dictionary<(ResourceKind Kind, NodeId Home), LocalResource[]> _earlier = [];
+
     /// <summary>Another node is stopping the slot, and it may come to this one.</summary>
     private bool IsArriving(ClusterState state, SlotId id) =>
         state.Slots.GetValueOrDefault(id) is { Phase: SlotPhase.Revoked, IsRetired: false } slot
@@ -15,17 +18,12 @@ public partial class Reconciler
         && Topology.Of(definition).Slots.TryGetValue(id, out var listed) && listed.Lists(definition, _self);
 
     private bool WaitsForEarlierKinds(
-        LocalResource resource, ReconcilerInput input, SortedDictionary<ResourceId, SlotState> wanted)
+        LocalResource resource, ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
-        // Nothing has to start before resources of the first kind. With a thousand of them, the search would take longer than a lease.
         if (resource.Id.Kind.IsFirst() || resource.IsGrouped) return false;
-        var home = wanted[resource.Id].Id.Home;
-        foreach (var other in _resources.Values)
+        foreach (var other in Earlier(resource.Id.Kind, wanted[resource.Id].Id.Home, input.State, wanted))
         {
-            if (!other.Id.Kind.StartsBefore(resource.Id.Kind) || other.IsGrouped || other.Uses.Contains(resource.Id)) continue;
-            if (other.Phase == LocalPhase.Running || other.FailuresInRow + other.StopFailures > 0) continue;
-            if (resource.Id.Kind == ResourceKind.Filesystem && IsAddressOnDisk(other)) continue;
-            if (ComingSince(other, resource, home, input.State, wanted) is not { } since) continue;
+            if (other.Uses.Contains(resource.Id) || ComingSince(other, resource, wanted) is not { } since) continue;
             // The wait for a mount has no limit here. The mount ends within its own time limit, and would hide the files of a program that already
             // works under its directory.
             if (other.Id.Kind != ResourceKind.Filesystem)
@@ -38,13 +36,25 @@ public partial class Reconciler
         return false;
     }
 
-    /// <summary>Since when a resource has been waiting for another one that is to start on this node. Null: that resource will not start here.</summary>
-    private TimeSpan? ComingSince(
-        LocalResource other, LocalResource resource, NodeId home, ClusterState state, SortedDictionary<ResourceId, SlotState> wanted)
+    /// <summary>Resources of that home and of an earlier kind that are to start on this node, or may come to it, and have not failed.</summary>
+    private LocalResource[] Earlier(ResourceKind kind, NodeId home, ClusterState state, Dictionary<ResourceId, SlotState> wanted)
     {
-        if (wanted.TryGetValue(other.Id, out var slot)) return slot.Id.Home == home ? other.WantedSince ?? other.UnwantedSince : null;
+        if (_earlier.TryGetValue((kind, home), out var known)) return known;
+        return _earlier[(kind, home)] =
+        [
+            .. from other in _resources.Values
+               where other.Id.Kind.StartsBefore(kind) && !other.IsGrouped && !(kind == ResourceKind.Filesystem && IsAddressOnDisk(other))
+               where other.Phase != LocalPhase.Running && other.FailuresInRow + other.StopFailures == 0
+               where wanted.TryGetValue(other.Id, out var slot) ? slot.Id.Home == home : IsArriving(state, new SlotId(other.Id, home))
+               select other,
+        ];
+    }
+
+    /// <summary>Since when a resource has been waiting for an earlier one. Null: it does not wait for that one.</summary>
+    private static TimeSpan? ComingSince(LocalResource other, LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
+    {
+        if (wanted.ContainsKey(other.Id)) return other.WantedSince ?? other.UnwantedSince;
         // Users of an exclusive file system are known, and wait for it anyway. Its other node may first have to stop a slow database.
-        if (other.Id.Kind == ResourceKind.Filesystem && (other.Row.IsExclusive || resource.Row.With.Length > 0)) return null;
-        return IsArriving(state, new SlotId(other.Id, home)) ? resource.WantedSince : null;
+        return other.Id.Kind == ResourceKind.Filesystem && (other.Row.IsExclusive || resource.Row.With.Length > 0) ? null : resource.WantedSince;
     }
 }

@@ -91,7 +91,7 @@ public partial class Reconciler
 
     /// <summary>After a maintenance, each of its resources is looked at once more before anything is done. Otherwise a member of a group would be
     /// stopped because of another one that somebody has just started again.</summary>
-    private void EndMaintenance(ReconcilerInput input, SortedDictionary<ResourceId, SlotState> wanted)
+    private void EndMaintenance(ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
         foreach (var resource in Awake)
         {

@@ -7,21 +7,24 @@ namespace Drcm.StateMachine.Reconciliation;
 /// order. What is particular to file systems follows.</content>
 public partial class Reconciler
 {
-    /// <summary>All resources that another one starts after, or once did.</summary>
-    private readonly HashSet<ResourceId> _followed = [];
+    /// <summary>For each resource, those that start after it, or once did.</summary>
+    private readonly Dictionary<ResourceId, HashSet<ResourceId>> _followers = [];
 
     private void Relate(LocalResource resource, Topology topology)
     {
         resource.Relate(topology);
-        _followed.UnionWith(resource.Uses);
-        _followed.UnionWith(resource.Before);
+        foreach (var first in resource.Uses.Concat(resource.Before))
+        {
+            if (!_followers.TryGetValue(first, out var followers)) _followers[first] = followers = [];
+            followers.Add(resource.Id);
+        }
     }
 
     /// <summary>Whether all resources that it starts after run here and will stay. A faulty crontab delays no other resource.</summary>
-    private protected virtual bool HasAllBefore(LocalResource resource, SortedDictionary<ResourceId, SlotState> wanted) =>
+    private protected virtual bool HasAllBefore(LocalResource resource, Dictionary<ResourceId, SlotState> wanted) =>
         FirstMissing(resource, wanted) is null;
 
-    private ResourceId? FirstMissing(LocalResource resource, SortedDictionary<ResourceId, SlotState> wanted)
+    private ResourceId? FirstMissing(LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
     {
         foreach (var used in resource.Uses)
         {
@@ -45,7 +48,7 @@ public partial class Reconciler
 
     /// <summary>The resource that keeps this one from starting. If that one waits as well, it is the one at the beginning of the chain.
     /// Null: this one waits for none.</summary>
-    private ResourceId? Awaited(LocalResource resource, SortedDictionary<ResourceId, SlotState> wanted)
+    private ResourceId? Awaited(LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
     {
         ResourceId? awaited = null;
         var next = resource;
@@ -58,7 +61,7 @@ public partial class Reconciler
     }
 
     /// <summary>A program may read files of its user before it starts, and these may be on a file system that is still to be mounted.</summary>
-    private void PrepareOnce(LocalResource resource, SortedDictionary<ResourceId, SlotState> wanted)
+    private void PrepareOnce(LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
     {
         var token = wanted[resource.Id].Token;
         if (resource.PreparedFor == token) return;
@@ -68,7 +71,7 @@ public partial class Reconciler
     }
 
     /// <summary>A resource that this one starts after is gone or has to go. So this one stops first, even if the log has not revoked its slot yet.</summary>
-    private bool LosesWhatItNeeds(LocalResource resource, SortedDictionary<ResourceId, SlotState> wanted)
+    private bool LosesWhatItNeeds(LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
     {
         foreach (var id in resource.Uses.AsSpan())
         {
@@ -83,7 +86,7 @@ public partial class Reconciler
 
     /// <summary>Whether a needed resource is lost, so that its users restart. An address or crontab that is repaired, or taken again under a new lease,
     /// restarts nothing. Only a new or changed one does.</summary>
-    private bool IsLost(LocalResource needed, SortedDictionary<ResourceId, SlotState> wanted) => needed.Id.Kind.IsAlwaysExclusive()
+    private bool IsLost(LocalResource needed, Dictionary<ResourceId, SlotState> wanted) => needed.Id.Kind.IsAlwaysExclusive()
         ? needed.IsOutdated || (needed.Token == LogIndex.None && wanted.ContainsKey(needed.Id))
         : !IsSettled(needed.Id, wanted);
 
@@ -93,8 +96,8 @@ public partial class Reconciler
         resource.Uses.Concat(resource.Before).Any(n => !n.Kind.IsAlwaysExclusive() && _resources.TryGetValue(n, out var needed) && needed is { Started: not null, Here.IsExclusive: true });
 
     /// <summary>A resource that has to stop first may still be here.</summary>
-    private bool IsNeeded(LocalResource resource) => _followed.Contains(resource.Id)
-        && Awake.Any(r => r.Started is not null && (r.Before.Contains(resource.Id) || (r.Uses.Contains(resource.Id) && IsBoundTo(r, resource))));
+    private bool IsNeeded(LocalResource resource) => _followers.TryGetValue(resource.Id, out var followers)
+        && followers.Any(id => _resources.GetValueOrDefault(id) is { Started: not null } r && (r.Before.Contains(resource.Id) || (r.Uses.Contains(resource.Id) && IsBoundTo(r, resource))));
 
     /// <summary>The longest stop timeout among those users of a resource that this node gives up.</summary>
     private readonly Dictionary<ResourceId, TimeSpan> _longestStops = [];
@@ -134,7 +137,7 @@ public partial class Reconciler
 
     /// <summary>A resource that still has to stop because a lease ended is not settled: a resource that starts after it would delay that stop
     /// indefinitely.</summary>
-    private bool IsSettled(ResourceId id, SortedDictionary<ResourceId, SlotState> wanted) =>
+    private bool IsSettled(ResourceId id, Dictionary<ResourceId, SlotState> wanted) =>
         _resources.TryGetValue(id, out var resource) && resource is { Phase: LocalPhase.Running, IsOutdated: false, IsToRelease: false } && wanted.ContainsKey(id);
 
     /// <summary>How long a node that returns keeps a file system mounted while the other node still has to stop it. After that time, it is unmounted.</summary>

@@ -19,7 +19,7 @@ public partial class Reconciler
     /// <summary>During a maintenance, somebody may start any resource by hand.</summary>
     private static bool MaySleep(ClusterState state) => !state.InMaintenance && state.Maintained.IsEmpty;
 
-    private void WakeUp(ClusterState state, SortedDictionary<ResourceId, SlotState> wanted)
+    private void WakeUp(ClusterState state, Dictionary<ResourceId, SlotState> wanted)
     {
         if (Awake.Length == _resources.Count) return;
         foreach (var id in MaySleep(state) ? wanted.Keys : _resources.Keys.AsEnumerable())

@@ -36,7 +36,7 @@ public partial class Reconciler
     private protected virtual bool IsFinished(SlotState slot) => Record(slot).IsFinished;
 
     /// <summary>A revoked slot is finished when its resource is stopped, or continues to run for another slot that has absorbed it.</summary>
-    private void FinishRevoked(ReconcilerInput input, SortedDictionary<ResourceId, SlotState> wanted)
+    private void FinishRevoked(ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
         if (!IsIntroduced(input.State)) return;
         foreach (var slot in Own(input.State))
@@ -49,7 +49,7 @@ public partial class Reconciler
 
     private protected virtual bool IsGone(ResourceId id) => !_resources.TryGetValue(id, out var resource) || !resource.MayBeHere;
 
-    private void Report(ClusterState state, SortedDictionary<ResourceId, SlotState> wanted)
+    private void Report(ClusterState state, Dictionary<ResourceId, SlotState> wanted)
     {
         var reports = System.Collections.Immutable.ImmutableArray.CreateBuilder<SlotReport>();
         var left = _unwanted.Where(r => r.Phase is LocalPhase.Stopping or LocalPhase.Unknown).ToArray();

@@ -98,6 +98,7 @@ public partial class Reconciler
         WakeUp(input.State, wanted);
         EndMaintenance(input, wanted);
         _unwanted.Clear();
+        _earlier.Clear();
         foreach (var resource in Awake) Mark(resource, input, wanted);
         LetQuickUsersGoOn(input.Now);
         var isBarred = IsBarred(input);
@@ -209,9 +210,9 @@ public partial class Reconciler
         && state.Definition?.Nodes.FirstOrDefault(n => n.Id == _self)?.Keeps(slot.Resource.Kind) == true;
 
     /// <summary>Slots that this node has to run, by resource. If a resource has several, it runs under the first one in slot order.</summary>
-    private SortedDictionary<ResourceId, SlotState> Wanted(ReconcilerInput input)
+    private Dictionary<ResourceId, SlotState> Wanted(ReconcilerInput input)
     {
-        var wanted = new SortedDictionary<ResourceId, SlotState>();
+        var wanted = new Dictionary<ResourceId, SlotState>();
         if (input.IsRemoved) return wanted;
         foreach (var slot in Own(input.State))
         {
@@ -223,7 +224,7 @@ public partial class Reconciler
     }
 
     private void Mark(
-        LocalResource resource, ReconcilerInput input, SortedDictionary<ResourceId, SlotState> wanted)
+        LocalResource resource, ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
         var isWanted = wanted.TryGetValue(resource.Id, out var slot);
         resource.Count(slot?.Failures.GetValueOrDefault(_self) ?? 0, input.Now);

@@ -33,7 +33,7 @@ internal sealed class BrokenReconciler(NodeCoreOptions node, ReconcilerRules rul
     private protected override bool IsKept(SlotId slot, ClusterState state) =>
         base.IsKept(slot, state) || (!rules.KeepsNothingExclusive && state.Definition?.Nodes.FirstOrDefault(n => n.Id == node.Self)?.Keeps(slot.Resource.Kind) == true);
 
-    private protected override bool HasAllBefore(LocalResource resource, SortedDictionary<ResourceId, SlotState> wanted) => !rules.KeepsOrder || base.HasAllBefore(resource, wanted);
+    private protected override bool HasAllBefore(LocalResource resource, Dictionary<ResourceId, SlotState> wanted) => !rules.KeepsOrder || base.HasAllBefore(resource, wanted);
 
     private protected override bool IsFinished(SlotState slot) => rules.StoppedIsFinal && base.IsFinished(slot);
 
