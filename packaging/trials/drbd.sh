@@ -358,12 +358,14 @@ step_two_nodes() {
     until_event 'quorum\.solo_armed'
     until_true "$patience" "health without the witness" healthy
     on 1 sh -ec 'mkdir -p /etc/systemd/system/drbd.service.d; printf "[Service]\nExecStartPre=/bin/sleep 90\n" >/etc/systemd/system/drbd.service.d/late.conf; sync'
-    on 2 ip link set eth0 down
+    # A link that is down would keep the frames of h1, and h2 would learn from them that h1 has continued.
+    on 2 nft 'add table netdev cut; add chain netdev cut in { type filter hook ingress device eth0 priority 0; policy drop; };
+        add chain netdev cut out { type filter hook egress device eth0 priority 0; policy drop; }'
     until_true "$patience" "h1 continues alone" prints 'quorum\.solo_entered' on 1 drcm events tail -n 50
     until_writes 1 10
     before=$(acknowledged 2)
     "$hosts" crash 1
-    on 2 ip link set eth0 up
+    on 2 nft delete table netdev cut
     until_event 'quorum\.solo_entered'
     power_on 1
     read -r daemon_at < <(on 1 systemctl show --property=ActiveEnterTimestampMonotonic --value drcm)
