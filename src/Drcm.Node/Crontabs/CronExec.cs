@@ -48,6 +48,8 @@ internal static class CronExec
         }
         var bootId = IdentityReader.ReadBootId();
         if (Ask(out var whyNot) is not { } first) return Skip(resource, isMissed, whyNot);
+        // Before the second look: a stop that does not find the mark has refused the job, so no run counts as missed that has begun.
+        if (!isMissed) JobMark.Set(runDir, resource);
         using var end = new KillTimer();
         end.Set(first.LeaseEnd - MonotonicClock.Now);
         if (Ask(out whyNot) is not { } pass || pass.LeaseEnd < first.LeaseEnd) return Skip(resource, isMissed, whyNot);

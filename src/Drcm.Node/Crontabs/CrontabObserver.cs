@@ -12,6 +12,9 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
 {
     private const long SecondsPerMinute = 60;
 
+    /// <summary>How long a stop may take to reach the log, with an election.</summary>
+    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(15);
+
     /// <summary>Call after an action on a crontab, on any thread.</summary>
     /// <param name="record">What the log has recorded about the crontab of this slot; null: nothing.</param>
     /// <returns>Null: nothing to report.</returns>
@@ -23,7 +26,7 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
             () => request.Kind switch
             {
                 ActionKind.Start when record is not null => Missed(request, crontab, record),
-                ActionKind.Stop => Interrupted(request),
+                ActionKind.Stop => Stopped(request, crontab),
                 _ => null,
             },
             null);
@@ -33,9 +36,9 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
     {
         if (record.ReleasedAt == default || record.MissedAt >= request.Token) return null;
         if (FirstMinute.Read(runDir, request.Resource.Id) is not { } first || first.Token != request.Token) return null;
-        var text = CrontabText.Normal(File.ReadAllText(definition.TemplateFile, Encoding.Latin1));
+        var text = TextOf(definition);
         var last = DateTimeOffset.FromUnixTimeSeconds(first.Minute * SecondsPerMinute);
-        var missed = MissedRuns.Of(Crontab.Read(text, definition.Form), record.ReleasedAt, last, wallClock.LocalTimeZone.GetUtcOffset);
+        var missed = RunsOf(definition, text, record.ReleasedAt, last);
         if (missed.Count == 0) return null;
         // Written before the report, because the event in the log permits these lines to run.
         if (definition.CatchUp == CatchUp.Once) CatchUpRecord.Owe(runDir, definition.Id, request.Token, missed.Lines, text);
@@ -44,11 +47,30 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
             $"{(missed.Lines.Length == 1 ? "line" : "lines")} {string.Join(", ", missed.Lines)} of {Path.GetFileName(definition.TemplateFile)}");
     }
 
-    private static CrontabReport? Interrupted(ActionRequest request)
+    private CrontabReport? Stopped(ActionRequest request, CrontabDefinition definition)
     {
         // No token: this removes what the previous boot left, so nothing is running.
         if (request.Token == StateMachine.LogIndex.None) return null;
         var (count, detail) = RunningJobs.Of(request.Resource.Id);
-        return count == 0 ? null : new CrontabReport(request.Slot, request.Token, CrontabNews.Interrupted, 0, 0, count, detail);
+        var left = BestEffort.Read(() => FirstMinuteLeft(request, definition), null);
+        return count == 0 && left is null ? null : new CrontabReport(request.Slot, request.Token, CrontabNews.Interrupted, left ?? 0, 0, count, detail);
     }
+
+    /// <summary>Cron starts jobs a second after the minute has begun, and the log learns of a stop a moment later. So the time of the stop in the log does not
+    /// say whether the jobs of its minute have run.</summary>
+    /// <returns>Unix time of the first minute whose jobs this node has not run; null: no job is due around the stop.</returns>
+    private long? FirstMinuteLeft(ActionRequest request, CrontabDefinition definition)
+    {
+        if (FirstMinute.Read(runDir, definition.Id) is not { } first || first.Token != request.Token) return null;
+        if (JobMark.Minute(runDir, definition.Id) is not { } marked) return null;
+        var now = wallClock.GetUtcNow();
+        var minute = FirstMinute.Of(now);
+        var left = (minute == marked || minute == first.Minute ? minute + 1 : minute) * SecondsPerMinute;
+        return RunsOf(definition, TextOf(definition), DateTimeOffset.FromUnixTimeSeconds(left), now + ReportTime).Count > 0 ? left : null;
+    }
+
+    private static string TextOf(CrontabDefinition definition) => CrontabText.Normal(File.ReadAllText(definition.TemplateFile, Encoding.Latin1));
+
+    private MissedRuns RunsOf(CrontabDefinition definition, string text, DateTimeOffset from, DateTimeOffset last) =>
+        MissedRuns.Of(Crontab.Read(text, definition.Form), from, last, wallClock.LocalTimeZone.GetUtcOffset);
 }

@@ -30,6 +30,7 @@ internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider w
             if (isGuarded)
             {
                 FirstMinute.MakeDirectory(runDir);
+                JobMark.Prepare(runDir, crontab.Id);
                 FirstMinute.Write(runDir, crontab.Id, token, wallClock.GetUtcNow());
             }
             if (!BuiltInScript.Is(crontab))

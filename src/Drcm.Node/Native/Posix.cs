@@ -82,6 +82,10 @@ internal static unsafe partial class Posix
     [LibraryImport("libc", EntryPoint = "mkfifo", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     internal static partial int MakeFifo(string path, uint mode);
 
+    /// <summary>Without times, it sets the present one. That needs only the right to write, and no ownership.</summary>
+    [LibraryImport("libc", EntryPoint = "utimes", StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial int Touch(string path, nint times = 0);
+
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     internal static partial int Control(Descriptor descriptor, int command, int argument);
 

@@ -4,7 +4,7 @@ namespace Drcm.StateMachine.Cluster;
 
 /// <summary>What the log remembers of the runs of one crontab's slot.</summary>
 /// <param name="ReleasedAt">Time since which no node has run the crontab although one should, until its next owner installs it. It is the wall clock of
-/// the node that proposed the entry: for people only, never compared with a lease. Default if the crontab has not lost an owner yet.</param>
+/// the node that proposed the entry, or of the former owner: for people only, never compared with a lease. Default if the crontab has not lost an owner yet.</param>
 /// <param name="MissedAt">Newest token whose missed runs were reported.</param>
 /// <param name="InterruptedAt">Newest token whose interrupted runs were reported.</param>
 public sealed record CrontabRecord(DateTimeOffset ReleasedAt, LogIndex MissedAt, LogIndex InterruptedAt)
@@ -26,6 +26,12 @@ internal static class CrontabRecords
         var record = Of(state, after.Id) with { ReleasedAt = Earlier(after.Since, LeaseOver(state, owner)) };
         return state with { Crontabs = state.Crontabs.SetItem(after.Id, record) };
     }
+
+    /// <summary>The former owner knows better than the leader's clock since when no job has run.</summary>
+    public static ClusterState Stopped(ClusterState state, ResourceStopped e) =>
+        e.RunsLeftFrom is { } from && state.Crontabs.TryGetValue(e.Slot, out var record)
+            ? state with { Crontabs = state.Crontabs.SetItem(e.Slot, record with { ReleasedAt = from }) }
+            : state;
 
     /// <summary>Restarts the time without an owner when an operator's stop ends: runs that were due during the stop do not count as missed.</summary>
     /// <param name="before">State in which the stop was still in force.</param>

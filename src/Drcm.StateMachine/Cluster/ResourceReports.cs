@@ -24,7 +24,7 @@ internal static class ResourceReports
     public static Outcome Stopped(ClusterState state, EventContext context, ResourceStopped e) =>
         WhyStale(state, e.Slot, e.Token, e.Incarnation, out var slot) is { } why
             ? why
-            : SlotChanges.Put(state, SlotChanges.Freed(Maintenance.GivenUp(state, slot), context));
+            : CrontabRecords.Stopped(SlotChanges.Put(state, SlotChanges.Freed(Maintenance.GivenUp(state, slot), context)), e);
 
     public static Outcome Failed(ClusterState state, ResourceFailed e)
     {

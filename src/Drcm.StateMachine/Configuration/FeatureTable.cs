@@ -51,6 +51,7 @@ public static class FeatureTable
         new(FeatureLevel.Fourth, "copies of DRBD resources in the state that are in doubt, or outdated on their owner"),
         new(FeatureLevel.Fourth, "since which generation a node is alone that has accepted a loss, in the state"),
         new(FeatureLevel.Fourth, "copies that are replaced when the last primary continues after an accepted loss"),
+        new(FeatureLevel.Fourth, "the first minute whose jobs the former owner of a crontab has not run"),
         .. KindLayout.All.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
         .. Keys(KeyTable.Server, ClusterKeys.All, d => [d]),
         .. Keys(KeyTable.Node, NodeKeys.All, d => d.Nodes),

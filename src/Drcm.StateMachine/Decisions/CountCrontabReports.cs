@@ -26,6 +26,13 @@ internal static class CountCrontabReports
         }
     }
 
+    /// <summary>For <see cref="ResourceStopped.RunsLeftFrom"/>.</summary>
+    public static DateTimeOffset? RunsLeftFrom(ClusterState state, SlotState slot, NodeReport owner) =>
+        state.Level >= FeatureLevel.Fourth
+        && owner.Crontabs.FirstOrDefault(r => r.News == CrontabNews.Interrupted && r.Slot == slot.Id && r.Token == slot.Token) is { FromSeconds: > 0 } report
+            ? DateTimeOffset.FromUnixTimeSeconds(report.FromSeconds)
+            : null;
+
     private static void Missed(Plan plan, NodeState node, SlotState slot, CrontabReport report)
     {
         if (slot.Owner != node.Id || slot.Token != report.Token) return;
@@ -40,7 +47,7 @@ internal static class CountCrontabReports
 
     private static void Interrupted(Plan plan, NodeState node, SlotState slot, CrontabReport report)
     {
-        if (report.Token > slot.Token || report.Token <= CrontabRecords.Of(plan.State, slot.Id).InterruptedAt) return;
+        if (report.Count == 0 || report.Token > slot.Token || report.Token <= CrontabRecords.Of(plan.State, slot.Id).InterruptedAt) return;
         plan.Emit(
             new CronInterrupted(slot.Id, report.Token, node.Id, report.Count, Words.Clip(report.Detail)),
             $"{Runs(report.Count)} of {slot.Id} {(report.Count == 1 ? "was" : "were")} in progress when {node.Id} lost it; it continues there");

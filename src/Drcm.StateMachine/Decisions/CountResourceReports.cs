@@ -19,13 +19,13 @@ internal static class CountResourceReports
                 // Nearly all resources run as they should. The log knows that, unless the node is still starting some.
                 if (report is { Phase: RunPhase.Started, Failures: 0 } && !starting.Contains(id)) continue;
                 if (plan.IsFull) return;
-                Count(plan, node, report);
+                Count(plan, node, report, heard.Report);
                 if (report.Phase == RunPhase.Started && !plan.IsFull) CountRepair(plan, node, report, heard.Report);
             }
         }
     }
 
-    private static void Count(Plan plan, NodeState node, SlotReport report)
+    private static void Count(Plan plan, NodeState node, SlotReport report, NodeReport all)
     {
         if (!plan.State.Slots.TryGetValue(report.Slot, out var slot)) return;
         if (slot.Owner != node.Id || slot.Token != report.Token) return;
@@ -37,7 +37,7 @@ internal static class CountResourceReports
                 break;
             case RunPhase.Stopped:
                 plan.Emit(
-                    new ResourceStopped(slot.Id, slot.Token, node.Incarnation),
+                    new ResourceStopped(slot.Id, slot.Token, node.Incarnation) { RunsLeftFrom = CountCrontabReports.RunsLeftFrom(plan.State, slot, all) },
                     $"{node.Id} stopped {slot.Id}{Because(report)}");
                 break;
             case RunPhase.Unknown when slot.Phase != SlotPhase.Unknown:

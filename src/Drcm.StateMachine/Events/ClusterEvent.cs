@@ -70,7 +70,11 @@ public sealed record ResourceRepaired(SlotId Slot, LogIndex Token, Incarnation I
     : ClusterEvent(EventTable.ResourceRepaired);
 
 /// <summary>The slot is stopped under this token, and will never run under it again (O10). Frees the slot.</summary>
-public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation Incarnation) : ClusterEvent(EventTable.ResourceStopped);
+public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation Incarnation) : ClusterEvent(EventTable.ResourceStopped)
+{
+    /// <summary>For a crontab: the first minute whose jobs its owner has not run, by the owner's clock. Null: the time of this event says that.</summary>
+    public DateTimeOffset? RunsLeftFrom { get; init; }
+}
 
 /// <summary>A start or a monitor failed. Never frees a slot.</summary>
 /// <param name="FailureNumber">Counts the failures of this incarnation under this token, from 1: each is counted once.</param>

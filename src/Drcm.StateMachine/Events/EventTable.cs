@@ -32,7 +32,7 @@ internal static class EventTable
         (e, _) => new(e.Node, Detail: $"expired by {string.Join(", ", e.ExpiredBy)} in round {e.Round}"));
 
     public static readonly EventType NodeStandby = Add<NodeStandby>(
-        "node.standby", (ref f, e) => new(f.Node(e?.Node), f.Member(e?.Kind)) { Until = End(ref f, e?.Until) },
+        "node.standby", (ref f, e) => new(f.Node(e?.Node), f.Member(e?.Kind)) { Until = LastTime(ref f, e?.Until) },
         (e, _) => new(e.Node, Detail: e.Kind.Word()));
 
     public static readonly EventType NodeActivated = Add<NodeActivated>("node.activated", (ref f, e) => new(f.Node(e?.Node)), (e, _) => new(e.Node));
@@ -50,7 +50,8 @@ internal static class EventTable
         "resource.started", (ref f, e) => new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation)), (e, _) => new(null, e.Slot, e.Token.Value));
 
     public static readonly EventType ResourceStopped = Add<ResourceStopped>(
-        "resource.stopped", (ref f, e) => new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation)), (e, _) => new(null, e.Slot, e.Token.Value));
+        "resource.stopped", (ref f, e) => new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation)) { RunsLeftFrom = LastTime(ref f, e?.RunsLeftFrom) },
+        (e, _) => new(null, e.Slot, e.Token.Value));
 
     public static readonly EventType ResourceFailed = Add<ResourceFailed>(
         "resource.failed",
@@ -68,14 +69,14 @@ internal static class EventTable
         "failures.cleared", (ref f, e) => new(f.Slot(e?.Slot), f.Node(e?.Node)), (e, _) => new(e.Node, e.Slot));
 
     public static readonly EventType MoveRequested = Add<MoveRequested>(
-        "move.requested", (ref f, e) => new(f.Slot(e?.Slot), f.Node(e?.Target)) { Until = End(ref f, e?.Until) },
+        "move.requested", (ref f, e) => new(f.Slot(e?.Slot), f.Node(e?.Target)) { Until = LastTime(ref f, e?.Until) },
         (e, _) => new(e.Target, e.Slot));
 
     public static readonly EventType MoveExpired = Add<MoveExpired>(
         "move.expired", (ref f, e) => new(f.Slot(e?.Slot)), (e, _) => new(null, e.Slot));
 
     public static readonly EventType MaintenanceEntered = Add<MaintenanceEntered>(
-        "maintenance.entered", (ref f, e) => new() { Until = End(ref f, e?.Until) }, (_, _) => new());
+        "maintenance.entered", (ref f, e) => new() { Until = LastTime(ref f, e?.Until) }, (_, _) => new());
 
     public static readonly EventType MaintenanceLeft = Add<MaintenanceLeft>("maintenance.left", (ref _, _) => new(), (_, _) => new());
 
@@ -190,7 +191,7 @@ internal static class EventTable
         "node.original_heard", (ref f, e) => new(f.Node(e?.Node)), (e, _) => new(e.Node), FeatureLevel.Second);
 
     public static readonly EventType StopRequested = Add<StopRequested>(
-        "stop.requested", (ref f, e) => new(f.Slot(e?.Slot)) { Until = End(ref f, e?.Until) }, (e, _) => new(null, e.Slot),
+        "stop.requested", (ref f, e) => new(f.Slot(e?.Slot)) { Until = LastTime(ref f, e?.Until) }, (e, _) => new(null, e.Slot),
         FeatureLevel.Second);
 
     public static readonly EventType StartRequested = Add<StartRequested>("start.requested", (ref f, e) => new(f.Slot(e?.Slot)), (e, _) => new(null, e.Slot), FeatureLevel.Second);
@@ -222,7 +223,7 @@ internal static class EventTable
         "address.settled", (ref f, e) => new(f.Slot(e?.Slot), f.Node(e?.Node)), (e, _) => new(e.Node, e.Slot), FeatureLevel.Second);
 
     public static readonly EventType PartMaintenanceEntered = Add<PartMaintenanceEntered>(
-        "maintenance.part_entered", (ref f, e) => new(f.Name(e?.Name)) { Until = End(ref f, e?.Until) },
+        "maintenance.part_entered", (ref f, e) => new(f.Name(e?.Name)) { Until = LastTime(ref f, e?.Until) },
         (e, _) => EventAbout.Part(e.Name), FeatureLevel.Third);
 
     public static readonly EventType PartMaintenanceLeft = Add<PartMaintenanceLeft>(
@@ -318,9 +319,9 @@ internal static class EventTable
     /// <summary>The event with this stored name; null: there is none.</summary>
     public static EventType? Of(string name) => ByName.GetValueOrDefault(name);
 
-    /// <summary>The end of a wish, from <see cref="FeatureLevel.Third"/> on.</summary>
-    private static DateTimeOffset? End(ref StoredFields f, DateTimeOffset? until) =>
-        f.HasMore(until is not null) ? f.Time(until) : null;
+    /// <summary>A time that a later level has added at the end of an event.</summary>
+    private static DateTimeOffset? LastTime(ref StoredFields f, DateTimeOffset? time) =>
+        f.HasMore(time is not null) ? f.Time(time) : null;
 
     private static EventType<T> Add<T>(string name, FieldsOf<T> fields, SubjectOf<T> about, int level = FeatureLevel.First) where T : ClusterEvent
     {

@@ -29,7 +29,8 @@ internal sealed class CrontabNotices
         return report.News switch
         {
             CrontabNews.Missed => record.MissedAt >= report.Token || slot.Token > report.Token,
-            CrontabNews.Interrupted => record.InterruptedAt >= report.Token,
+            CrontabNews.Interrupted => (report.Count == 0 || record.InterruptedAt >= report.Token)
+                && (report.FromSeconds == 0 || state.Level < FeatureLevel.Fourth || slot.Owner is null || slot.Token != report.Token),
             CrontabNews.CaughtUp => record.CaughtUpAt >= report.Token,
         };
     }

@@ -29,6 +29,20 @@ public sealed class CronExecTests : IDisposable
         Assert.Equal(7, exitCode);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Job_ThatBeginsOrNot_LeavesItsMarkOnlyIfItBegins(bool isSettled)
+    {
+        Install("* * * * * root true\n");
+        _host.Own(Long, isSettled);
+        File.SetLastWriteTimeUtc(Path.Combine(_host.RunDir, "cron", "apps.begun"), DateTime.UnixEpoch);
+
+        await _host.RunAsync();
+
+        Assert.Equal(isSettled, JobMark.Minute(_host.RunDir, new ResourceId(ResourceKind.Cron, "apps")) > 0);
+    }
+
     [Fact]
     public async Task Job_OfAnOwner_HasSignalsAndLimitsOfCron()
     {

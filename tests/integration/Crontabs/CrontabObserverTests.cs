@@ -43,6 +43,23 @@ public sealed class CrontabObserverTests : IDisposable
         Assert.Equal(1, Observer().After(Request(ActionKind.Start, crontab), Done, Released(Installed.AddSeconds(-3)))!.Count);
     }
 
+    /// <summary>The stop is two seconds after seven o'clock.</summary>
+    [Theory]
+    [InlineData("0 7 * * *", -3600, -3600, true)]
+    [InlineData("0 7 * * *", -3600, -1, false)]
+    [InlineData("0 7 * * *", -1, -3600, false)]
+    [InlineData("1 7 * * *", -3600, -3600, false)]
+    public void After_StopWhenAJobIsDue_LeavesTheMinuteUnlessItHasBegunOrWasTheFirst(string time, int installed, int begun, bool isLeft)
+    {
+        var crontab = _host.Crontab($"{time} root a\n") with { Id = new ResourceId(ResourceKind.Cron, "due") };
+        Assert.Equal(WorkStep.Done, _host.Place(clock: new At(Installed.AddSeconds(installed))).Start(crontab, CronHost.Token));
+        File.SetLastWriteTimeUtc(Path.Combine(_host.RunDir, "cron", "due.begun"), Installed.AddSeconds(begun).UtcDateTime);
+
+        var report = Observer().After(Request(ActionKind.Stop, crontab), Done, null);
+
+        Assert.Equal(isLeft ? Installed.AddSeconds(-2).ToUnixTimeSeconds() : null, report?.FromSeconds);
+    }
+
     [Fact]
     public async Task After_StopWhileAJobRuns_NamesIt()
     {

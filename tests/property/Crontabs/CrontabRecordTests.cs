@@ -4,6 +4,7 @@ using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Nodes;
 using Xunit;
 
 namespace Drcm.Property.Tests.Crontabs;
@@ -66,6 +67,23 @@ public sealed class CrontabRecordTests
         Commit(new ResourceStopped(Jobs, Token, Run));
 
         Assert.Equal(Noon, _state.Crontabs[Jobs].ReleasedAt);
+    }
+
+    /// <summary>The stop comes after the minute has begun, and before cron starts its jobs. Earlier releases would not read the event.</summary>
+    [Theory]
+    [InlineData(FeatureLevel.Fourth, -60)]
+    [InlineData(FeatureLevel.Third, 0)]
+    public void Stopped_BeforeCronHasBegunTheMinute_ReleasedWhenThatMinuteBegan(int level, int seconds)
+    {
+        Commit(new FeaturesEnabled(level), new SlotRevoked(Jobs, Token));
+        var notices = new CrontabNotices();
+        notices.Add(new CrontabReport(Jobs, Token, CrontabNews.Interrupted, Noon.AddSeconds(-60).ToUnixTimeSeconds(), 0, 0, ""));
+
+        var told = Decide(N1, notices.Untold(_state), [new SlotReport(Jobs, Token, RunPhase.Stopped, 0, "")]);
+
+        Commit(Assert.Single(told).Event);
+        Assert.Equal(Noon.AddSeconds(seconds), _state.Crontabs[Jobs].ReleasedAt);
+        Assert.Empty(notices.Untold(_state));
     }
 
     [Fact]
@@ -143,19 +161,21 @@ public sealed class CrontabRecordTests
         Commit(new ResourceStarted(Jobs, Token, Run));
     }
 
-    private ImmutableArray<ReasonedEvent> Decide(NodeId node, CrontabReport report)
+    private ImmutableArray<ReasonedEvent> Decide(NodeId node, CrontabReport report) => Decide(node, [report], []);
+
+    private ImmutableArray<ReasonedEvent> Decide(NodeId node, ImmutableArray<CrontabReport> crontabs, ImmutableArray<SlotReport> slots)
     {
         var heard = new NodeReport
         {
             Node = node, Incarnation = Run, BootId = "boot", Applied = _state.Version, Epoch = _state.Nodes[node].Epoch, ConfigDigest = "",
-            Crontabs = [report],
+            Crontabs = crontabs, Slots = slots,
         };
         var view = new LeaderView
         {
             Reports = ImmutableSortedDictionary<NodeId, HeardReport>.Empty.Add(node, new HeardReport(heard, true)),
             Self = N2, LogMembers = [], LeadingFor = TimeSpan.Zero, UpFor = ImmutableSortedDictionary<NodeId, TimeSpan>.Empty, ExpiredFailures = [],
         };
-        return [.. Decider.Decide(_state, new Observe(view)).Events.Where(e => e.Event is CronMissed or CronInterrupted or CronCaughtUp)];
+        return [.. Decider.Decide(_state, new Observe(view)).Events.Where(e => e.Event is CronMissed or CronInterrupted or CronCaughtUp or ResourceStopped)];
     }
 
     private void Commit(params ClusterEvent[] events)
