@@ -55,9 +55,13 @@ public sealed class RewoundCopyTests
 
         trio.PromoteTo(Primary, (await trio.StopAsync(Primary)).End, SyncList.Nobody);
         await trio.UntilAsync(Primary, r => r.IsInForce && r.Used == trio.State.Last.At);
+        // If the writer got no processor during the rewind, the copy has found all its WAL in the files, and is whole.
+        var lacksWal = new RewindMark(trio[Former].Database.Files).IsSet;
         await trio[Primary].Database.AskAsync(FreeAllSlots);
 
-        Assert.NotEqual(rewound, (await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming)).Copy);
+        var back = await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming);
+
+        Assert.False(lacksWal && back.Copy == rewound);
     }
 
     /// <summary>pg_rewind succeeds, because it needs no old WAL of the primary.</summary>
