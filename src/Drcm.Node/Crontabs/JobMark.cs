@@ -25,5 +25,5 @@ internal static class JobMark
     public static long? Minute(string runDir, ResourceId resource) =>
         new FileInfo(PathOf(runDir, resource)) is { Exists: true } mark ? FirstMinute.Of(mark.LastWriteTimeUtc) : null;
 
-    private static string PathOf(string runDir, ResourceId resource) => Path.Combine(runDir, "cron", $"{resource.Nickname}.begun");
+    private static string PathOf(string runDir, ResourceId resource) => Path.Combine(runDir, "cron", $"{resource.Nickname}.mark");
 }

@@ -36,7 +36,7 @@ public sealed class CronExecTests : IDisposable
     {
         Install("* * * * * root true\n");
         _host.Own(Long, isSettled);
-        File.SetLastWriteTimeUtc(Path.Combine(_host.RunDir, "cron", "apps.begun"), DateTime.UnixEpoch);
+        File.SetLastWriteTimeUtc(Path.Combine(_host.RunDir, "cron", "apps.mark"), DateTime.UnixEpoch);
 
         await _host.RunAsync();
 

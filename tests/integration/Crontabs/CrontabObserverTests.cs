@@ -53,7 +53,7 @@ public sealed class CrontabObserverTests : IDisposable
     {
         var crontab = _host.Crontab($"{time} root a\n") with { Id = new ResourceId(ResourceKind.Cron, "due") };
         Assert.Equal(WorkStep.Done, _host.Place(clock: new At(Installed.AddSeconds(installed))).Start(crontab, CronHost.Token));
-        File.SetLastWriteTimeUtc(Path.Combine(_host.RunDir, "cron", "due.begun"), Installed.AddSeconds(begun).UtcDateTime);
+        File.SetLastWriteTimeUtc(Path.Combine(_host.RunDir, "cron", "due.mark"), Installed.AddSeconds(begun).UtcDateTime);
 
         var report = Observer().After(Request(ActionKind.Stop, crontab), Done, null);
 
