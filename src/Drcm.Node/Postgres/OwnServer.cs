@@ -71,7 +71,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
     {
         if (await Closed.IsClosedAsync(cancellationToken)) return true;
         if (Server.Running is not { } running) return false;
-        if (running.LacksSocket(site.Files)) return true;
+        if (running.IsStopping || running.LacksSocket(site.Files)) return true;
         var session = await local.GetAsync(cancellationToken);
         return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null || await Limits.HoldUpAsync(session, cancellationToken);
     }
