@@ -16,7 +16,8 @@ internal static class PostgresPlanText
 
     private static string Of(PostgresHost host) => host switch
     {
-        { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data, which replaces its own.",
+        { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data, which replaces its own. "
+            + "If it has had the primary since this node, start it first: it has NEWER ROWS, and its standbys would lose them too.",
         { IsStandby: true } => $"{host.Node} is a standby of this database already, and copies nothing.",
         { WasPrimary: true } => $"{host.Node} HAD A PRIMARY of this database, so it may have NEWER ROWS in {host.Directory}. They are replaced, and stay beside "
             + $"the copy for 7 days. To continue with them, run this command on {host.Node} instead.",

@@ -42,6 +42,8 @@ internal sealed class CopyWork
         }
         else _own.Origin.IsCompared = false;
         await new ForeignServer(_site, _own.Server, _hold).EndAsync(order, cancellationToken);
+        // Without new sessions, no list is proven and no handover is made. The stop leads to a takeover.
+        if (order is Serve or HandOver && await StopsWithoutSocketAsync()) throw new DatabaseException("PostgreSQL does not run");
         await (order switch
         {
             Follow follow => _standby.FollowAsync(follow, cancellationToken),
@@ -61,14 +63,9 @@ internal sealed class CopyWork
     public async Task LookAfterAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         if (order is FallSilent && !_own.Running.IsReady) return;
-        var gone = _own.Running is var server && server.LacksSocket(_site.Files) ? $"{server.SocketFile} is gone" : null;
         // The order is repeated for a server that has ended.
-        if (gone is not null && order is Follow or FallSilent && !_hold.IsOn)
-        {
-            _site.Notice($"{_site.Database}: PostgreSQL restarts, because {gone}");
-            await _own.StopAtOnceAsync();
-            return;
-        }
+        if (order is Follow or FallSilent && await StopsWithoutSocketAsync()) return;
+        var gone = _own.Running is var server && server.LacksSocket(_site.Files) ? $"{server.SocketFile} is gone" : null;
         var session = await _local.GetAsync(cancellationToken);
         if (order is Follow or FallSilent && await _own.Limits.HoldUpAsync(session, cancellationToken))
         {
@@ -91,6 +88,15 @@ internal sealed class CopyWork
     /// <summary>As many as the log takes whole. The others appear when these are corrected.</summary>
     private static string Joined(string[] faults) => faults.Where(f => f.Length > 0).Aggregate(
         "", (all, next) => all.Length == 0 ? next : $"{all}; {next}" is { Length: <= UnfitReport.DatabaseCharsMax } both ? both : all);
+
+    /// <returns>Whether the server was stopped.</returns>
+    private async Task<bool> StopsWithoutSocketAsync()
+    {
+        if (_hold.IsOn || _own.Server.Running is not { } server || !server.LacksSocket(_site.Files)) return false;
+        _site.Notice($"{_site.Database}: PostgreSQL restarts, because {server.SocketFile} is gone");
+        await _own.StopAtOnceAsync();
+        return true;
+    }
 
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {

@@ -12,7 +12,11 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
     /// <summary>After a promotion has failed, the other copies answer first.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(2);
 
+    /// <summary>A list is usually in force within milliseconds.</summary>
+    private static readonly TimeSpan ProofPatience = TimeSpan.FromSeconds(3);
+
     private readonly FormerServer _former = new(site);
+    private Serve? _unproven;
 
     /// <summary>Is not cancelled, because PostgreSQL does not stop a promotion either.</summary>
     public async Task PromoteAsync(Promote order)
@@ -64,10 +68,13 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         (state.Pause, state.FailedPromotion, state.Trouble, state.LastFailure.Reason) = (null, "", "", "");
         // A daemon that was killed during the promotion has not put the file back.
         if (own.Origin.LacksSignal) own.Server.StartsAsStandby();
-        var session = await local.GetAsync(cancellationToken);
+        var session = await SessionOrUnprovenListAsync(order, cancellationToken);
         await care.LetNodesInAsync(session, cancellationToken);
-        var since = await new ListProof(site.Files, own.Settings)
-            .EnforceAsync(own.Running, session, order.List, cancellationToken);
+        var proof = new ListProof(site.Files, own.Settings).EnforceAsync(own.Running, session, order.List, cancellationToken);
+        await ((Task)proof.WaitAsync(ProofPatience, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of standbys; see whether its checkpointer hangs on the disk");
+        var since = await proof;
+        state.Trouble = "";
         _former.Forget();
         // Failback waits for the proof of the list, and takes that report as complete.
         await care.Archive.LookAsync(session, cancellationToken);
@@ -76,5 +83,21 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         // Before the first checkpoint of a new primary, others cannot be rewound.
         var look = await CopyLook.TakeAsync(session, null, cancellationToken);
         if (look.Known.Timeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
+    }
+
+    /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a standby that is gone.</summary>
+    private async Task<DatabaseSession> SessionOrUnprovenListAsync(Serve order, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await local.GetAsync(cancellationToken);
+        }
+        catch (DatabaseException) when (!ReferenceEquals(_unproven, order))
+        {
+            own.Settings.Write("", order.List);
+            own.Server.Reload();
+            _unproven = order;
+            throw;
+        }
     }
 }

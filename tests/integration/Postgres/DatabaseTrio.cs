@@ -95,13 +95,15 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         };
     }
 
+    public void ChangeList(SyncList list) => State = State with { List = list, ListAt = Next() };
+
     /// <summary>Puts all standbys on the list when they stream, and then into S.</summary>
     public async Task SecureAsync(int needed = 1)
     {
         var standbys = new List<string>();
         // While a busy server is late with its answer, its report does not show the stream.
         foreach (var node in Names.Where(n => n != State.Last.Node)) standbys.Add((await UntilAsync(node, r => r.Receipt == WalReceipt.Streaming)).Copy);
-        State = State with { List = SyncList.Of(standbys, needed), ListAt = Next() };
+        ChangeList(SyncList.Of(standbys, needed));
         await UntilAsync(State.Last.Node, r => r.Entry == State.ListAt && r.IsInForce && r.Flushed.Length == State.List.Copies.Count);
         State = State with { Successors = State.List };
     }

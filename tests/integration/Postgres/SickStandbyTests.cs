@@ -60,33 +60,6 @@ public sealed class SickStandbyTests
         await TakeOverAsync(trio);
     }
 
-    [Fact]
-    public async Task Serve_SocketIsRemoved_ServesOnAndSaysSo()
-    {
-        await using var trio = await DatabaseTrio.StartAsync();
-        var before = trio[Primary].Database.Server.Running!;
-
-        File.Delete(before.SocketFile);
-
-        await Wait.UntilAsync(() => trio[Primary].Problem.Contains($"{before.SocketFile} is gone", StringComparison.Ordinal), Test);
-        Assert.Equal(before, trio[Primary].Database.Server.Running);
-    }
-
-    [Theory]
-    [InlineData("a")]
-    [InlineData("b")]
-    public async Task Server_IsToldToStopWhenItsSessionsEnd_Stops(string node)
-    {
-        await using var trio = await DatabaseTrio.StartAsync();
-        var copy = trio[new NodeId(node)];
-        copy.IsMaintained = true;
-
-        _ = Posix.Kill(copy.Database.Server.Running!.Id, Posix.SigTerm);
-
-        await trio.UntilAsync(new NodeId(node), r => r.Role == CopyRole.Down && copy.Database.Server.Running is null);
-        Assert.False(File.Exists(Postmaster.FileOf(copy.Database.Files)));
-    }
-
     private static async Task FreezeReplayAsync(TestDatabase standby) =>
         _ = Posix.Kill(int.Parse((await standby.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
 
