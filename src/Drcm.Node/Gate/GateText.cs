@@ -18,9 +18,13 @@ internal static class GateText
     internal static string TableName(string node, string runDir)
     {
         var digest = SHA256.HashData(Encoding.UTF8.GetBytes(runDir));
-        var name = new string([.. node.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')]);
-        return $"drcm-{name}-{Convert.ToHexStringLower(digest, 0, 4)}";
+        return $"{Beginning(node)}-{Convert.ToHexStringLower(digest, 0, 4)}";
     }
+
+    /// <summary>The name that this table has on another node with the same run directory.</summary>
+    internal static string TableOn(string node, string table) => Beginning(node) + table[table.LastIndexOf('-')..];
+
+    private static string Beginning(string node) => $"drcm-{new string([.. node.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')])}";
 
     /// <summary>Creates the tables, sets and rules, and replaces those of an earlier run.</summary>
     internal static void AppendTables(StringBuilder text, string table, ImmutableArray<ScopedAddress> gated, bool hasZones)

@@ -32,6 +32,9 @@ internal sealed partial class KernelGate : IDisposable
     /// <summary>Least time between two repairs. A firewall may change all the time, and the gate cannot tell which table it was.</summary>
     private static readonly TimeSpan RepairInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Longest time without a look at the ruleset. With the default timing, the orders of an owner come more often.</summary>
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(900);
+
     /// <summary>The tables of thousands of addresses take long. Their repairs get one part in so many of the time.</summary>
     private const int RepairShare = 20;
 
@@ -54,6 +57,7 @@ internal sealed partial class KernelGate : IDisposable
     private Nftables? _nft;
     private bool _isUnusable;
     private volatile string? _lastProblem;
+    private volatile string[] _ofOthers = [];
     private volatile FrozenSet<ScopedAddress> _covered = [];
 
     /// <param name="table">Name of the gate's tables, see <see cref="GateText.TableName"/>.</param>
@@ -73,6 +77,10 @@ internal sealed partial class KernelGate : IDisposable
 
     /// <summary>Whether the kernel blocks this address when the lease has ended, even if this process does not run. On any thread.</summary>
     public bool Covers(ScopedAddress address) => _covered.Contains(address);
+
+    /// <summary>A ruleset that was saved on one of these nodes brings its tables here, where they would block the addresses for ever. So they are
+    /// removed whenever the own tables are written.</summary>
+    public void Follow(IEnumerable<string> nodes) => _ofOthers = [.. nodes.Select(n => GateText.TableOn(n, _table)).Where(t => t != _table).Distinct()];
 
     public void Start() => _thread.Start();
 
@@ -101,17 +109,19 @@ internal sealed partial class KernelGate : IDisposable
 
     private void Run()
     {
+        GateOrder? last = null;
         while (true)
         {
             GateOrder? order;
             lock (_lock) (order, _order) = (_order, null);
             if (order is not null)
             {
-                var isDone = CarryOut(order);
+                var isDone = CarryOut(last = order);
                 Done?.Invoke(isDone);
             }
             else if (_isEnding) break;
-            else _changed.WaitOne();
+            else if (last is null || _gated.IsDefaultOrEmpty) _changed.WaitOne();
+            else if (!_changed.WaitOne(LookInterval) && _ruleset.HasChanged()) _ = CarryOut(last);
         }
         _renewal.Dispose();
         _ruleset.Dispose();
@@ -164,7 +174,11 @@ internal sealed partial class KernelGate : IDisposable
     {
         if (!isNew && AreSame(order.Open, _open) && order.Until - MonotonicClock.Now is { TotalMilliseconds: >= 1 } rest && _renewal.TryRenew(rest)) return "";
         _text.Clear();
-        if (isNew) GateText.AppendTables(_text, _table, order.Gated, order.HasZones);
+        if (isNew)
+        {
+            foreach (var table in _ofOthers) GateText.AppendRemoval(_text, table);
+            GateText.AppendTables(_text, _table, order.Gated, order.HasZones);
+        }
         if (isNew || !AreSame(order.Open, _open)) GateText.AppendOpen(_text, _table, order);
         GateText.AppendLease(_text, _table, order.Until is { } until ? until - MonotonicClock.Now : TimeSpan.Zero);
         return Submit();

@@ -119,6 +119,24 @@ public sealed class KernelGateTests
     }
 
     [Fact]
+    public async Task Gate_RulesetOfAnotherNodeIsLoaded_RemovesItsTablesWithoutAnOrder()
+    {
+        await using var network = await CreateAsync();
+        using var directory = new TemporaryDirectory();
+        using var gate = Start(network, out var done);
+        gate.Follow(["other"]);
+        var (table, saved) = (GateText.TableOn("other", Table), new StringBuilder());
+        GateText.AppendTables(saved, table, [Four, Six], hasZones: false);
+        Order(gate, done, Long);
+
+        Assert.Equal(0, (await network.Hosts[0].RunAsync(["nft", "-f", directory.Write("saved", saved.ToString())], Test)).ExitCode);
+
+        await Wait.UntilAsync(
+            "the table is gone", async token => (await network.Hosts[0].RunAsync(["nft", "list", "table", "arp", table], token)).ExitCode != 0, Test);
+        await AssertReachableAsync(network);
+    }
+
+    [Fact]
     public async Task Order_NobodyElseChangesAnything_TheTablesStay()
     {
         await using var network = await CreateAsync();
