@@ -19,8 +19,7 @@ internal static class ApplyCommand
         return options.AddTo(new Command("apply", Explanation) { file }).Asking(async (parsed, client, cancellationToken) =>
         {
             var path = parsed.GetRequiredValue(file);
-            _ = ConfigFiles.Read(path);
-            return await RunAsync(path, await File.ReadAllTextAsync(path, cancellationToken), options.Of(parsed), client, cancellationToken);
+            return await RunAsync(path, ConfigFiles.Text(path), options.Of(parsed), client, cancellationToken);
         });
     }
 

@@ -48,7 +48,7 @@ internal static class ClusterCheck
         foreach (var answer in answers)
         {
             // No rollback reaches a daemon that does not start.
-            if (answer.Findings.FirstOrDefault(f => HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname }) is { What: { } what, Why: var why })
+            if (answer.Findings.FirstOrDefault(f => HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname or HostFaultKind.Directory }) is { What: { } what, Why: var why })
                 throw ControlException.Invalid($"with this file, {UnfitNode.TitleOf(answer.Node, what)}: {why}; nothing was changed", UnfitNode.RemedyOf(answer.Node, what));
         }
         return [.. answers.SelectMany(a => a.Findings, (a, f) => $"{UnfitNode.TitleOf(a.Node, f.What)}: {f.Why}")];

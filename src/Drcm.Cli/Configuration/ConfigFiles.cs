@@ -8,10 +8,20 @@ internal static class ConfigFiles
     /// <exception cref="ControlException">The file cannot be read.</exception>
     public static CmConfigFile Read(string path) => TryRead(path, out var file, out var problem) ? file : throw new ControlException(problem, "", ExitCodes.Failed);
 
+    /// <exception cref="ControlException">The file cannot be read.</exception>
+    public static string Text(string path) => TryText(path, out var text, out var problem) ? text : throw new ControlException(problem, "", ExitCodes.Failed);
+
     public static bool TryRead(string path, out CmConfigFile file, out string problem)
     {
-        file = CmConfigReader.Read("");
-        problem = "";
+        var isRead = TryText(path, out var text, out problem);
+        file = CmConfigReader.Read(text);
+        return isRead;
+    }
+
+    /// <summary>A pipe can be read only once, so a caller that needs the text also parses it.</summary>
+    public static bool TryText(string path, out string text, out string problem)
+    {
+        (text, problem) = ("", "");
         try
         {
             if (Directory.Exists(path))
@@ -19,7 +29,7 @@ internal static class ConfigFiles
             else if (!File.Exists(path))
                 problem = $"{path} does not exist; drcm config template --output {path} makes one";
             else
-                file = CmConfigReader.Read(LimitedFile.Config(path));
+                text = LimitedFile.Config(path);
         }
         catch (FileTooLargeException)
         {

@@ -1,3 +1,5 @@
+using Drcm.Node.Identity;
+
 namespace Drcm.Cli.Demo;
 
 /// <summary>The cluster of one demo. Nodes, resources and backups are those of the file; addresses are on loopback, and scripts only record.</summary>
@@ -79,7 +81,7 @@ internal sealed record DemoPlan(ClusterDefinition Definition, string ConfigText,
     {
         try
         {
-            return File.ReadAllText(file);
+            return LimitedFile.Config(file);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -9,13 +9,13 @@ internal static class CheckConfig
     public static int Run(string path)
     {
         if (!File.Exists(path) && !Directory.Exists(path)) return WriteDefault(path);
-        if (!ConfigFiles.TryRead(path, out var read, out var problem))
+        if (!ConfigFiles.TryText(path, out var text, out var problem))
         {
             Console.Error.WriteLine($"{ServerProgram.Name}: ERROR - {problem}");
             return ExitCodes.Failed;
         }
-        var host = new LinuxHost();
-        var (lines, isGood) = Lines(path, File.ReadAllText(path), read, host, HostCheck.Check(read, path, node: null, host));
+        var (host, read) = (new LinuxHost(), CmConfigReader.Read(text));
+        var (lines, isGood) = Lines(path, text, read, host, HostCheck.Check(read, path, node: null, host));
         Console.Out.Write(lines);
         return isGood ? ExitCodes.Success : ExitCodes.Failed;
     }
@@ -23,12 +23,12 @@ internal static class CheckConfig
     /// <summary><c>printcfg</c>: prints the settings in the format of the check. The original prints nothing unless it is verbose.</summary>
     public static int Print(string path, TextWriter output, TextWriter errors)
     {
-        if (!ConfigFiles.TryRead(path, out _, out var problem))
+        if (!ConfigFiles.TryText(path, out var text, out var problem))
         {
             errors.WriteLine($"{ServerProgram.Name}: {problem}");
             return ExitCodes.Failed;
         }
-        var file = new OriginalFile(File.ReadAllText(path));
+        var file = new OriginalFile(text);
         output.Write(Stamped(file, ConfigLines.Settings(file)));
         return ExitCodes.Success;
     }

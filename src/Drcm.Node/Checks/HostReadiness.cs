@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Drcm.Node.Identity;
 using Drcm.Node.Scripts;
 using Drcm.Node.Storage;
 using Drcm.StateMachine;
@@ -40,12 +41,25 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
         try
         {
             DurableFile.Replace(path, Encoding.UTF8.GetBytes(file));
-            return (await RunAsync(path, f => Text(f, "prevents"), cancellationToken))?.InsertRange(0, OfHostname(CmConfigReader.Read(file).Definition));
+            var read = CmConfigReader.Read(file);
+            return (await RunAsync(path, f => Text(f, "prevents"), cancellationToken))?.InsertRange(0, OfHostname(read.Definition).Concat(OfDirectories(read.Local)));
         }
         finally
         {
             File.Delete(path);
         }
+    }
+
+    /// <summary>Only those that change, because options of the daemon may override the others.</summary>
+    private IEnumerable<UnfitReport> OfDirectories(LocalSettings next)
+    {
+        var now = CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(configFile), "")).Local;
+        (string Key, string Now, string Next)[] all = [("run_dir", now.RunDir, next.RunDir), ("log_dir", now.LogDir, next.LogDir), ("spool_dir", now.SpoolDir, next.SpoolDir)];
+        return from directory in all
+               where directory.Next != directory.Now
+               let why = IdentityReader.WhyNotUsable(directory.Key, directory.Next)
+               where why is not null
+               select new UnfitReport(new HostFault(HostFaultKind.Directory, directory.Key).ToString(), why);
     }
 
     private static string Text(JsonElement finding, string field) => finding.GetProperty(field).GetString() ?? "";

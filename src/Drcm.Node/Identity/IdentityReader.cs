@@ -56,6 +56,24 @@ internal static class IdentityReader
         Prepare("spool_dir", local.SpoolDir);
     }
 
+    /// <summary>Tries what a start would do, and leaves nothing behind. Of missing directories, the outermost is tried.</summary>
+    /// <returns>Null: a start could use the directory.</returns>
+    public static string? WhyNotUsable(string key, string directory)
+    {
+        while (Path.GetDirectoryName(directory) is { Length: > 0 } parent && !Path.Exists(parent)) directory = parent;
+        var isNew = !Path.Exists(directory);
+        try
+        {
+            Prepare(key, directory);
+            if (isNew) BestEffort.Do(() => Directory.Delete(directory));
+            return null;
+        }
+        catch (StartupException e)
+        {
+            return e.Message;
+        }
+    }
+
     private static void Prepare(string key, string directory)
     {
         try

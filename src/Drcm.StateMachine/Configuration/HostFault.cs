@@ -39,6 +39,9 @@ public enum HostFaultKind
 
     /// <summary>A check has failed again soon after it was good.</summary>
     Unsteady,
+
+    /// <summary>The daemon could not use a directory that a new cm.cfg names.</summary>
+    Directory,
 }
 
 /// <summary>The name of a finding that is about a host, and not about one resource: <c>mtu:n2</c>. It is reported like
@@ -83,7 +86,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         HostFaultKind.File => $"{Subject} differs between the nodes",
         HostFaultKind.Edit => $"the cm.cfg of {node} has changes that are not in force",
         HostFaultKind.Unwritten => $"{node} cannot write its cm.cfg",
-        HostFaultKind.Hostname => $"drcm would not start again on {node}",
+        HostFaultKind.Hostname or HostFaultKind.Directory => $"drcm would not start again on {node}",
         HostFaultKind.Unsteady => $"{Subject} fails again and again on {node}",
     };
 
@@ -100,6 +103,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         HostFaultKind.Edit => "drcm config diff there shows all of them",
         HostFaultKind.Unwritten => "make it writable, and drcm writes it. Do not apply that old file",
         HostFaultKind.Hostname => $"correct the hostname of {node} in cm.cfg",
+        HostFaultKind.Directory => $"correct {Subject} in cm.cfg, or make that directory on {node}",
         HostFaultKind.Unsteady => "drcm events tail --type node.unfit has the reasons",
     };
 

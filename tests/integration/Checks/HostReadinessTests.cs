@@ -57,5 +57,20 @@ public sealed class HostReadinessTests : IDisposable
         Assert.Equal(isFound, found!.Value.Any(f => f.What == "hostname"));
     }
 
+    [Theory]
+    [InlineData("new/log", false)]
+    [InlineData("file/log", true)]
+    public async Task TryAsync_AnotherLogDirectory_IsFoundIfItCannotBeMade(string path, bool isFound)
+    {
+        _directory.Write("file", "");
+        var host = new HostReadiness(new NodeId("n2"), TestPrograms.Cli, _directory["cm.cfg"], _directory.Root, new ScriptRunner());
+
+        var found = await host.TryAsync(
+            $"[CM_SERVER]\nlog_dir = {_directory[path]}\n[CM_NODE]\nnodename = n2\nhostname = h2\nkeep_alive_ip = 127.0.0.1\n", TestContext.Current.CancellationToken);
+
+        Assert.Equal(isFound, found!.Value.Any(f => f.What == "directory:log_dir"));
+        Assert.False(Directory.Exists(_directory["new"]));
+    }
+
     public void Dispose() => _directory.Dispose();
 }

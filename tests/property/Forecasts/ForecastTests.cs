@@ -58,6 +58,18 @@ public sealed class ForecastTests
     }
 
     [Fact]
+    public void After_NewHomeIsOnStandby_StaysDown()
+    {
+        var forecast = new ForecastBench(Web).Begin();
+        forecast.After(new WhatIf.Commanded(new SetStandby(new NodeId("n2"))));
+        var moved = Web.Replace("node_groups = web", "", StringComparison.Ordinal).Replace("node_backup_groups = n1:web", "node_groups = web", StringComparison.Ordinal);
+
+        var result = forecast.After(new WhatIf.Commanded(new Configure(CanonicalText.Render(CmConfigReader.Read(moved).Definition!))));
+
+        Assert.Equal(["ip:web@n2", "service:web@n2"], result.Outages.Where(o => o.Ends is null).Select(o => $"{o.Slot}"));
+    }
+
+    [Fact]
     public void After_StepThatTookNoTimeInTheHistory_HasTheStepsAfterIt()
     {
         var instant = RunTimes.None.Stops.Add(new ResourceId(ResourceKind.Service, "web"), TimeSpan.Zero);
