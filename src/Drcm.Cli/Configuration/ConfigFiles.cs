@@ -43,12 +43,14 @@ internal static class ConfigFiles
     }
 
     /// <summary>Writes a new file. An existing one is never overwritten.</summary>
+    /// <param name="isSecret">Only its owner may read it.</param>
     /// <exception cref="ControlException">The file cannot be written.</exception>
-    public static void Create(string path, string text)
+    public static void Create(string path, string text, bool isSecret = false)
     {
         try
         {
             using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
+            if (isSecret) File.SetUnixFileMode(file.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             file.Write(Encoding.UTF8.GetBytes(text));
         }
         catch (IOException) when (File.Exists(path))

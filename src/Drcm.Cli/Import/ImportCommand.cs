@@ -137,7 +137,7 @@ internal static class ImportCommand
     {
         var text = cluster.Render(origin);
         var findings = CmConfigReader.Read(text).Diagnostics;
-        if (output is not null) Configuration.ConfigFiles.Create(output, text);
+        if (output is not null) Configuration.ConfigFiles.Create(output, text, Secrets.AreIn(text));
         var name = output ?? "cm.cfg";
         if (asJson)
         {

@@ -40,8 +40,7 @@ internal static class CheckConfig
         List<string> lines =
         [
             $"Loading config file {path}",
-            .. ConfigLines.Reading(file),
-            .. ConfigLines.Settings(file),
+            .. ConfigLines.Reading(file).Concat(ConfigLines.Settings(file)).Select(Secrets.ByName.Hide),
             $"Hostname for this CM node = {host.Hostname}",
             .. ConfigFindings.Original(file, host),
             .. ConfigFindings.Ours(path, file, read, hostFindings),

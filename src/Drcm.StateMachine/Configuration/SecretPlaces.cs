@@ -39,6 +39,7 @@ public static partial class SecretPlaces
         }
         foreach (Match named in Named().Matches(line)) yield return RangeOf(named.Groups["secret"]);
         if (!line.Contains("://", StringComparison.Ordinal)) yield break;
+        foreach (Match account in Account().Matches(line)) yield return RangeOf(account.Groups["secret"]);
         foreach (var range in Url().Matches(line).SelectMany(url => InUrl(url, IsWebhook(line)))) yield return range;
     }
 
@@ -72,8 +73,8 @@ public static partial class SecretPlaces
 
     [GeneratedRegex(
         $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
-        + $$"""|({{Passwords}})("\s*:\s*|:\s+){{Value}}|--([a-z]+-)?({{Passwords}})\s+{{Value}}"""
-        + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token))\s+{{Value}}|\s(-u|--user)\s+["']?[\w.@-]+:{{Value}}"""
+        + $$"""|({{Passwords}})("\s*:\s*|:\s+){{Value}}|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
+        + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token))\s+{{Value}}|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
         + $$"""|\b(mysql|mariadb)[\w-]*(\s+[^\s,]+){0,12}?\s+(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli(\s+[^\s,]+){0,12}?\s+(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
         + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""
@@ -86,6 +87,10 @@ public static partial class SecretPlaces
         $$"""://(([^/\s:@"']*:)?(?<secret>[^/\s"']*)@)?[^/\s"',?]*(?<path>([^\s,"']|{{InnerComma}})*)""",
         Options, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Url();
+
+    /// <summary>A password with a slash or an apostrophe, which end the host elsewhere. A port is none.</summary>
+    [GeneratedRegex("""://[\w.%-]+:(?!\d+[/',?])(?<secret>[^\s"@]*[/'][^\s"@]*)@""", Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Account();
 
     [GeneratedRegex(@"[^/?&=]+", Options, matchTimeoutMilliseconds: 5000)]
     private static partial Regex PathPart();

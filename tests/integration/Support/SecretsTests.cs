@@ -32,6 +32,12 @@ public sealed class SecretsTests : IDisposable
     [InlineData("s, \"mount -o user=u,password=Cif5,ro=1\"", "s, \"mount -o user=u,password=***,ro=1\"", "Cif5")]
     [InlineData("a, u:g, PGPASSWORD='it is' psql, b", "a, u:g, PGPASSWORD='***' psql, b", "it is")]
     [InlineData("a, u:g, run --api-token Tok123 -v", "a, u:g, run --api-token *** -v", "Tok123")]
+    [InlineData("a, u:g, run --api-key Key123 -v", "a, u:g, run --api-key *** -v", "Key123")]
+    [InlineData("a, curl -uann:Pw1234 x", "a, curl -uann:*** x", "Pw1234")]
+    [InlineData("a, curl -fsu ann:Pw1234 x", "a, curl -fsu ann:*** x", "Pw1234")]
+    [InlineData("a, curl --user=ann:Pw1234 x", "a, curl --user=ann:*** x", "Pw1234")]
+    [InlineData("a, http://ann:ab'cd@h:81/a@b", "a, http://ann:***@h:81/a@b", "ab'cd")]
+    [InlineData("a, psql postgresql://ann:ab/cd@h/db", "a, psql postgresql://ann:***@h/db", "ab/cd")]
     [InlineData("a, u:g, mysqladmin -u root -pMy5ql ping", "a, u:g, mysqladmin -u root -p*** ping", "My5ql")]
     [InlineData("a, curl -H 'Authorization: Bearer B3arer' x", "a, curl -H 'Authorization: Bearer ***' x", "B3arer")]
     [InlineData(
