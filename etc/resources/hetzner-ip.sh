@@ -54,6 +54,7 @@ assign() {
 check() {
     local owner
     ask "$url"
+    [ "$(field .error.code)" != not_found ] || fail "the provider does not know the address" 3
     if [ "$code" != 200 ] || ! owner=$(field '.floating_ip // error | .server') || [ -z "$owner" ]; then
         fail "the provider answers $code; the address counts as assigned" 0
     fi

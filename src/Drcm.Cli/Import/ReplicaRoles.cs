@@ -39,6 +39,8 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
         if (copies < wanted) cluster.Leave($"synchronous_node_count is {wanted}, and the database has fewer standbys; add nodes, then write sync_copies={wanted} into [CM_OPTIONS]");
         var options = ImmutableArray<string>.Empty;
         if (IsOn("synchronous_mode_strict")) options = options.Add("sync=always");
+        if (standbys == 0 && !options.IsEmpty)
+            cluster.Leave("synchronous_mode_strict is on, and no standby may take over: every commit would wait; give the database a backup node, or remove sync=always");
         if (copies > 1) options = options.Add($"sync_copies={copies}");
         cluster.Carry($"commits: they wait for {(copies > 1 ? $"{copies} standbys" : "one standby")}{(options.Contains("sync=always") ? ", also if too few are left" : "")}");
         return options;

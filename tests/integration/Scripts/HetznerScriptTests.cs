@@ -25,6 +25,7 @@ public sealed class HetznerScriptTests
     [InlineData("status", 0, "", Look + """|200|{"floating_ip":{"server":1001}}""")]
     [InlineData("status", 3, "server 1002", Look + """|200|{"floating_ip":{"server":1002}}""")]
     [InlineData("status", 3, "server null", Look + """|200|{"floating_ip":{"server":null}}""")]
+    [InlineData("status", 3, "does not know", Look + """|404|{"error":{"code":"not_found"}}""")]
     [InlineData("status", 0, "503", Look + "|503|{}")]
     [InlineData("stop", 0, "")]
     public async Task Script_AnswersOfTheProvider_Decide(string action, int exit, string says, params string[] talk)
