@@ -57,7 +57,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         catch (DatabaseException e)
         {
             // Clients may have taken all sessions because their commits wait for this standby. It needs none of these to receive WAL.
-            return e.IsFull ? null : e.Message;
+            return e.IsFull && !IsFromBefore(order, end) ? null : e.Message;
         }
     }
 
@@ -74,14 +74,18 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
                 throw new DatabaseException($"the server at {primary.Host} does not have the history of this copy");
             SetAside(isOfSame ? $"has another timeline {end.Timeline} than the primary" : "is another database than the primary");
         }
-        else if (!site.Memory.Memory.IsStray && order.History.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From.Position: long.MaxValue })
+        else if (!site.Memory.Memory.IsStray && IsFromBefore(order, end))
         {
             // The log does not know where the database began on this timeline. That may have been a backup from before the end of this copy.
             if (other.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork]) throw new DatabaseException("it is not promoted yet");
             if (fork < end) SetAside("has newer rows than the data with which the database began");
+            else if (!await SharedWal.HasAsync(session, site.Files, end, cancellationToken)) SetAside("may have rows that the data with which the database began lack");
         }
         IsCompared = true;
     }
+
+    /// <summary>The copy is still on the timeline that the data had before <c>drcm postgres init</c>.</summary>
+    private static bool IsFromBefore(CopyOrder order, WalEnd end) => order.History.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From.Position: long.MaxValue };
 
     /// <summary>After a promotion: whether the replay has ended before the WAL that the copy had reported.</summary>
     /// <returns>True: the copy counts for nothing from now on.</returns>

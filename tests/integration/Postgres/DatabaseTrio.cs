@@ -95,6 +95,18 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         };
     }
 
+    /// <summary>The row is removed, and the database begins again with the data of this node. All nodes are off.</summary>
+    public void BeginAgain(NodeId node, int timeline)
+    {
+        foreach (var each in _nodes.Values)
+        {
+            DatabaseSettings.Remove(each.Database.Files);
+            each.Memory.BeginAnew();
+        }
+        State = new("shop");
+        PromoteTo(node, new WalEnd(timeline, long.MaxValue), SyncList.Nobody);
+    }
+
     public void ChangeList(SyncList list) => State = State with { List = list, ListAt = Next() };
 
     /// <summary>Puts all standbys on the list when they stream, and then into S.</summary>
