@@ -39,6 +39,8 @@ internal sealed class CopyWork
         {
             // A daemon that was killed during a planned move has left the server closed.
             DatabaseServer.LetClientsIn(server.Id);
+            // In maintenance, the order may be refused before it asks for the session.
+            if (server.IsStopping) await _local.DisposeAsync();
         }
         else _own.Origin.IsCompared = false;
         await new ForeignServer(_site, _own.Server, _hold).EndAsync(order, cancellationToken);
