@@ -9,6 +9,9 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
     /// <summary>The host lacks the locale of the database. All other errors of that function have a code of their own.</summary>
     public bool IsOfLocale => InnerException is Npgsql.PostgresException { Routine: "CheckMyDatabase", SqlState: Npgsql.PostgresErrorCodes.InternalError };
 
+    /// <summary>A file that the server needs is gone, such as its shared memory after <c>RemoveIPC</c> of systemd. Only a start makes it again.</summary>
+    public bool IsOfLostFile => InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.UndefinedFile, InvariantSeverity: "FATAL" };
+
     /// <summary>The server has too many clients.</summary>
     public bool IsFull => InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.TooManyConnections };
 }

@@ -128,7 +128,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         // This copy is asked for only if that one fails.
         // The entry that begins the takeover repeats the order, and must not end the pause.
         if (state.Pause is { } pause && pause.Time - Stopwatch.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest) await Task.Delay(rest, cancellationToken);
-        var end = await own.ReachSilenceAsync(order, cancellationToken);
+        var end = await ReachSilenceOrRestartAsync(order, cancellationToken);
         if (IsGivenUp(order))
         {
             throw new DatabaseException(site.Memory.Memory.IsStray
@@ -136,5 +136,19 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
                 : "an operator has given up the rows of this copy; it needs a primary to copy from");
         }
         state.Progress = state.Progress with { Silent = end };
+    }
+
+    private async Task<WalEnd> ReachSilenceOrRestartAsync(FallSilent order, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await own.ReachSilenceAsync(order, cancellationToken);
+        }
+        catch (DatabaseException e) when (e.IsOfLostFile && !hold.IsOn)
+        {
+            site.Notice($"{site.Database}: PostgreSQL restarts, because it accepts no session: {e.Message}");
+            await own.StopAtOnceAsync();
+            throw;
+        }
     }
 }

@@ -60,6 +60,17 @@ public sealed class SickStandbyTests
         await TakeOverAsync(trio);
     }
 
+    /// <summary>From PostgreSQL 15 on, each new session needs it.</summary>
+    [Fact]
+    public async Task Takeover_SharedMemoryIsRemoved_AnswersAndServes()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+
+        foreach (var file in Directory.GetFiles(Path.Combine(trio[Sick].Database.Files.Data, "pg_dynshmem"))) File.Delete(file);
+
+        await TakeOverAsync(trio);
+    }
+
     private static async Task FreezeReplayAsync(TestDatabase standby) =>
         _ = Posix.Kill(int.Parse((await standby.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
 
