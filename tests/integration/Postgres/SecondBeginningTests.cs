@@ -22,14 +22,13 @@ public sealed class SecondBeginningTests
         await using var trio = await DatabaseTrio.StartAsync();
         var (behind, ahead) = (new NodeId("b"), new NodeId("c"));
         var (chosen, other) = isAhead ? (behind, ahead) : (ahead, behind);
-        await trio.CutAsync(behind);
+        await StopAsync(trio[behind]);
         await trio[Former].Database.AskAsync("create table t as select 1 as i");
-        await trio.CutAsync(Former);
-        await trio.CutAsync(ahead);
+        await StopAsync(trio[Former]);
+        await StopAsync(trio[ahead]);
         trio.BeginAgain(chosen, timeline: 2);
         var database = trio[chosen].Database;
         File.Delete(database.Files.StandbySignal);
-        File.Delete(Postmaster.FileOf(database.Files));
         await database.StartPlainAsync();
         await database.AskAsync("create table u as select generate_series(1, 50000) as i");
         await database.Server.StopAsync(Test);
@@ -42,5 +41,11 @@ public sealed class SecondBeginningTests
         await trio[other].Database.UntilAsync("select count(*) from pg_class where relname = 'u'", "1");
         Assert.Equal(isAhead ? null : "t", await trio[other].Database.AskAsync("select to_regclass('t')::text"));
         Assert.Equal(isAhead ? 1 : 0, trio[other].Database.Siblings(KeptData.Replaced).Length);
+    }
+
+    private static async Task StopAsync(DatabaseTrio.TestNode node)
+    {
+        await node.StopAsync();
+        await node.Database.Server.StopAsync(Test);
     }
 }
