@@ -133,6 +133,7 @@ internal sealed unsafe class GuardLoop : IDisposable
         {
             var limit = TimeSpan.FromMilliseconds(_table[i].LimitMilliseconds);
             _core.Limit(i, _fence.IsOn && limit > TimeSpan.Zero ? ReleaseSchedule.AfterDeadline(limit - _fence.Excess, stopBudget) : TimeSpan.MaxValue);
+            _core.Wait(i, ReleaseSchedule.AfterDeadline(TimeSpan.FromMilliseconds(_table[i].UsersMilliseconds), stopBudget));
         }
     }
 

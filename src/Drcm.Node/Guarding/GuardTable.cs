@@ -26,6 +26,7 @@ internal sealed unsafe class GuardTable : IDisposable
     {
         public int TimeoutMilliseconds;
         public int LimitMilliseconds;
+        public int UsersMilliseconds;
         public int AddressLength;
         public byte* Address;
 
@@ -110,7 +111,9 @@ internal sealed unsafe class GuardTable : IDisposable
         // A daemon of the second feature level ends the entry here.
         if (at >= end) return end;
         entry.LinkCount = Number(ref at);
-        entry.Links = at;
+        entry.Links = Skip(ref at, entry.LinkCount * sizeof(uint));
+        // A daemon of the third feature level ends the entry here.
+        if (at < end) entry.UsersMilliseconds = Number(ref at);
         return end;
     }
 

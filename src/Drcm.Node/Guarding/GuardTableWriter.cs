@@ -40,6 +40,7 @@ internal sealed class GuardTableWriter
                 && TryWrite(script.Environment.Length) && TryWrite(script.Environment)))
             && TryWrite(entry.Interfaces.Length) && TryWrite(entry.Interfaces)
             && TryWrite(entry.Links.Length) && entry.Links.All(link => TryWrite((int)link))
+            && TryWrite((int)Math.Clamp(entry.UsersTime.TotalMilliseconds, 0, int.MaxValue))
             && BinaryPrimitives.TryWriteInt32LittleEndian(_bytes.AsSpan(start), _at - start);
     }
 

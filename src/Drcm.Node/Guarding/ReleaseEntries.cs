@@ -34,6 +34,7 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
             entries.Add(known.Entry with
             {
                 Limit = ReleaseRules.EndsHostAfter(definition, UsersTime(definition.Id)),
+                UsersTime = UsersTime(definition.Id),
                 Groups = [.. groups.Of(definition.Id)],
                 Links = definition is IpAddressDefinition ip && interfaces is not null ? interfaces.Of(ip) : [],
                 Script = known.Entry.Script is { } stop ? LenientStop.Of(stop, definition, groups.HomesOf(definition.Id)) : null,

@@ -28,4 +28,7 @@ internal sealed record ReleaseEntry(ResourceId Resource, ImmutableArray<ProcessG
 
     /// <summary>How long after the end of the lease the resource may still be here, if <c>self_fence</c> is on. After that, the host is reset. Zero: no limit.</summary>
     public TimeSpan Limit { get; init; }
+
+    /// <summary>How long after the end of the lease the resources that have to stop before this one may need for that.</summary>
+    public TimeSpan UsersTime { get; init; }
 }

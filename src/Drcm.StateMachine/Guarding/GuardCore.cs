@@ -18,6 +18,7 @@ public sealed class GuardCore(int entriesMax)
     private readonly bool[] _isGone = new bool[entriesMax];
     private readonly bool[] _areStartsGone = new bool[entriesMax];
     private readonly TimeSpan[] _limits = new TimeSpan[entriesMax];
+    private readonly TimeSpan[] _waits = new TimeSpan[entriesMax];
     private GuardOrder _order = GuardOrder.None;
     private int _count;
     private int _tries;
@@ -48,18 +49,22 @@ public sealed class GuardCore(int entriesMax)
     /// <summary>A check has shown since the present deadline that the entry is gone.</summary>
     public bool IsGone(int entry) => _isGone[entry];
 
-    /// <summary>Starts with a new table. All of its entries count as present until a check shows that they are gone, and none has a limit.</summary>
+    /// <summary>Starts with a new table. All of its entries count as present until a check shows that they are gone, and none has a limit or waits.</summary>
     /// <param name="count">At most <c>entriesMax</c>.</param>
     public void Load(int count)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(count, entriesMax);
         _count = count;
         Array.Fill(_limits, TimeSpan.MaxValue);
+        Array.Clear(_waits);
         Renew();
     }
 
     /// <summary>How long after the deadline the entry may still be here.</summary>
     public void Limit(int entry, TimeSpan limit) => _limits[entry] = limit;
+
+    /// <summary>How long after the deadline the entry waits for its users at most. It takes all entries with a shorter wait for these.</summary>
+    public void Wait(int entry, TimeSpan wait) => _waits[entry] = wait;
 
     /// <summary>Applies the newest order, and does what is due.</summary>
     /// <param name="now">Time on the clock of the leases.</param>
@@ -76,7 +81,7 @@ public sealed class GuardCore(int entriesMax)
         }
         if (IsDone(order)) return;
         IsReleasing = true;
-        if (Release(order, effects))
+        if (Release(now - deadline, order, effects))
         {
             IsReleasing = IsOverdue = false;
             NextWake = TimeSpan.MaxValue;
@@ -94,7 +99,9 @@ public sealed class GuardCore(int entriesMax)
         IsOverdue = false;
         for (var i = 0; i < _count; i++)
         {
-            if (_isGone[i] || _limits[i] == TimeSpan.MaxValue) continue;
+            if (_isGone[i]) continue;
+            if (late < _waits[i] && deadline + _waits[i] < NextWake) NextWake = deadline + _waits[i];
+            if (_limits[i] == TimeSpan.MaxValue) continue;
             if (late < _limits[i])
             {
                 if (deadline + _limits[i] < NextWake) NextWake = deadline + _limits[i];
@@ -118,21 +125,35 @@ public sealed class GuardCore(int entriesMax)
         return true;
     }
 
+    /// <param name="late">Time since the deadline.</param>
     /// <returns>True: everything is gone.</returns>
-    private bool Release(GuardOrder order, IGuardEffects effects)
+    private bool Release(TimeSpan late, GuardOrder order, IGuardEffects effects)
     {
         _isDaemonGone = _isDaemonGone || order.IsAcknowledged || effects.EndDaemon();
         var isAllGone = _isDaemonGone;
         // All starts and monitors are killed before the first resource is checked. Otherwise one of them could bring back a resource that was just seen gone.
         for (var i = 0; i < _count; i++) _areStartsGone[i] = _isGone[i] || effects.EndStarts(i);
+        var shortest = ShortestWait();
         for (var i = 0; i < _count; i++)
         {
             if (_isGone[i]) continue;
-            var isGone = effects.Release(i);
+            var isGone = (_waits[i] == shortest || late >= _waits[i]) && effects.Release(i);
             _isGone[i] = isGone && _isDaemonGone && _areStartsGone[i];
             isAllGone &= _isGone[i];
         }
+        // Those that have waited begin at the first pace.
+        if (ShortestWait() != shortest) _tries = 0;
         return isAllGone;
+    }
+
+    private TimeSpan ShortestWait()
+    {
+        var shortest = TimeSpan.MaxValue;
+        for (var i = 0; i < _count; i++)
+        {
+            if (!_isGone[i] && _waits[i] < shortest) shortest = _waits[i];
+        }
+        return shortest;
     }
 
     private TimeSpan Pace()

@@ -92,6 +92,21 @@ public sealed class GuardCoreTests
         Assert.All(host.Looks.Zip(host.Looks.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, GuardCore.PaceFirst, GuardCore.PaceMax));
     }
 
+    /// <summary>Entry 0 is a file system, and entry 1 its user. A program that has no file open would otherwise write into the empty mount point.</summary>
+    [Theory]
+    [InlineData(3, 3)]
+    [InlineData(30, 7.5)]
+    public void Wait_UserNeedsTimeToStop_ItsFileSystemGoesAfterItOrAfterTheWait(double userSeconds, double seconds)
+    {
+        var (core, effects) = (new GuardCore(2), new SlowUser(K + TimeSpan.FromSeconds(userSeconds)));
+        core.Load(2);
+        core.Wait(0, TimeSpan.FromSeconds(7.5));
+
+        for (effects.Now = K; effects.UnmountedAt is null; effects.Now = core.NextWake) core.Step(effects.Now, Held, effects);
+
+        Assert.InRange(effects.UnmountedAt.Value - K, TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(Math.Min(7.5, seconds + 2)));
+    }
+
     [Fact]
     public void Step_NothingListed_DaemonIsKilledAllTheSame()
     {
@@ -211,6 +226,25 @@ public sealed class GuardCoreTests
         var host = new GuardedHost(entries, rules ?? GuardRules.All);
         host.Load(entries);
         return host;
+    }
+
+    private sealed class SlowUser(TimeSpan stoppedAt) : IGuardEffects
+    {
+        public TimeSpan Now { get; set; }
+
+        public TimeSpan? UnmountedAt { get; private set; }
+
+        public bool EndDaemon() => true;
+
+        public bool EndStarts(int entry) => true;
+
+        public bool Release(int entry)
+        {
+            if (entry == 0) UnmountedAt = Now;
+            return entry == 0 || Now >= stoppedAt;
+        }
+
+        public void EndHost(int entry) => Assert.Fail("no entry has a limit");
     }
 
     private sealed class QuietEffects : IGuardEffects
