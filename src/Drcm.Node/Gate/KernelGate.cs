@@ -78,7 +78,7 @@ internal sealed partial class KernelGate : IDisposable
     /// <summary>Whether the kernel blocks this address when the lease has ended, even if this process does not run. On any thread.</summary>
     public bool Covers(ScopedAddress address) => _covered.Contains(address);
 
-    /// <summary>A ruleset that was saved on one of these nodes brings its tables here, where they would block the addresses for ever. So they are
+    /// <summary>A ruleset that was saved on one of these nodes has its tables, which would block the addresses here. So they are
     /// removed whenever the own tables are written.</summary>
     public void Follow(IEnumerable<string> nodes) => _ofOthers = [.. nodes.Select(n => GateText.TableOn(n, _table)).Where(t => t != _table).Distinct()];
 

@@ -199,8 +199,7 @@ internal sealed partial class NodeLoop : IDisposable
     /// <summary>After the end of the loop, inputs are dropped.</summary>
     private void Post(Action<TimeSpan> input) => _queue.Add(input);
 
-    /// <summary>The core waits for the result of such work, and would wait for ever after an exception. So that ends the daemon, and its next run adopts
-    /// what is running.</summary>
+    /// <summary>The core would never get the result of work that has thrown. So the daemon ends, and its next run adopts what is running.</summary>
     private void EndIfItFails(Task work) => _ = work.ContinueWith(
         failed =>
         {
