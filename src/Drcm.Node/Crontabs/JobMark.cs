@@ -23,7 +23,7 @@ internal static class JobMark
 
     /// <summary>As <see cref="FirstMinute.Of"/> counts minutes; null: an earlier release has installed the crontab.</summary>
     public static long? Minute(string runDir, ResourceId resource) =>
-        new FileInfo(PathOf(runDir, resource)) is { Exists: true } mark ? FirstMinute.Of(mark.LastWriteTimeUtc) : null;
+        new FileInfo(PathOf(runDir, resource)) is { Exists: true } mark ? FirstMinute.Of(new DateTimeOffset(mark.LastWriteTimeUtc)) : null;
 
     private static string PathOf(string runDir, ResourceId resource) => Path.Combine(runDir, "cron", $"{resource.Nickname}.mark");
 }
