@@ -74,6 +74,8 @@ public sealed class FirstCopyTests : IAsyncDisposable
     public async Task Follow_StandbyOfAnotherManager_IsNotCopiedAgain()
     {
         var first = await MakeAsync(First);
+        // This standby receives nothing, and is compared by its last segment.
+        await File.AppendAllTextAsync(first.Files.Settings, "wal_keep_size = '128MB'\n", Test);
         await first.StartPlainAsync();
         await first.AskAsync("create table t (i int)");
         var second = await first.CopyAsync();

@@ -31,8 +31,9 @@ internal sealed class TestDatabase : IAsyncDisposable
 
     public PrimaryAddress Address => new(_directory.Root, Port, Files.Owner.Name, "");
 
-    /// <summary>Address of this machine that only this server uses, once <see cref="Listen"/> was called.</summary>
-    public string Host { get; } =
+    /// <summary>Address of this machine that only this server uses, once <see cref="Listen"/> was called. A run has more servers than a byte has
+    /// values, so only those that need an address get one.</summary>
+    public string Host => field ??=
         $"127.{(Environment.ProcessId & 0x7f) + 100}.{Environment.ProcessId >> 7 & 0xff}.{Interlocked.Increment(ref _addresses) + 1}";
 
     /// <summary>The server opens a port at its next start.</summary>
