@@ -133,7 +133,7 @@ internal sealed class LoopHost : IAsyncDisposable
             self,
             holder,
             interfaces,
-            new KernelGate("unused", NullLogger<KernelGate>.Instance),
+            new KernelGate("drcm-unused", NullLogger<KernelGate>.Instance),
             new AddressAnnouncer(),
             new ClaimMonitor(_ => { }, NullLogger<ClaimMonitor>.Instance),
             removed => new AddressMonitor(holder, removed, NullLogger<AddressMonitor>.Instance));
