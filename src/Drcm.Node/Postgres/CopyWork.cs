@@ -15,6 +15,7 @@ internal sealed class CopyWork
     private readonly StandbyOrders _standby;
     private readonly PrimaryOrders _primary;
     private readonly StandingReplay _replay;
+    private readonly LostFiles _lost;
 
     public CopyWork(CopySite site, LocalSession local, MaintenanceHold hold, CopyCare care, WorkState state)
     {
@@ -23,6 +24,7 @@ internal sealed class CopyWork
         _standby = new StandbyOrders(site, local, hold, _own, state, care.Removal);
         _primary = new PrimaryOrders(site, local, care, _own, state);
         _replay = new StandingReplay(site);
+        _lost = new LostFiles(site, hold, _own);
     }
 
     /// <summary>Why a standby replays nothing, as a clause; empty: it does.</summary>
@@ -45,7 +47,7 @@ internal sealed class CopyWork
         else _own.Origin.IsCompared = false;
         await new ForeignServer(_site, _own.Server, _hold).EndAsync(order, cancellationToken);
         // Without new sessions, no list is proven and no handover is made. The stop leads to a takeover.
-        if (order is Serve or HandOver && await StopsWithoutSocketAsync()) throw new DatabaseException("PostgreSQL does not run");
+        if (order is Serve or HandOver && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken)) throw new DatabaseException("PostgreSQL does not run");
         await (order switch
         {
             Follow follow => _standby.FollowAsync(follow, cancellationToken),
@@ -66,8 +68,8 @@ internal sealed class CopyWork
     {
         if (order is FallSilent && !_own.Running.IsReady) return;
         // The order is repeated for a server that has ended.
-        if (order is Follow or FallSilent && await StopsWithoutSocketAsync()) return;
-        var gone = _own.Running is var server && server.LacksSocket(_site.Files) ? $"{server.SocketFile} is gone" : null;
+        if (await _lost.StopsServerAsync(mayLackSocket: order is not (Follow or FallSilent), cancellationToken)) return;
+        var gone = await _lost.FindAsync(_own.Running, cancellationToken);
         var session = await _local.GetAsync(cancellationToken);
         if (order is Follow or FallSilent && await _own.Limits.HoldUpAsync(session, cancellationToken))
         {
@@ -90,15 +92,6 @@ internal sealed class CopyWork
     /// <summary>As many as the log takes whole. The others appear when these are corrected.</summary>
     private static string Joined(string[] faults) => faults.Where(f => f.Length > 0).Aggregate(
         "", (all, next) => all.Length == 0 ? next : $"{all}; {next}" is { Length: <= UnfitReport.DatabaseCharsMax } both ? both : all);
-
-    /// <returns>Whether the server was stopped.</returns>
-    private async Task<bool> StopsWithoutSocketAsync()
-    {
-        if (_hold.IsOn || _own.Server.Running is not { } server || !server.LacksSocket(_site.Files)) return false;
-        _site.Notice($"{_site.Database}: PostgreSQL restarts, because {server.SocketFile} is gone");
-        await _own.StopAtOnceAsync();
-        return true;
-    }
 
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {

@@ -44,6 +44,22 @@ public sealed class SickPrimaryTests
         Assert.False(File.Exists(Postmaster.FileOf(copy.Database.Files)));
     }
 
+    /// <summary>From PostgreSQL 15 on, each new session needs it.</summary>
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task Server_SharedMemoryIsRemoved_EndsIfItRefusesSessions(string node)
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var database = trio[new NodeId(node)].Database;
+        var before = database.Server.Running!.Id;
+
+        foreach (var file in Directory.GetFiles(Path.Combine(database.Files.Data, "pg_dynshmem"))) File.Delete(file);
+
+        await Wait.UntilAsync("it has ended, or accepts a session", async _ => database.Server.Running?.Id != before || await AcceptsAsync(database), Test);
+        if (database.Files.Version < 15) Assert.Equal(before, database.Server.Running?.Id);
+    }
+
     [Fact]
     public async Task Serve_NoSessionIsAccepted_StillGetsItsList()
     {
@@ -76,5 +92,18 @@ public sealed class SickPrimaryTests
         await trio.UntilAsync(Primary, r => r.Entry == trio.State.ListAt && trio[Primary].Problem.Contains("commits may wait", StringComparison.Ordinal));
         DatabaseServer.LetClientsIn(checkpointer);
         await trio.UntilAsync(Primary, r => r.IsInForce && !trio[Primary].Problem.Contains("commits may wait", StringComparison.Ordinal));
+    }
+
+    private static async Task<bool> AcceptsAsync(TestDatabase database)
+    {
+        try
+        {
+            await using var session = await database.OpenAsync();
+            return true;
+        }
+        catch (DatabaseException)
+        {
+            return false;
+        }
     }
 }
