@@ -78,7 +78,7 @@ internal sealed class InitHandler
                 Others = [.. others],
             }, own);
         }
-        catch (DatabaseException e)
+        catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException)
         {
             return (plan with { WhyNot = [e.Message] }, null);
         }

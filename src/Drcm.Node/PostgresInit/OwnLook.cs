@@ -12,7 +12,8 @@ internal sealed record OwnLook(
 {
     private static readonly string Question = $"""
         select pg_is_in_recovery(), (select sum(pg_database_size(oid))::bigint from pg_database),
-          (select timeline_id from pg_control_checkpoint()), (select system_identifier from pg_control_system()),
+          case when pg_is_in_recovery() then '0' else left(pg_walfile_name(pg_current_wal_lsn()), 8) end,
+          (select system_identifier from pg_control_system()),
           current_setting('shared_preload_libraries'),
           (select string_agg(name, ' ' order by name) from pg_settings where name = 'hba_file'
             or (name = 'wal_log_hints' and setting = 'off') or (name = 'listen_addresses' and source = 'default')
@@ -36,13 +37,15 @@ internal sealed record OwnLook(
         await using var session = await OpenAsync(server, files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
         var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken)).ToBuilder();
-        if (facts[0] == "t")
-            problems.Add($"PostgreSQL on {self} is a standby; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it");
+        var timeline = int.Parse(facts[2]!, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        problems.AddRange(facts[0] == "t"
+            ? [$"PostgreSQL on {self} is a standby; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it"]
+            : LeftOvers(files, timeline));
         if (await NodeRole.WhyNotFreeAsync(session, cancellationToken) is { } taken) problems.Add(taken);
         if (server.Manager() is { } manager)
             problems.Add($"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, and start PostgreSQL without it");
         return new OwnLook(
-            problems.ToImmutable(), int.Parse(facts[2]!, CultureInfo.InvariantCulture), [.. facts[5]!.Split(' ')], server.Unit() ?? "",
+            problems.ToImmutable(), timeline, [.. facts[5]!.Split(' ')], server.Unit() ?? "",
             new PostgresNeeds(
                 self, row.Cluster, files.Version, server.Port, long.Parse(facts[1]!, CultureInfo.InvariantCulture), facts[3]!,
                 [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)])
@@ -54,6 +57,18 @@ internal sealed record OwnLook(
         {
             Warnings = facts[0] == "t" ? [] : [.. await InitWarnings.FindAsync(server, files, session, cancellationToken), .. InitWarnings.OfMounts(self, files)],
         };
+    }
+
+    /// <summary>Files with which the data would not become a primary again after their start as a standby.</summary>
+    private static IEnumerable<string> LeftOvers(DatabaseFiles files, int timeline)
+    {
+        if (File.Exists(files.OwnSettings))
+            yield return $"{files.OwnSettings} is left from an earlier database of drcm. If no other node has newer rows, remove it, and restart PostgreSQL";
+        if (TimelineFile.Newest(files) is var newest && newest > timeline)
+        {
+            yield return $"PostgreSQL runs on timeline {timeline}, but knows of timeline {newest}, so another server may have newer rows. "
+                + $"If not, move the history files after {timeline:X8} out of {files.Wal}";
+        }
     }
 
     private static async Task<DatabaseSession> OpenAsync(Postmaster server, DatabaseFiles files, CancellationToken cancellationToken)

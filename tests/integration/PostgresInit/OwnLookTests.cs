@@ -53,6 +53,21 @@ public sealed class OwnLookTests
             (await TakeAsync(database)).Warnings, w => w.Contains($"n1 cannot return by itself: {database.Files.Data}/backups is a mount point", StringComparison.Ordinal));
     }
 
+    /// <summary>The node was off while the row of the earlier database was removed, or a standby was started as a primary.</summary>
+    [Theory]
+    [InlineData("drcm.conf", "drcm.conf is left from an earlier database")]
+    [InlineData("pg_wal/00000002.history", "runs on timeline 1, but knows of timeline 2")]
+    public async Task TakeAsync_FileOfAnEarlierLifeIsLeft_IsAProblem(string file, string problem)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        var before = (await TakeAsync(database)).Problems;
+
+        await File.WriteAllTextAsync(Path.Combine(database.Files.Data, file), "", Test);
+
+        Assert.Contains(problem, Assert.Single((await TakeAsync(database)).Problems.Except(before)), StringComparison.Ordinal);
+    }
+
     private static bool IsAboutTheRole(string problem) => problem.Contains("ALTER ROLE drcm RENAME TO", StringComparison.Ordinal);
 
     private static Task<OwnLook> TakeAsync(TestDatabase database) => OwnLook.TakeAsync(
