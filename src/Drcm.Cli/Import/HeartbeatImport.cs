@@ -94,7 +94,7 @@ internal sealed class HeartbeatImport
         // The older name has the opposite meaning.
         var failback = Last("auto_failback")
             ?? (Last("nice_failback") is { } nice ? (HeartbeatRest.IsOn(nice) ? "off" : "on") : "legacy");
-        _cluster.Server.Add($"failback = {(failback is "off" or "no" or "n" or "false" or "0" ? "manual" : "auto")}");
+        _cluster.Server.Add($"failback = {(failback.ToUpperInvariant() is "OFF" or "NO" or "N" or "FALSE" or "0" ? "manual" : "auto")}");
         _cluster.Carry($"auto_failback {failback}");
     }
 

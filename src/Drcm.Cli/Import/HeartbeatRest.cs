@@ -14,7 +14,7 @@ internal sealed class HeartbeatRest(ImportedCluster cluster)
         "use_logd", "uuidfrom", "warntime",
     ];
 
-    public static bool IsOn(string? word) => word is "on" or "yes" or "y" or "true" or "respawn" or "1";
+    public static bool IsOn(string? word) => word?.ToUpperInvariant() is "ON" or "YES" or "Y" or "TRUE" or "RESPAWN" or "1";
 
     public void List(ImmutableArray<HeartbeatDirective> directives)
     {

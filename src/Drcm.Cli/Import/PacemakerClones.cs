@@ -97,7 +97,7 @@ internal sealed class PacemakerClones
     private static bool IsPlain(CibElement clone) =>
         clone.All("primitive").Any() && clone.All("primitive").All(IsPlainPart)
         && !Array.Exists(["promotable", "notify", "globally-unique"], name =>
-            clone.Look(PacemakerDefaults.Meta, name) is "true" or "1" or "yes");
+            clone.Look(PacemakerDefaults.Meta, name) is "true");
 
     private static bool IsPlainPart(CibElement primitive) => PacemakerResources.KindOf(primitive) switch
     {

@@ -4,7 +4,7 @@ namespace Drcm.Cli.Import;
 /// <param name="Resource">ID of the one that depends, or that starts later.</param>
 internal sealed record PacemakerConstraint(CibElement Element, string Resource, string Other)
 {
-    private static readonly string[] Usual = ["", "start", "Started", "started"];
+    private static readonly string[] Usual = ["", "start", "Started"];
 
     /// <summary>The pairs that the constraint means, also for sets of resources. Empty if drcm has no such
     /// rule; the constraint is then listed as left out.</summary>
@@ -32,7 +32,7 @@ internal sealed record PacemakerConstraint(CibElement Element, string Resource, 
     }
 
     private static bool IsPlain(CibElement set) =>
-        IsPlain(set, "action", "role") && set["require-all"] is "" or "true" or "1"
+        IsPlain(set, "action", "role") && set["require-all"] is "" or "true"
             && set["score"].Length + set[PcsConfig.MaybeSorted].Length == 0;
 
     /// <summary>True if resources are only started, not promoted or stopped.</summary>
@@ -53,7 +53,7 @@ internal sealed record PacemakerConstraint(CibElement Element, string Resource, 
         foreach (var set in sets)
         {
             string[] members = [.. set.Children.Select(r => r.Id)];
-            var isChain = set["sequential"] is "" or "true" or "1";
+            var isChain = set["sequential"] is "" or "true";
             foreach (var later in isChain ? members.Take(1) : members)
             {
                 foreach (var earlier in before) yield return (later, earlier);

@@ -23,7 +23,7 @@ internal sealed class PacemakerImport
         // The rest of a CIB is the state of the cluster.
         var configuration = root.All("configuration").FirstOrDefault()
             ?? throw new FormatException("this is not a cluster information base");
-        var import = new PacemakerImport(CibReferences.Resolve(configuration));
+        var import = new PacemakerImport(CibReferences.Resolve(CibSpelling.Plain(configuration)));
         import.Nodes(HostsFile.Read(hosts));
         if (import._cluster.Nodes.Count == 0) throw new FormatException("it lists no nodes");
         import.Resources();

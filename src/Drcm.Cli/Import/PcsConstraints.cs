@@ -42,16 +42,8 @@ internal static partial class PcsConstraints
             yield return (detail.Groups["name"].Value, detail.Groups["value"].Value);
         if (line.Text.Contains("(non-symmetrical)", StringComparison.Ordinal)) yield return ("symmetrical", "false");
         var options = line.All().Where(l => !IsRule(l)).SelectMany(l => Pairs(l.Text.Replace(')', ' ')));
-        foreach (var option in options) yield return Plain(option);
+        foreach (var option in options) yield return option;
     }
-
-    /// <summary>Late releases print numbers for yes and no.</summary>
-    private static (string Name, string Value) Plain((string Name, string Value) option) => option switch
-    {
-        ("symmetrical" or "sequential" or "require-all", "1") => (option.Name, "true"),
-        ("symmetrical" or "sequential" or "require-all", "0") => (option.Name, "false"),
-        _ => option,
-    };
 
     /// <summary><c>web with pg</c>, or <c>start resource 'pg' then start resource 'web'</c>. A role or an action may
     /// come before each of the two.</summary>
@@ -83,14 +75,14 @@ internal static partial class PcsConstraints
     {
         var members = text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .TakeWhile(w => !w.Contains('=') && !w.StartsWith('('));
-        return Element("resource_set", Pairs(text).Select(Plain), [.. members.Select(Reference)]);
+        return Element("resource_set", Pairs(text), [.. members.Select(Reference)]);
     }
 
     /// <summary><c>Set Constraint: ID</c>, with its options and sets below it.</summary>
     private static CibElement Sets(string name, IndentedLine line)
     {
         var sets = line.Below.Where(l => l.Text.StartsWith("Resource Set:", StringComparison.Ordinal)).ToArray();
-        var own = line.Below.Except(sets).SelectMany(l => Pairs(l.Text)).Select(Plain);
+        var own = line.Below.Except(sets).SelectMany(l => Pairs(l.Text));
         return Element(name, [(Id, line.Text.Split(' ')[^1]), .. own],
             [.. sets.Select(s => Set(s, isOrder: name == Order))]);
     }
@@ -99,7 +91,7 @@ internal static partial class PcsConstraints
     {
         var line = set.Below.Find(l => l.Text.StartsWith("Resources:", StringComparison.Ordinal))?.Text ?? "";
         string[] members = [.. QuotedName().Matches(line).Select(m => m.Groups["name"].Value)];
-        var options = set.Below.SelectMany(l => Pairs(l.Text)).Select(Plain);
+        var options = set.Below.SelectMany(l => Pairs(l.Text));
         if (isOrder && members.Length > 1 && members.SequenceEqual(members.Order(StringComparer.Ordinal)))
             options = options.Append((MaybeSorted, "by name"));
         return Element("resource_set", options, [.. members.Select(Reference)]);

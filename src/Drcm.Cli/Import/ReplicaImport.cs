@@ -105,8 +105,8 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         else
             _cluster.Leave("a witness of repmgr has a file like the others: leave its file out, and add a [CM_NODE] with witness = 1");
         if (manager != ReplicaManager.Repmgr) return;
-        if (Array.FindAll(settings, s => s.Take("failover") != "automatic").Length > 0)
-            _cluster.Leave("failover is not automatic on every node, and drcm replaces a lost primary by itself, except after drcm maintenance on");
+        if (settings.Where(s => s.Take("failover") != "automatic").Select(s => s.Node).ToArray() is [_, ..] manual)
+            _cluster.Leave($"failover is not automatic on {string.Join(" and ", manual)}, and drcm replaces a lost primary by itself, except after drcm maintenance on");
     }
 
     private void AddSteps(string start)
@@ -121,10 +121,12 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     /// <summary>The command that starts PostgreSQL with the settings that it had.</summary>
     private static string StartOf(ReplicaSettings[] settings, string cluster)
     {
-        string[] programs = [.. settings.Select(s => s.Take("postgresql.bin_dir") is { } directory ? $"{directory.TrimEnd('/')}/pg_ctl" : s.Take("postgresql.pg_ctl") ?? "pg_ctl")];
-        return DebianCluster($"/{cluster}", "") is not null
-            ? $"systemctl start postgresql@{cluster.Replace('/', '-')}"
-            : $"su postgres -c {ShellWords.Quoted($"{programs[0]} start -D {ShellWords.Quoted(cluster)} -l {ShellWords.Quoted($"{cluster}.log")}")}";
+        string[] programs = [.. settings.Select(s => s.Take("postgresql.bin_dir") is { } directory ? $"{directory.TrimEnd('/')}/pg_ctl" : s.Take("postgresql.pg_ctl") ?? "")];
+        if (DebianCluster($"/{cluster}", "") is not null) return $"systemctl start postgresql@{cluster.Replace('/', '-')}";
+        var data = ShellWords.Quoted(cluster);
+        // Debian has no pg_ctl in PATH. The directory above the data may belong to root.
+        var program = programs[0] is "" ? $"PATH=$PATH:/usr/lib/postgresql/$(cat {data}/PG_VERSION)/bin pg_ctl" : programs[0];
+        return $"su - postgres -c {ShellWords.Quoted($"{program} start -D {data} -l {data}/start.log")}";
     }
 
     private string Slots() => manager.Slots is { } pattern

@@ -27,6 +27,24 @@ public sealed class ImportTests : IDisposable
     }
 
     [Fact]
+    public void Heartbeat_SwitchInCapitals_Counts() => Assert.Contains(
+        "failback = manual", HeartbeatImport.Of($"{Read("heartbeat/ha.cf")}\nauto_failback Off\n", Read("heartbeat/haresources"), Read("heartbeat/authkeys"), "").Server);
+
+    [Theory]
+    [InlineData("Off", "-INFINITY", "false", "-INFINITY")]
+    [InlineData("0", "-INFINITY", "false", "-INFINITY")]
+    [InlineData("Yes", "-infinity", "true", "-INFINITY")]
+    public void Pacemaker_AnotherSpelling_GivesTheSameFile(string symmetric, string score, string usualSymmetric, string usualScore)
+    {
+        Assert.Equal(Imported(usualSymmetric, usualScore), Imported(symmetric, score));
+
+        static string Imported(string symmetric, string score) => PacemakerImport.Of(
+            Read("pacemaker/cib.xml").Replace("-INFINITY", score, StringComparison.Ordinal)
+                .Replace("</cluster_property_set>", $"""<nvpair name="symmetric-cluster" value="{symmetric}"/></cluster_property_set>""", StringComparison.Ordinal),
+            "").Render("");
+    }
+
+    [Fact]
     public void Keepalived_GivesExactlyThisFileAndTheseRemarks()
     {
         var cluster = KeepalivedImport.Of([("lb1.example.com", Read("keepalived/lb1.conf")), ("lb2.example.com", Read("keepalived/lb2.conf"))]);

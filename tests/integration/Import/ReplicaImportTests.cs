@@ -34,6 +34,13 @@ public sealed class ReplicaImportTests
     public void Patroni_WhatCannotBeImported_IsRefusedWithTheReason(string text, string reason) => AssertRefused(text, reason);
 
     [Fact]
+    public void Patroni_FilesOfTwoScopes_AreRefused() => Assert.Contains(
+        "a and b differ in scope",
+        Assert.Throws<FormatException>(() => ReplicaImport.Of(
+            ReplicaManager.Patroni, [("a.yml", $"{Node}scope: shop"), ("b.yml", "name: b\npostgresql: {data_dir: /srv/pg}\nscope: crm")], "")).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void Patroni_AliasesOfAliases_AreRefused() =>
         AssertRefused($"a0: &a0 x\n{string.Concat(Enumerable.Range(0, 25).Select(i => $"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n"))}", "more than 10000 settings");
 
