@@ -5,13 +5,6 @@ namespace Drcm.Node.Postgres;
 internal sealed class ServerLog
 {
     private const string Collected = "stderr ";
-    private const string Fatal = "FATAL:";
-
-    /// <summary>Answer to clients that connect during the start.</summary>
-    private const string Early = "the database system is";
-
-    /// <summary>Lines that may follow, with what has happened and with what helps.</summary>
-    private static readonly string[] More = ["DETAIL:", "HINT:"];
 
     private readonly DatabaseFiles _files;
     private readonly Dictionary<string, long> _ends;
@@ -42,15 +35,7 @@ internal sealed class ServerLog
         {
             using var log = _files.Owner.Read(() => new StreamReader(path));
             log.BaseStream.Position = Math.Min(_ends.GetValueOrDefault(path), log.BaseStream.Length);
-            var lines = log.ReadToEnd().Split('\n');
-            var last = Array.FindLastIndex(
-                lines, l => l.Contains(Fatal, StringComparison.Ordinal) && !l.Contains(Early, StringComparison.Ordinal));
-            return last < 0 ? null : string.Join("; ", More.Prepend(Fatal).Select(word => After(word, lines[last..])).OfType<string>());
+            return ServerMessages.Reason(log.ReadToEnd().Split('\n'));
         },
         null);
-
-    /// <returns>The text after the word, in the first line that has it.</returns>
-    private static string? After(string word, string[] lines) => lines.FirstOrDefault(l => l.Contains(word, StringComparison.Ordinal)) is { } line
-        ? line[(line.IndexOf(word, StringComparison.Ordinal) + word.Length)..].Trim()
-        : null;
 }
