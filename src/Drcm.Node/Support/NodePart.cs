@@ -54,13 +54,13 @@ internal sealed class NodePart
     /// <exception cref="UnauthorizedAccessException">The same.</exception>
     public static async Task<byte[]> MakeAsync(ReportPlace place, NodeKnowledge known, int bytesMax)
     {
-        var journal = await JournalAsync();
+        var (journal, databases) = (await JournalAsync(), await DatabasePart.FindAsync(place));
         // On a thread of its own: a slow disk must not hold up the few threads of the daemon's pool.
         return await Task.Factory.StartNew(
             () =>
             {
                 using var part = new PartWriter(bytesMax);
-                new NodePart(place, HostSecrets.Of(place), part).Add(known, journal);
+                new NodePart(place, HostSecrets.Of(place), part).Add(known, journal, databases);
                 return part.Finish();
             },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -80,7 +80,7 @@ internal sealed class NodePart
         return (await new ScriptRunner().RunAsync(call, CancellationToken.None)).Output;
     }
 
-    private void Add(NodeKnowledge known, string journal)
+    private void Add(NodeKnowledge known, string journal, DatabasePart[] databases)
     {
         Try(Versions, () => _part.Add(Versions, _secrets.Hide(Host())));
         if (known.WhyNot.Length > 0) _part.LeaveOut(_secrets.Hide(known.WhyNot));
@@ -90,6 +90,7 @@ internal sealed class NodePart
         if (known.Status is { } status) Try(Status, () => _part.Add(Status, HiddenState.Of(status, _secrets)));
         Try(ReportArchive.History, AddHistory);
         if (journal.Length > 0) _part.Add("logs/journal.txt", _secrets.Hide(journal));
+        foreach (var database in databases) AddDatabase(database);
         Try("logs", () =>
         {
             var logs = LogTails.Present(_place.Local);
@@ -110,6 +111,13 @@ internal sealed class NodePart
 
     private void AddText(string name, string path) =>
         _part.Add(name, _secrets.Hide(File.ReadAllText(path).ReplaceLineEndings("\n")));
+
+    private void AddDatabase(DatabasePart database)
+    {
+        if (database.Files is null) _part.LeaveOut(_secrets.Hide($"{database.Name}: {database.WhyNot}"));
+        else Try($"{database.Name}/server.log", () => _part.Add($"{database.Name}/server.log", database.Log(_secrets)));
+        foreach (var (name, path) in database.Settings) Try(name, () => _part.Add(name, database.Read(path, _secrets)));
+    }
 
     private void AddHistory()
     {
