@@ -30,7 +30,8 @@ internal sealed class ImportedCluster
     /// <summary>Adds something that a person has to do, once, even if it is found several times.</summary>
     public void Leave(string what)
     {
-        if (!_left.Contains(what)) _left.Add(what);
+        var shown = Secrets.Shown(what);
+        if (!_left.Contains(shown)) _left.Add(shown);
     }
 
     public void Carry(string what) => _carried.Add(what);

@@ -40,14 +40,15 @@ internal static class CheckConfig
         List<string> lines =
         [
             $"Loading config file {path}",
-            .. ConfigLines.Reading(file).Concat(ConfigLines.Settings(file)).Select(Secrets.ByName.Hide),
+            .. ConfigLines.Reading(file),
+            .. ConfigLines.Settings(file),
             $"Hostname for this CM node = {host.Hostname}",
             .. ConfigFindings.Original(file, host),
             .. ConfigFindings.Ours(path, file, read, hostFindings),
         ];
         var isGood = !lines.Any(l => l.StartsWith("ERROR", StringComparison.Ordinal));
         lines.Add(isGood ? "INFO - CM config file checks good" : "CM config file has ERRORS");
-        return (Stamped(file, lines), isGood);
+        return (Stamped(file, lines.Select(Secrets.ByName.Hide)), isGood);
     }
 
     private static string Stamped(OriginalFile file, IEnumerable<string> lines)

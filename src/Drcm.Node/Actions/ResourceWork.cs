@@ -46,7 +46,7 @@ internal class ResourceWork(ResourceDefinition resource)
 
 /// <param name="Problem">Why the step failed, with the remedy; empty: it did not fail.</param>
 /// <param name="Script">The resource whose script still has to be called; null: none.</param>
-internal readonly record struct WorkStep(string Problem, ResourceDefinition? Script = null)
+internal readonly record struct WorkStep(ShownText Problem, ResourceDefinition? Script = null)
 {
     public static WorkStep Done => new("");
 

@@ -10,7 +10,7 @@ namespace Drcm.Node.Checks;
 /// <summary>A check that only a later release can make.</summary>
 internal sealed class UnknownProbe(string target) : Probe
 {
-    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken) => new(new Look($"this release cannot check {Secrets.Shown(target)}"));
+    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken) => new(new Look($"this release cannot check {target}"));
 }
 
 /// <summary>A port accepts connections.</summary>
@@ -57,11 +57,11 @@ internal sealed class HttpProbe(Uri url) : Probe
             // HttpClient ignores the user and password of a URL.
             if (url.UserInfo.Length > 0) request.Headers.Authorization = Login(url.UserInfo);
             using var answer = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return (int)answer.StatusCode < 400 ? Look.Good : new Look($"{Secrets.Shown(url.AbsoluteUri)} answers {(int)answer.StatusCode}");
+            return (int)answer.StatusCode < 400 ? Look.Good : new Look($"{url.AbsoluteUri} answers {(int)answer.StatusCode}");
         }
         catch (HttpRequestException e)
         {
-            return new Look($"{Secrets.Shown(url.AbsoluteUri)}: {(e.InnerException ?? e).Message}");
+            return new Look($"{url.AbsoluteUri}: {(e.InnerException ?? e).Message}");
         }
     }
 

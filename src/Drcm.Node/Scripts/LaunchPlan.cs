@@ -22,7 +22,7 @@ internal sealed record LaunchPlan(
         if (call.RunAs is { } account) return ForAccount(call, account);
         return Find(call.Words[0]) is { } path
             ? (new LaunchPlan(path, call.Words, ScriptEnvironment.Of(call, Daemon()), "/", null), "")
-            : (null, $"script not found: {call.Words[0]}; install it or correct the row of {call.Resource} in cm.cfg");
+            : (null, $"script not found: {call.Words[0]}; install it or correct {(call.Resource == default ? "its row" : $"the row of {call.Resource}")} in cm.cfg");
     }
 
     /// <summary>Replaces the home directory of the daemon's account for simulated hosts that share accounts. The

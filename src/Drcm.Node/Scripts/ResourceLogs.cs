@@ -34,7 +34,7 @@ internal sealed class ResourceLogs : IDisposable
         var entry = new StringBuilder()
             .Append(stamp).Append(' ').Append(call.Resource).Append(' ').Append(call.Action.Word())
             .Append(" token ").Append(call.Context.Token).Append(": ").Append((result with { Output = "" }).Summary).Append('\n');
-        foreach (var line in result.ShownOutput.AsSpan().TrimEnd().EnumerateLines()) entry.Append("    ").Append(line).Append('\n');
+        foreach (var line in result.ShownOutput.ToString().AsSpan().TrimEnd().EnumerateLines()) entry.Append("    ").Append(line).Append('\n');
         var file = _files[call.Resource.Kind];
         if (Writer is null) file.Append(entry.ToString());
         else Writer.Write(file.Append, entry.ToString());

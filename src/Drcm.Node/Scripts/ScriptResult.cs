@@ -24,13 +24,13 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
     public bool IsFinal { get; init; }
 
     /// <summary>Why the resource is degraded although it runs, in the words of its agent; null: it is not degraded.</summary>
-    public string? Degraded { get; init; }
+    public ShownText? Degraded { get; init; }
 
     /// <summary>Words and variables of the call, whose secrets the output may quote.</summary>
     public string Command { private get; init; } = "";
 
     /// <summary><see cref="Output"/> as people may see it.</summary>
-    public string ShownOutput => Shown(Output);
+    public ShownText ShownOutput => Shown(Output);
 
     public bool Succeeded => (ExitCode == 0 || Degraded is not null) && !Killed;
 
@@ -54,7 +54,7 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
         }
     }
 
-    private string Shown(string text) => text.Length == 0 ? "" : Secrets.Of(Command).Hide(text);
+    private ShownText Shown(string text) => ShownText.FromString(text, Command);
 
     private string Time => Elapsed < TimeSpan.FromSeconds(10)
         ? $"{Elapsed.TotalMilliseconds:0} ms"

@@ -22,7 +22,7 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
                 ScriptResult result;
                 // A background process gets a new reader for its output before the end of the script is reported.
                 using (var run = new ScriptRun(call, _options)) result = run.Execute(cancellationToken);
-                if (result.Output.Length > 0) result = result with { Command = string.Join(' ', call.Words.Concat(call.Environment)) };
+                if (result.Output.Length > 0) result = result with { Command = CommandOf(call) };
                 completion.SetResult(call.IsOcf ? result.OfOcf(call.Action) : result);
             },
             StackBytes)
@@ -32,6 +32,13 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
         };
         thread.Start();
         return completion.Task;
+    }
+
+    /// <summary>A word with a blank is a command for a shell, or one value. So it is there in both forms.</summary>
+    private static string CommandOf(ScriptCall call)
+    {
+        string[] words = [.. call.Words, .. call.Environment];
+        return string.Join(' ', call.RunAs is not null ? words : words.Concat(words.Select(w => w.Split('=', 2)).Select(w => string.Join('=', w.Select(ShellWords.Quoted)))));
     }
 }
 

@@ -78,6 +78,7 @@ public static partial class SecretPlaces
         + $$"""|\b(mysql|mariadb)[\w-]*(\s+[^\s,]+){0,12}?\s+(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli(\s+[^\s,]+){0,12}?\s+(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
         + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""
+        + $$"""|\bipmitool(\s+\S+){0,12}?\s+(?-i:-P)\s*{{Value}}"""
         + $$"""|(passw|secret|token)(?![\w.-]*(file|script|path)=)[\w.-]{1,40}={{Value}}"""
         + $$"""|([?&](auth|sig|signature)|_auth)={{Value}}""",
         Options, matchTimeoutMilliseconds: 5000)]
@@ -88,8 +89,8 @@ public static partial class SecretPlaces
         Options, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Url();
 
-    /// <summary>A password with a slash or an apostrophe, which end the host elsewhere. A port is none.</summary>
-    [GeneratedRegex("""://[\w.%-]+:(?!\d+[/',?])(?<secret>[^\s"@]*[/'][^\s"@]*)@""", Options, matchTimeoutMilliseconds: 5000)]
+    /// <summary>A password with a slash or an apostrophe, which end the host elsewhere, or one at which a remark has cut the URL off. A port is none.</summary>
+    [GeneratedRegex("""://[\w.%-]+:(?!\d+([/',?]|$))((?<secret>[^\s"@]*[/'][^\s"@]*)@|(?<secret>[^\s"@/]+)$)""", Options, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Account();
 
     [GeneratedRegex(@"[^/?&=]+", Options, matchTimeoutMilliseconds: 5000)]

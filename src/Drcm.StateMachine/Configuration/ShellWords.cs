@@ -20,7 +20,7 @@ public static class ShellWords
                 var end = AppendQuoted(text, i, word);
                 if (end < 0)
                 {
-                    problem = $"the quote {c} at character {i + 1} of \"{text}\" is not closed";
+                    problem = $"the quote {c} at character {i + 1} of \"{Secrets.Shown(text)}\" is not closed";
                     return false;
                 }
                 i = end;

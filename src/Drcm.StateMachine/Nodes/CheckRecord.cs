@@ -5,7 +5,7 @@ namespace Drcm.StateMachine.Nodes;
 /// <summary>Result of one look at what a check is about.</summary>
 /// <param name="Why">Why it is bad, as a clause; null: it is good.</param>
 /// <param name="IsEnd">True if a unit or process has ended: that needs no confirmation by further looks.</param>
-public readonly record struct Look(string? Why, bool IsEnd = false)
+public readonly record struct Look(ShownText? Why, bool IsEnd = false)
 {
     public static Look Good => default;
 }
@@ -46,7 +46,7 @@ public sealed class CheckRecord(CheckDefinition check)
     public bool Take(Look look, TimeSpan now)
     {
         var before = (Report, Unsteady);
-        var why = look.Why is { } said ? Words.Clip(said.Length > 0 ? said : "no reason is known", UnfitReport.WhyCharsMax) : null;
+        var why = look.Why is { } said ? Words.Clip(said.Length > 0 ? said.ToString() : "no reason is known", UnfitReport.WhyCharsMax) : null;
         var isFirst = Report is { Why: "" };
         _against = why is null == Report is null ? 0 : _against + 1;
         if (isFirst || (_against > 0 && (look.IsEnd || _against >= (why is null ? Check.Rise : Check.Fall)))) Turn(why, now);

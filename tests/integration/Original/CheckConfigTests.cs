@@ -36,6 +36,17 @@ public sealed class CheckConfigTests
         Assert.Equal("drcm_server: CM config file has ERRORS", lines[^1]);
     }
 
+    [Fact]
+    public void Check_CommandsHaveSecrets_ShowsNone()
+    {
+        const string text = "[CM_SERVER]\n[CM_APPLICATIONS]\na, root:root, run --token Mark3r, stop, API_KEY=Mark3r watch\n";
+
+        var (lines, _) = CheckConfig.Lines("cm.cfg", text, CmConfigReader.Read(text), new Captured.Host([]), []);
+
+        Assert.Contains("has start program: run --token ***", lines, StringComparison.Ordinal);
+        Assert.DoesNotContain("Mark3r", lines, StringComparison.Ordinal);
+    }
+
     /// <summary>Empty lists and sections, an inactive node, and a backup without its nodename.</summary>
     [Fact]
     public void Check_ListsAsPeopleWriteThem_AreAsCaptured()

@@ -51,6 +51,16 @@ public sealed class ScriptRunnerTests : IDisposable
     }
 
     [Theory]
+    [InlineData("--password", "two Mark3r")]
+    [InlineData("-v", "--password=two Mark3r")]
+    public async Task RunAsync_ProgramPrintsAPasswordWithABlank_ShowsNoPartOfIt(string first, string second)
+    {
+        var result = await _runner.RunAsync(Sample.Shell("") with { Words = ["echo", first, second] }, Test);
+
+        Assert.EndsWith("***", result.Summary, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(ScriptAction.Watch, 190, true, "the disk is nearly full")]
     [InlineData(ScriptAction.Start, 190, true, "the disk is nearly full")]
     [InlineData(ScriptAction.Stop, 190, false, null)]
@@ -62,7 +72,7 @@ public sealed class ScriptRunnerTests : IDisposable
 
         var result = await _runner.RunAsync(agent, Test);
 
-        Assert.Equal((succeeds, degraded), (result.Succeeded, result.Degraded));
+        Assert.Equal((succeeds, degraded), (result.Succeeded, result.Degraded?.ToString()));
     }
 
     /// <summary>O17: a script that acquires a resource does nothing before the guard knows its process group.</summary>

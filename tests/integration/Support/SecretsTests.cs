@@ -66,6 +66,9 @@ public sealed class SecretsTests : IDisposable
     [InlineData("run postgres://ann:abc@db/shop, stop", "run postgres://ann:***@db/shop, stop")]
     [InlineData("webhook, \"url=https://h?for=a,b\", name=chat", "webhook, \"url=https://h?***\", name=chat")]
     [InlineData("/usr/bin/redis-cli -h db -a abc ping", "/usr/bin/redis-cli -h db -a *** ping")]
+    [InlineData("ipmitool -H board -p 623 -P abc power status", "ipmitool -H board -p 623 -P *** power status")]
+    [InlineData("http://ann:abc", "http://ann:***")]
+    [InlineData("http://db:8080", "http://db:8080")]
     [InlineData("run secret_id=abc bypass=1", "run secret_id=*** bypass=1")]
     [InlineData("ip = 192.0.2.1 # see https://example.com/a", "ip = 192.0.2.1 # see https://example.com/a")]
     public void Shown_Text_HidesOnlySecrets(string line, string shown) => Assert.Equal(shown, Secrets.Shown(line));

@@ -45,7 +45,7 @@ public sealed class AlertRowTests
     [InlineData("mail, to=root, severity=loud", "severity \"loud\" is unknown", "write warning (the default) or critical; the row is left out")]
     [InlineData("mail, to=root, only=c", "only names \"c\", which is neither a node nor a resource", "name nodes, kind:nickname or nicknames, separated by blanks; the row is left out")]
     [InlineData("exec, program=page", "program \"page\" is no absolute path", "begin it with /; the row is left out")]
-    [InlineData("webhook, url=ftp://x/, secret_file=/s", "url \"ftp://x/\" is no address of HTTP", "begin it with https:// (or http://); the row is left out")]
+    [InlineData("webhook, url=ftp://x/, secret_file=/s", "url is no address of HTTP", "begin it with https:// (or http://), and leave out user and password; the row is left out")]
     public void Read_BadRow_SaysWhatAndLeavesItOut(string row, string what, string remedy)
     {
         var file = CmConfigReader.Read(Sample.Text(rest: $"[CM_ALERTS]\nmail, to=good@example.com\n{row}"));

@@ -14,7 +14,7 @@ internal static class AlertTypes
 
     public static KeyType<string> Relay { get; } = One("host or host:port", IsRelay, "neither host nor host:port", "write mail.example.com or mail.example.com:587");
 
-    public static KeyType<string> Url { get; } = One("URL", IsUrl, "no address of HTTP", "begin it with https:// (or http://)");
+    public static KeyType<string> Url { get; } = One("URL", IsUrl, "no address of HTTP", "begin it with https:// (or http://), and leave out user and password", isSecret: true);
 
     public static KeyType<string> Path { get; } = One("absolute path", text => text.StartsWith('/') && text.Length <= PathCharsMax, "no absolute path", "begin it with /");
 
@@ -22,13 +22,13 @@ internal static class AlertTypes
 
     public static KeyType<AlertSeverity> Severity { get; } = Word("write warning (the default) or critical", ("warning", AlertSeverity.Warning), ("critical", AlertSeverity.Critical));
 
-    public static KeyType<string> One(string name, Func<string, bool> isOne, string what, string remedy) => KeyTypes.Text with
+    public static KeyType<string> One(string name, Func<string, bool> isOne, string what, string remedy, bool isSecret = false) => KeyTypes.Text with
     {
         Name = name,
         Read = (keys, key, otherwise, _) =>
         {
             var text = keys.Text(key, otherwise);
-            if (text.Length > 0 && !isOne(text)) keys.RefuseRow(key, $"{key} {Diagnostic.Shown(text)} is {what}", remedy);
+            if (text.Length > 0 && !isOne(text)) keys.RefuseRow(key, isSecret ? $"{key} is {what}" : $"{key} {Diagnostic.Shown(text)} is {what}", remedy);
             return text;
         },
     };
