@@ -14,6 +14,7 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
     private const int HandoverPatience = 4;
 
     private TimeSpan _progressAt;
+    private bool _hasToldStuck;
     private int _held = int.MaxValue;
     private LogIndex? _lastVersion;
 
@@ -61,8 +62,11 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
         if (!IsClosing || _isOver) return;
         var isReleased = reconciler.IsIdle && !reconciler.HoldsExclusive;
         // Resources that cannot be stopped are left after a while; they stay unknown to the cluster.
-        var isGivenUp = (reconciler.IsIdle || reconciler.IsStuck) && now - _progressAt > DeadAfter(state) * HandoverPatience * 2;
-        if (!isReleased && !isGivenUp) return;
+        var rest = (DeadAfter(state) * HandoverPatience * 2) - (now - _progressAt);
+        var isStuck = !isReleased && (reconciler.IsIdle || reconciler.IsStuck);
+        if (isStuck && !_hasToldStuck) effects.Note($"not all resources have stopped; trying for {Math.Max(0, rest.TotalSeconds):0} s more");
+        _hasToldStuck |= isStuck;
+        if (!isReleased && !(isStuck && rest < TimeSpan.Zero)) return;
         _lastVersion ??= state.Version;
         // If a leader left at once, the other nodes would learn of their new resources only from the next leader, an election later.
         if (isLeading && !IsReadByOthers(now, _lastVersion.Value) && now - _progressAt <= DeadAfter(state)) return;

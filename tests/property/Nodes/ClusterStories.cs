@@ -311,6 +311,7 @@ public sealed class ClusterStories
             : ActionOutcome.Succeeded;
         leaving.Shutdown();
         Assert.True(world.RunUntil(() => leaving.HasLeft, TimeSpan.FromSeconds(40)), Failure(world));
+        Assert.Contains("n1: not all resources have stopped; trying for ", world.Story, StringComparison.Ordinal);
     }
 
     [Fact]
