@@ -36,6 +36,8 @@ internal sealed partial class BaseBackup(CopySite site)
     {
         RemoveOld();
         await CheckAsync(primary, cancellationToken);
+        // Somebody may have removed it. The new data take its place.
+        _files.Owner.MakeFolder(_files.Data);
         var ending = New + SiblingFolders.Now;
         var wal = WalDisk.Of(_files) is { } disk ? site.Folders.Make(disk.Beside(ending)) : null;
         var data = site.Folders.Make(SiblingFolders.Of(_files, ending));

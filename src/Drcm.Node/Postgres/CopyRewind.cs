@@ -16,7 +16,7 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
     /// <summary>pg_rewind deletes all that the primary lacks, also on other disks.</summary>
     /// <returns>Null: it would delete none of the site's files.</returns>
     /// <exception cref="DatabaseException">The WAL is missing.</exception>
-    public static string? WhyNotSafe(DatabaseFiles files) => new SiteEntries(files).WhyNotSaved()
+    public static string? WhyNotSafe(DatabaseFiles files) => OfTablespaces(files) ?? new SiteEntries(files).WhyNotSaved()
         ?? (WalDisk.Of(files)?.SiteEntry is { } entry ? $"a rewind would delete {entry}; move it, or give the WAL a folder of its own on that disk" : null);
 
     /// <summary>Whether a rewind is safe. If it is not, a new copy is possible.</summary>
@@ -24,7 +24,7 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
     public static bool IsChosen(DatabaseFiles files) => WhyNotSafe(files) switch
     {
         null => true,
-        _ when BaseBackup.WhyNotExchangeable(files) is null => false,
+        _ when (OfTablespaces(files) ?? BaseBackup.WhyNotExchangeable(files)) is null => false,
         var why => throw new DatabaseException(why),
     };
 
@@ -53,6 +53,14 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
         if (!File.Exists(files.BackupLabel)) throw new DatabaseException("pg_rewind sees no difference to the primary");
         _settings.Restore();
     }
+
+    /// <summary>The directory of a tablespace may also have other files, such as those of another major version. A new copy is no way out, because
+    /// drcm copies no tablespaces.</summary>
+    private static string? OfTablespaces(DatabaseFiles files) => files.Owner.Read(() => Directory.GetDirectories(Path.Combine(files.Data, "pg_tblspc"))
+        .SelectMany(link => Directory.EnumerateFileSystemEntries(FileFacts.RealPath(link)))
+        .FirstOrDefault(entry => !Path.GetFileName(entry).StartsWith($"PG_{files.Version}_", StringComparison.Ordinal))) is { } other
+        ? $"a rewind would delete {other}; move it out of the directory of the tablespace"
+        : null;
 
     /// <summary>Before the first checkpoint after its promotion, pg_rewind reads the former timeline of the primary. It
     /// then reports that nothing has to be rewound.</summary>

@@ -28,6 +28,9 @@ internal sealed class DatabaseSession : IAsyncDisposable
     /// <summary>The server process of this session.</summary>
     public int ProcessId => _connection.ProcessID;
 
+    /// <summary>The name with which it has logged in.</summary>
+    public string User => _connection.UserName!;
+
     /// <summary>It is not lost, and no longer runs a statement that was given up.</summary>
     public bool IsOpen => _statement.IsCompleted && _connection.State == ConnectionState.Open;
 

@@ -46,6 +46,8 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
         if (isStartedSilent)
         {
             hold.RefuseStart();
+            // Names a WAL disk that is not mounted.
+            _ = WalDisk.Of(site.Files);
             Origin.CheckStopped(order);
             archive.NoteStop();
         }

@@ -10,6 +10,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     private const int StateLine = 7;
     private const int PortLine = 3;
     private const int SocketLine = 4;
+    private const int AddressLine = 5;
 
     /// <summary>SIGUSR1, with which the processes of a server wake each other.</summary>
     private const int Wake = 10;
@@ -23,6 +24,9 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>It has been told to stop. Its last checkpoint can take minutes.</summary>
     public bool IsStopping { get; init; }
 
+    /// <summary>The first of its <c>listen_addresses</c>; empty: it has no TCP port.</summary>
+    public string Address { get; init; } = "";
+
     public string SocketFile => $"{Socket}/.s.PGSQL.{Port}";
 
     /// <summary>Somebody has removed the socket, and only a start makes it again. Open sessions do not notice that.</summary>
@@ -35,7 +39,10 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
         var state = lines.ElementAtOrDefault(StateLine)?.Trim();
         return lines.Length > SocketLine && int.TryParse(lines[0], out var id) && int.TryParse(lines[PortLine], out var port)
             && IsAtWork(id, files.Data)
-            ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary) { IsReady = state is "ready" or "standby", IsStopping = state is "stopping" }
+            ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary)
+            {
+                IsReady = state is "ready" or "standby", IsStopping = state is "stopping", Address = lines.ElementAtOrDefault(AddressLine)?.Trim() ?? "",
+            }
             : null;
     }
 

@@ -8,8 +8,8 @@ namespace Drcm.Node.Postgres;
 /// <param name="Flushed">Copies of the list that have all WAL since it is in force.</param>
 internal sealed record ServerAnswer(CopyLook Look, ImmutableArray<string> Flushed);
 
-/// <summary>Looks at the running server for reports, and notices when it hangs: it answers no query, or no new session. An error is an
-/// answer.</summary>
+/// <summary>Looks at the running server for reports, and notices when it hangs: it answers no query or no new session, or writes no WAL.
+/// An error is an answer.</summary>
 internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
 {
     /// <summary>A longer wait is unusual even for a busy server. One look counts for this time at most, so it takes two.</summary>
@@ -39,6 +39,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     private long? _lateAt;
     private StalledStandbys _standbys = new();
     private long _standbysAt;
+    private StandingWal _wal = new();
     private SyncList _list = SyncList.Nobody;
 
     public bool IsHung => _silence >= site.HungAfter();
@@ -60,7 +61,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         if (server != _server)
         {
             (_server, _last, _silence, _knock, _standbys, Stalled) = (server, null, TimeSpan.Zero, Task.CompletedTask, new(), []);
-            (_lateAt, Late) = (null, []);
+            (_lateAt, Late, _wal) = (null, [], new());
         }
         if (server is null) return null;
         if (_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) >= KnockInterval) (_knock, _knockedAt) = (KnockAsync(server), Stopwatch.GetTimestamp());
@@ -69,7 +70,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         if (isNew) _open = AskAsync(progress);
         await ((Task)_open!.WaitAsync(Step, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        Count(isSilent: !_open.IsCompleted || (!_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) > Step));
+        Count(isSilent: !_open.IsCompleted || _wal.IsStuck || (!_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) > Step));
         if (_silence > LateAfter) _lateAt = Stopwatch.GetTimestamp();
         if (_open.IsCompleted && await _open is { } answer)
         {
@@ -102,6 +103,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         {
             var session = await OpenAsync(end);
             var look = await CopyLook.TakeAsync(session, progress.Followed, end);
+            await _wal.LookAsync(session, look, end);
             // Commits still wait for the last list while the primary hands over.
             if (progress.InForceSince is not null || !look.IsPrimary) _list = progress.List;
             if (!look.IsPrimary) return new ServerAnswer(look, []);
@@ -113,6 +115,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
+            _wal = new();
             return null;
         }
     }
@@ -137,12 +140,15 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         var end = _end.Token;
         try
         {
-            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(server.SocketFile), end);
+            EndPoint door = server.Address.Length > 0 && server.LacksSocket(site.Files)
+                ? new IPEndPoint(IPAddress.TryParse(server.Address, out var address) ? address : IPAddress.Loopback, server.Port)
+                : new UnixDomainSocketEndPoint(server.SocketFile);
+            using var socket = new Socket(door.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(door, end);
             _ = await socket.SendAsync(Knock, end);
             _ = await socket.ReceiveAsync(new byte[1], end);
         }
-        catch (Exception e) when (e is SocketException or ArgumentException or OperationCanceledException)
+        catch (Exception e) when (e is SocketException or IOException or ArgumentException or OperationCanceledException)
         {
             // An error is an answer.
         }

@@ -11,11 +11,21 @@ internal static class SettingFaults
     /// <summary>Ends the sentence about a fault with which a reload applies nothing.</summary>
     public const string IgnoresAll = "PostgreSQL ignores all changes";
 
+    /// <summary>Ends the sentence about a server that would refuse drcm a new session.</summary>
+    public const string LocksOut = "no standby can take over";
+
+    /// <summary>Open sessions go on, and the change reaches all standbys. Once the primary is gone, nobody can undo it.</summary>
+    private const string Closed = $"""
+        select 'run ALTER ROLE ' || quote_ident($1) || ' LOGIN on the primary: until then, {LocksOut}' where not exists (select from pg_roles where rolname = $1 and rolcanlogin)
+        union all
+        select 'run ALTER DATABASE postgres ALLOW_CONNECTIONS true on the primary: until then, {LocksOut}' from pg_database where datname = 'postgres' and not datallowconn
+        """;
+
     private const string Broken = $"""
-        select 'correct ' || sourcefile || ':' || sourceline || ' (' || error || '): until then, {IgnoresAll}'
+        select 'correct ' || coalesce(sourcefile || ':' || sourceline, 'the settings') || ' (' || error || '): until then, {IgnoresAll}'
         from pg_file_settings where error is not null and not exists (select from pg_file_settings where applied)
         union all
-        select 'correct ' || coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) || ':' || line_number
+        select 'correct ' || coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) || coalesce(':' || line_number, '')
           || ': until then, PostgreSQL ignores changes of it (' || error || ')'
         from pg_hba_file_rules r where error is not null
         """;
@@ -24,6 +34,7 @@ internal static class SettingFaults
     private static readonly string Unfit = $"""
         select case
           when {OverridingSettings.Condition} then 'run ALTER SYSTEM RESET ' || name || ': postgresql.auto.conf:' || sourceline || ' overrides drcm'
+            || case name when 'synchronous_standby_names' then ', so {LosesRows}' else '' end
           when name in ('fsync', 'full_page_writes') then 'set ' || name || ' = on' || place || ', or a power cut destroys the data'
           else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no standby connects' end
         from (select name, setting, case name when 'wal_level' then 'replica' else $1 end as needed, sourcefile, sourceline,
@@ -77,6 +88,7 @@ internal static class SettingFaults
     {
         // A base backup uses two senders.
         var found = await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}");
+        found.AddRange(await session.AskAsync(Closed, cancellationToken, session.User));
         found.AddRange(await session.AskAsync(Hasty, cancellationToken));
         found.AddRange(await session.AskAsync(Broken, cancellationToken));
         found.AddRange(await session.AskAsync(Lowered, cancellationToken));
@@ -85,7 +97,7 @@ internal static class SettingFaults
         {
             found.Add([$"add {address} to listen_addresses in {place} and restart PostgreSQL, or no standby connects"]);
         }
-        return [.. found.Select(row => row[0]!)];
+        return [.. found.Select(row => row[0]).OfType<string>()];
     }
 
     /// <summary>Roles and databases whose commits do not wait for a standby. A site may want that, so <c>init</c> does not refuse them.</summary>

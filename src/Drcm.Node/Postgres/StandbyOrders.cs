@@ -56,7 +56,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     }
 
     /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator asks for it, by removing the file
-    /// of the copy from the spool.</summary>
+    /// of the copy from the spool. Data that have left the history are replaced in any case.</summary>
     /// <returns>The end of the WAL; null: the server did not start, and its data are replaced.</returns>
     private async Task<WalEnd?> ReachSilenceOrReplaceAsync(Follow order, CancellationToken cancellationToken)
     {
@@ -66,7 +66,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         }
         catch (Exception e) when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
         {
-            if (File.Exists(site.Memory.Path)) throw new DatabaseException($"{e.Message}; if the data are damaged, remove {site.Memory.Path} for a new copy", e);
+            if (File.Exists(site.Memory.Path) && !(site.Memory.Memory.IsStray && IsGivenUp(order)))
+                throw new DatabaseException($"{e.Message}; if the data are damaged, remove {site.Memory.Path} for a new copy", e);
         }
         BeginReturn();
         await Return().ReplaceAsync(site.Addresses(order.Primary), isKept: true, cancellationToken);

@@ -57,7 +57,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>A primary: a setting lets commits of some clients end before a standby has them.</summary>
     public bool IsHasty { get; init; }
 
-    /// <summary>A file of the settings has an error, so the server reads none of them. A standby could not fall silent.</summary>
+    /// <summary>The server reads none of its settings, because a file has an error, or it would refuse drcm a new session. A standby could not fall silent.</summary>
     public bool IgnoresSettings { get; init; }
 
     /// <summary>The copy with which the database began does not become a primary, and the node has stopped trying.</summary>

@@ -22,7 +22,7 @@ public sealed class SettingFaultsTests
         await database.UntilAsync("show synchronous_standby_names", "mine");
 
         Assert.Equal(
-            "run ALTER SYSTEM RESET synchronous_standby_names: postgresql.auto.conf:3 overrides drcm",
+            "run ALTER SYSTEM RESET synchronous_standby_names: postgresql.auto.conf:3 overrides drcm, so a takeover loses rows",
             Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)));
     }
 

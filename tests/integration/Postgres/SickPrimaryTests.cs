@@ -29,6 +29,82 @@ public sealed class SickPrimaryTests
         await trio.UntilAsync(Primary, r => r.Role is CopyRole.Down or CopyRole.Standby);
     }
 
+    [Fact]
+    public async Task Report_HangsWithoutItsSocket_IsHung()
+    {
+        await using var primary = await TestDatabase.MakeAsync();
+        primary.Listen();
+        await primary.StartPlainAsync();
+        var site = new CopySite("shop", primary.Files, new CopyFile(primary.Beside("copy"), Primary), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
+        {
+            HungAfter = () => TimeSpan.FromSeconds(2),
+        };
+        await using var watch = new ServerWatch(site);
+        var server = primary.Server.Running!;
+        await Wait.UntilAsync("it answers", async end => await watch.LookAsync(server, new CopyProgress(default), end) is { Look.End.Timeline: > 0 }, Test);
+
+        File.Delete(server.SocketFile);
+        _ = Posix.Kill(server.Id, DatabaseServer.Halt);
+
+        await Wait.UntilAsync("it counts as hung", async end => await watch.LookAsync(server, new CopyProgress(default), end) is not null && watch.IsHung, Test);
+    }
+
+    /// <summary>With <c>commit_delay</c>, a session has the lock for writing WAL nearly all the time.</summary>
+    [Fact]
+    public async Task Report_WriteOfWalHangs_IsHungUntilItContinues()
+    {
+        const int severalCommits = 500;
+        await using var trio = await DatabaseTrio.StartAsync();
+        var database = trio[Primary].Database;
+        await using var holder = await database.OpenAsync();
+        await using var client = await database.OpenAsync();
+        var commits = new[] { holder, client }.Select(session => session.AskAsync(
+            "do $$ begin set commit_delay = 100000; set commit_siblings = 0; loop perform pg_logical_emit_message(true, 'test', ''); commit; end loop; end $$", Test)).ToArray();
+        trio.HungAfter = TimeSpan.FromSeconds(2);
+
+        // If the other session commits on, the first has stopped without the lock.
+        await Wait.UntilAsync("it counts as hung", async _ =>
+        {
+            DatabaseServer.LetClientsIn(holder.ProcessId);
+            await database.UntilAsync($"select wait_event from pg_stat_activity where pid = {client.ProcessId}", "WALWrite");
+            Assert.Equal(0, Posix.Kill(holder.ProcessId, DatabaseServer.Halt));
+            var halted = WalText.Position(await database.AskAsync("select pg_current_wal_flush_lsn()"));
+            return (await trio.UntilAsync(Primary, r => r.IsHung || r.End.Position > halted + severalCommits)).IsHung;
+        }, Test);
+
+        DatabaseServer.LetClientsIn(holder.ProcessId);
+        await trio.UntilAsync(Primary, r => !r.IsHung);
+        Assert.DoesNotContain(commits, c => c.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Serve_AlterSystemOverridesTheList_IsReportedInMaintenanceAndUndoneAfterIt()
+    {
+        const string list = "show synchronous_standby_names";
+        await using var trio = await DatabaseTrio.StartAsync();
+        var database = trio[Primary].Database;
+        var before = await database.AskAsync(list);
+        trio[Primary].IsMaintained = true;
+
+        await database.AskAsync("alter system set synchronous_standby_names = ''");
+        await database.AskAsync("select pg_reload_conf()");
+
+        await trio.UntilAsync(Primary, r => r.IsHasty);
+        trio[Primary].IsMaintained = false;
+        await trio.UntilAsync(Primary, r => !r.IsHasty);
+        Assert.Equal(before, await database.AskAsync(list));
+    }
+
+    [Fact]
+    public async Task Serve_FileOfDrcmIsRemoved_SaysThatChangesAreIgnored()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+
+        File.Delete(trio[Primary].Database.Files.OwnSettings);
+
+        await trio.UntilAsync(Primary, r => r.IgnoresSettings);
+    }
+
     [Theory]
     [InlineData("a")]
     [InlineData("b")]

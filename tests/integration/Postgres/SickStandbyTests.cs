@@ -71,6 +71,21 @@ public sealed class SickStandbyTests
         await TakeOverAsync(trio);
     }
 
+    [Theory]
+    [InlineData("alter role current_user {0}login", "no", "", "LOGIN on the primary")]
+    [InlineData("update pg_database set datallowconn = {0} where datname = 'postgres'", "false", "true", "ALLOW_CONNECTIONS true on the primary")]
+    public async Task Report_NewSessionsOfDrcmWouldBeRefused_SaysThatItCannotTakeOver(string statement, string closed, string open, string remedy)
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var session = await trio[Primary].Database.OpenAsync();
+
+        await session.AskAsync(statement.Replace("{0}", closed, StringComparison.Ordinal), Test);
+
+        await trio.UntilAsync(Sick, r => r.IgnoresSettings && trio[Sick].Problem.Contains(remedy, StringComparison.Ordinal));
+        await session.AskAsync(statement.Replace("{0}", open, StringComparison.Ordinal), Test);
+        await trio.UntilAsync(Sick, r => !r.IgnoresSettings);
+    }
+
     private static async Task FreezeReplayAsync(TestDatabase standby) =>
         _ = Posix.Kill(int.Parse((await standby.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
 

@@ -159,6 +159,21 @@ public sealed class SiteFilesTests
         Assert.False(File.Exists(database.Files.OwnAccess));
     }
 
+    [Fact]
+    public async Task IsChosen_DirectoryOfATablespaceHasOtherFiles_RefusesUntilTheyAreMoved()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        var place = database.Beside("space");
+        database.Files.Owner.MakeFolder(place);
+        await database.AskAsync($"create tablespace space location '{place}'");
+        Write($"{place}/dumps/monday", "mine");
+
+        Assert.StartsWith($"a rewind would delete {place}/dumps;", Assert.Throws<DatabaseException>(() => CopyRewind.IsChosen(database.Files)).Message, StringComparison.Ordinal);
+
+        Directory.Move($"{place}/dumps", database.Beside("dumps"));
+        Assert.True(CopyRewind.IsChosen(database.Files));
+    }
+
     private static void Write(string path, string text)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);

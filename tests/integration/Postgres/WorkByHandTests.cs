@@ -56,6 +56,34 @@ public sealed class WorkByHandTests
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
     }
 
+    [Fact]
+    public async Task Follow_CopyHasRunByHandAndNoLongerStarts_IsReplacedAndKept()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio.CutAsync(C);
+        File.Delete(trio[C].Database.Files.StandbySignal);
+        foreach (var segment in Directory.GetFiles(trio[C].Database.Files.Wal, new string('?', 24))) File.Delete(segment);
+
+        trio.Boot(C);
+
+        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming);
+        Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
+    }
+
+    [Fact]
+    public async Task Follow_DataDirectoryIsRemoved_AdviceLeadsToANewCopy()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio.CutAsync(C);
+        Directory.Delete(trio[C].Database.Files.Data, recursive: true);
+
+        trio.Boot(C);
+        await trio.UntilAsync(C, _ => trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal));
+        File.Delete(trio[C].Memory.Path);
+
+        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming);
+    }
+
     /// <summary>Such a server stays on the timeline of the primary.</summary>
     [Fact]
     public async Task Follow_StandbyWasStartedAsAPrimary_IsReplacedAndKept()
