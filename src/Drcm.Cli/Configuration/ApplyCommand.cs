@@ -37,7 +37,7 @@ internal static class ApplyCommand
         var cluster = status.Cluster;
         CheckDaemon(definition, preview, cluster);
         Ask(preview.Dropped, isSure || isDryRun);
-        if (choices.Config is { } config) Ask(ClusterCheck.Lacks(config, file, status, Console.Error), isSure || isDryRun);
+        if (choices.Config is { } config) Ask([.. ClusterCheck.Lacks(config, file, status, Console.Error), .. ClusterCheck.Unproven(definition, status.Nodes)], isSure || isDryRun);
         var uses = AssumedRows.Of(definition, host, preview.Uses);
         // Older releases do not know the option 'with', so nothing is added for them.
         var found = cluster.FeatureLevel >= FeatureLevel.Second ? FoundOptions.Of(definition, host, uses.Kept) : [];

@@ -54,6 +54,13 @@ internal static class ClusterCheck
         return [.. answers.SelectMany(a => a.Findings, (a, f) => $"{UnfitNode.TitleOf(a.Node, f.What)}: {f.Why}")];
     }
 
+    /// <summary>New hostnames of nodes that cannot be asked, one line each.</summary>
+    public static IEnumerable<string> Unproven(ClusterDefinition next, ImmutableArray<NodeLine> nodes) =>
+        from line in nodes
+        join node in next.Nodes on line.Name equals node.Id.Value
+        where line.Status != NodeStatus.Up && !string.Equals(line.Hostname, node.Hostname, StringComparison.OrdinalIgnoreCase)
+        select $"{line.Name} is down, and its hostname changes to {node.Hostname}: drcm will not start there unless uname -n prints that";
+
     private static ImmutableArray<ReadinessAnswer> Ask(string config, string file, out string whyNot)
     {
         try

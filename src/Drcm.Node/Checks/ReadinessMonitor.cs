@@ -52,7 +52,7 @@ internal sealed class ReadinessMonitor(
     }
 
     /// <summary>Reports what two looks in a row have found: a cable that is plugged in again and the restart of another
-    /// node are no findings. Remarks cause no alert, so they are reported at once.</summary>
+    /// node are no findings. Remarks cause no alert, and a wrong hostname does not pass, so they are reported at once.</summary>
     /// <param name="isAsked">An operator waits for the result, so everything is reported at once.</param>
     /// <returns>Everything that this look has found.</returns>
     public async Task<ImmutableArray<UnfitReport>> LookAsync(bool isAsked, CancellationToken cancellationToken)
@@ -63,7 +63,7 @@ internal sealed class ReadinessMonitor(
             // A look at a file on a disk that hangs must not keep the daemon from ending.
             var found = await Task.Run(() => look(cancellationToken), cancellationToken).WaitAsync(cancellationToken);
             var former = _found.Select(f => f.What).ToHashSet(StringComparer.Ordinal);
-            Changed?.Invoke([.. found.Where(f => isAsked || IsRemark(f) || former.Contains(f.What) || isLogged(f.What))]);
+            Changed?.Invoke([.. found.Where(f => isAsked || IsRemark(f) || HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname } || former.Contains(f.What) || isLogged(f.What))]);
             // The pause of the loop depends on whether there are findings.
             if (isAsked && !found.All(IsRemark) && _found.All(IsRemark)) LookAgain();
             return _found = found;

@@ -26,5 +26,6 @@ internal static class UnfitFindings
         }
     }
 
-    private static string Capital(string clause) => char.ToUpperInvariant(clause[0]) + clause[1..];
+    /// <summary>A name such as <c>check:web</c> stays as it is.</summary>
+    private static string Capital(string clause) => clause.Split(' ')[0].Contains(':', StringComparison.Ordinal) ? clause : char.ToUpperInvariant(clause[0]) + clause[1..];
 }
