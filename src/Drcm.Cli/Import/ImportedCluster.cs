@@ -30,8 +30,7 @@ internal sealed class ImportedCluster
     /// <summary>Adds something that a person has to do, once, even if it is found several times.</summary>
     public void Leave(string what)
     {
-        var shown = Secrets.Shown(what);
-        if (!_left.Contains(shown)) _left.Add(shown);
+        if (!_left.Contains(what)) _left.Add(what);
     }
 
     public void Carry(string what) => _carried.Add(what);

@@ -182,7 +182,7 @@ internal sealed class KeepalivedImport
         if (!isFirst && _notifiedOwners.Contains(owner.Value))
         {
             _cluster.Leave($"notify scripts of {owner.Value} on {node}: they differ from those of {home}, which "
-                + $"count on every node: {string.Join("; ", scripts)}");
+                + $"count on every node: {Secrets.Shown(string.Join("; ", scripts))}");
             foreach (var entry in entries) entry.Use();
         }
         else

@@ -79,7 +79,7 @@ internal sealed class KeepalivedRest(ImportedCluster cluster)
         var isShort = entry.IsTouched || entry.Block.IsEmpty || entry.Name.StartsWith("virtual_server",
             StringComparison.Ordinal);
         var content = isShort ? "" : $" {{ {string.Join("; ", entry.Block.SelectMany(Lines))} }}";
-        cluster.Leave($"{text}{content}{(owner.Length > 0 ? $" of {owner}" : "")}: {hint ?? "has no counterpart"}");
+        cluster.Leave($"{Secrets.Shown(text + content)}{(owner.Length > 0 ? $" of {owner}" : "")}: {hint ?? "has no counterpart"}");
     }
 
     private static IEnumerable<string> Lines(KeepalivedEntry entry) =>

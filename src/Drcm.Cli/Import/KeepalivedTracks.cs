@@ -113,14 +113,14 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
         {
             foreach (var (entry, _) in tracked.Definitions) entry.Done();
             var lines = tracked.Definitions.SelectMany(d => d.Entry.Block).Select(e => e.Text).Distinct();
-            cluster.Leave($"{what} ({string.Join("; ", lines)}): no check asks the same; write a program that does "
+            cluster.Leave($"{what} ({string.Join("; ", lines.Select(Secrets.Shown))}): no check asks the same; write a program that does "
                 + "into [CM_CHECKS] (docs/checks.md)");
             return null;
         }
         string[] ways = [.. checks.OfType<ImportedCheck>().Select(c => c.Target).Distinct()];
         if (ways.Length > 1)
-            cluster.Leave($"{what}: the files differ ({string.Join("; ", ways)}), and a check is the same on every "
-                + $"node: {check.Target}");
+            cluster.Leave($"{what}: the files differ ({string.Join("; ", ways.Select(Secrets.Shown))}), and a check is the same on every "
+                + $"node: {Secrets.Shown(check.Target)}");
         return check;
     }
 }

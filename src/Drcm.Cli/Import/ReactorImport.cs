@@ -53,7 +53,7 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
         var cib = new XElement("cib", new XElement("configuration", nodes, _resources, _constraints, defaults));
         var cluster = PacemakerImport.Of(cib.ToString(), $"{hosts}\n{string.Join('\n', _addresses)}\n");
         cluster.Server.RemoveAll(l => l.StartsWith('#'));
-        foreach (var left in _left) cluster.Leave(left);
+        foreach (var left in _left) cluster.Leave(Secrets.Shown(left));
         cluster.Leave("drbd-reactor: before drcm starts, run on every host: systemctl disable --now drbd-reactor; systemctl enable drbd");
         return cluster;
     }
