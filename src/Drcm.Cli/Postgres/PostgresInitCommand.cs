@@ -28,7 +28,7 @@ internal static class PostgresInitCommand
             if (parsed.GetValue(dryRun)) return Show(plan, isJson);
             if (plan.WhyNot.IsEmpty && !parsed.GetValue(yes))
                 Confirmation.Ask("postgres init", string.Join('\n', PostgresPlanText.Of(plan)), Word, "that", "see it with --dry-run, then give --yes");
-            else if (plan.WhyNot.IsEmpty) foreach (var warning in plan.Warnings) Console.Error.WriteLine($"drcm: warning: {warning}");
+            else if (plan.WhyNot.IsEmpty) foreach (var warning in PostgresPlanText.Warnings(plan)) Console.Error.WriteLine($"drcm: warning: {warning}");
             var answer = await client.InitPostgresAsync(name, cancellationToken);
             if (isJson || answer.Outcome != CommandOutcome.Committed) return OperatorAction.Report(answer, isJson);
             foreach (var line in answer.Lines) Console.Out.WriteLine($"{line}.");

@@ -14,6 +14,10 @@ internal static class PostgresPlanText
         foreach (var warning in plan.Warnings) yield return $"{warning}.";
     }
 
+    /// <summary>What is shown even if nobody is asked.</summary>
+    public static IEnumerable<string> Warnings(PostgresPlan plan) =>
+        plan.Others.Where(o => o.IsSilent || (!o.IsStandby && (o.WasPrimary || o.HasUserData))).Select(Of).Concat(plan.Warnings);
+
     private static string Of(PostgresHost host) => host switch
     {
         { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data, which replaces its own. "

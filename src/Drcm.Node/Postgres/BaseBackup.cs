@@ -45,9 +45,16 @@ internal sealed partial class BaseBackup(CopySite site)
         [
             "-D", data, "-d", primary.PublicInfo(Label), "-l", Label, "-c", "fast", "-X", "stream", "--progress", .. wal is null ? (string[])[] : ["--waldir", wal],
         ];
-        _ = await new DatabasePrograms(_files).RunAsync(
-            "pg_basebackup", words, Patience, cancellationToken, text => Hear(text, progress), primary.Environment);
-        return (data, wal);
+        try
+        {
+            _ = await new DatabasePrograms(_files).RunAsync(
+                "pg_basebackup", words, Patience, cancellationToken, text => Hear(text, progress), primary.Environment);
+            return (data, wal);
+        }
+        catch (DatabaseException e)
+        {
+            throw new DatabaseException(e.Message, e) { IsCostly = true };
+        }
     }
 
     /// <summary>Puts the new data in place. The server must be stopped. Until the former data are recorded at the end, nothing deletes

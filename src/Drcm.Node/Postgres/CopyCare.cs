@@ -43,17 +43,6 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         if (_settings.WriteAccess()) await DatabaseSettings.ReloadAsync(session, cancellationToken);
     }
 
-    /// <summary>The log counts on the list of a primary. So <c>ALTER SYSTEM</c> overrides it only in maintenance, when no takeover happens.</summary>
-    /// <exception cref="DatabaseException">The server does not answer.</exception>
-    /// <exception cref="IOException">The disk refuses.</exception>
-    public async Task KeepListAsync(DatabaseSession session, CancellationToken cancellationToken)
-    {
-        if (hold.IsOn || !OverridingSettings.In(site.Files).Contains("synchronous_standby_names")) return;
-        var removed = OverridingSettings.Remove(site.Files);
-        await DatabaseSettings.ReloadAsync(session, cancellationToken);
-        site.Notice($"{site.Database}: removed from postgresql.auto.conf, because drcm decides it: {string.Join(", ", removed)}. The option sync says what commits wait for");
-    }
-
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
@@ -67,7 +56,6 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     {
         if (order is Serve serve)
         {
-            await KeepListAsync(session, cancellationToken);
             await LetNodesInAsync(session, cancellationToken);
             SiteSlots = await CopySlots.OfSiteAsync(session, cancellationToken);
             await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);

@@ -10,6 +10,9 @@ internal sealed class CopyDriver : IAsyncDisposable
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The pause after a costly failure doubles up to this.</summary>
+    private static readonly TimeSpan RetryIntervalMax = TimeSpan.FromMinutes(2);
+
     /// <summary>A finer figure would only make each report differ from the one before.</summary>
     private const long DelayStepMs = 100;
 
@@ -209,8 +212,10 @@ internal sealed class CopyDriver : IAsyncDisposable
     {
         await former;
         if (!HasGivenUp) _state.Failure = "";
+        var retry = RetryInterval;
         while (!cancellationToken.IsCancellationRequested)
         {
+            var isCostly = false;
             try
             {
                 if (!HasGivenUp || order is StopCopy) await StepAsync(order, cancellationToken);
@@ -219,9 +224,11 @@ internal sealed class CopyDriver : IAsyncDisposable
             catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
             {
                 if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException) Fail(e.Message);
+                isCostly = e is DatabaseException { IsCostly: true };
             }
+            retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
             Progressed?.Invoke();
-            await Task.Delay(ReferenceEquals(_done, order) ? CareInterval : RetryInterval, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
+            await Task.Delay(ReferenceEquals(_done, order) && !isCostly ? CareInterval : retry, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
         }
     }
 

@@ -77,6 +77,7 @@ internal sealed class CopyWork
             return;
         }
         if (order is Follow or FallSilent) await _own.Holds.EndAsync(session, cancellationToken);
+        _own.EndOverrides();
         await _care.KeepAccessAsync(session, cancellationToken);
         if (order is Follow follow)
         {

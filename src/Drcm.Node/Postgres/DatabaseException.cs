@@ -3,6 +3,9 @@ namespace Drcm.Node.Postgres;
 /// <summary>PostgreSQL refused something, or does not answer. The message says what to do, if drcm knows it.</summary>
 internal sealed class DatabaseException(string message, Exception? inner = null) : Exception(message, inner)
 {
+    /// <summary>Each attempt costs the primary a checkpoint and WAL for its archive.</summary>
+    public bool IsCostly { get; init; }
+
     /// <summary>The server has neither answered nor refused.</summary>
     public bool IsTimeout => InnerException is TimeoutException or { InnerException: TimeoutException };
 

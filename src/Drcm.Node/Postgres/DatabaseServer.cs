@@ -42,8 +42,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             CopySlots.RemoveAll(files);
         }
         StartsAsStandby();
-        if (OverridingSettings.Remove(files) is { IsEmpty: false } removed)
-            notice?.Invoke($"removed from postgresql.auto.conf, because drcm decides it: {string.Join(", ", removed)}");
+        _ = OverridingSettings.Remove(files, notice);
         var folders = new ServerFolders(files);
         folders.MakeLog();
         string[] raised = [];

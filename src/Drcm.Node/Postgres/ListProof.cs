@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Drcm.StateMachine.Databases;
 
 namespace Drcm.Node.Postgres;
@@ -10,6 +11,9 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 
     /// <summary>With a living standby, the commit that has waited ends within this time.</summary>
     private static readonly TimeSpan CommitPatience = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A reload takes some milliseconds.</summary>
+    private static readonly TimeSpan ReloadPatience = TimeSpan.FromSeconds(1);
 
     /// <summary>A commit that waits for standbys, without any change to the data.</summary>
     private const string Commit = "select pg_logical_emit_message(true, 'drcm', '')";
@@ -48,8 +52,17 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     private static async Task UntilReadAsync(
         DatabaseSession session, SyncList list, int priority, CancellationToken cancellationToken)
     {
+        var reloaded = Stopwatch.GetTimestamp();
         while (await session.OneAsync(Stale, cancellationToken, Names(list), $"{priority}") is not null)
+        {
             await Task.Delay(LookInterval, cancellationToken);
+            if (Stopwatch.GetElapsedTime(reloaded) < ReloadPatience) continue;
+            // With a broken line in any file, PostgreSQL ignores a reload.
+            var faults = await SettingFaults.FindAsync(session, null, 0, cancellationToken);
+            if (faults.FirstOrDefault(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal)) is { } fault) throw new DatabaseException(fault);
+            await DatabaseSettings.ReloadAsync(session, cancellationToken);
+            reloaded = Stopwatch.GetTimestamp();
+        }
     }
 
     /// <summary>Commits until one of them waits, or until one does not.</summary>

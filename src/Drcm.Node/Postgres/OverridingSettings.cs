@@ -32,14 +32,15 @@ internal static class OverridingSettings
     /// <summary>The names of those that are in the file.</summary>
     public static ImmutableArray<string> In(DatabaseFiles files) => [.. Lines(files).Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
 
-    /// <summary>Turns their lines into comments, before the server starts.</summary>
-    /// <returns>Their names.</returns>
+    /// <summary>Turns their lines into comments, before the server starts or reads its settings again.</summary>
+    /// <returns>Whether there were any.</returns>
     /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
-    public static ImmutableArray<string> Remove(DatabaseFiles files)
+    public static bool Remove(DatabaseFiles files, Action<string>? notice)
     {
-        var found = In(files);
-        if (!found.IsEmpty) Change(files, line => Names.Contains(NameOf(line)) ? Comment + line : line);
-        return found;
+        if (In(files) is not { IsEmpty: false } found) return false;
+        Change(files, line => Names.Contains(NameOf(line)) ? Comment + line : line);
+        notice?.Invoke($"removed from {FileName}, because drcm decides it: {string.Join(", ", found)}");
+        return true;
     }
 
     /// <summary>Undoes <see cref="Remove"/> for these names.</summary>

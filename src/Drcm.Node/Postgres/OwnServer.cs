@@ -29,6 +29,13 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
         await Server.StopAtOnceAsync();
     }
 
+    /// <summary>The log counts on drcm's settings, above all on the list of a primary. So <c>ALTER SYSTEM</c> overrides them only in maintenance.</summary>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public void EndOverrides()
+    {
+        if (!hold.IsOn && OverridingSettings.Remove(site.Files, text => site.Notice($"{site.Database}: {text}"))) Server.Reload();
+    }
+
     /// <summary>A primary stops at once. Then the server runs as a standby that receives nothing, also after a
     /// restart.</summary>
     public async Task<WalEnd> ReachSilenceAsync(CopyOrder order, CancellationToken cancellationToken)
@@ -53,6 +60,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
         }
         Settings.Write("", SyncList.Closed);
         if (isStartedSilent) await Server.StartAsync(cancellationToken);
+        else EndOverrides();
         site.Memory.EndPromotion();
         hold.MayStart = false;
         var isClosed = isStartedSilent && !Running.IsReady;

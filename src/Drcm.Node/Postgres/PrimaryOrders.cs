@@ -69,7 +69,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         // A daemon that was killed during the promotion has not put the file back.
         if (own.Origin.LacksSignal) own.Server.StartsAsStandby();
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
-        await care.KeepListAsync(session, cancellationToken);
+        own.EndOverrides();
         await care.LetNodesInAsync(session, cancellationToken);
         var proof = new ListProof(site.Files, own.Settings).EnforceAsync(own.Running, session, order.List, cancellationToken);
         await ((Task)proof.WaitAsync(ProofPatience, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -100,7 +100,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         {
             var primary = site.Addresses(order.Primary);
             var stream = new StandbyStream(site, own.Settings);
-            if (site.LacksSlot) state.Progress = state.Progress with { Followed = null };
+            if (site.LacksSlot || !File.Exists(site.Files.OwnPassword)) state.Progress = state.Progress with { Followed = null };
             if (state.Progress.Followed != primary) await stream.ConnectAsync(primary, own.Server, cancellationToken);
             if (await stream.OpenAsync(primary, own, state, cancellationToken))
             {

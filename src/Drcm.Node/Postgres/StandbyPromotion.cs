@@ -18,6 +18,13 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
           and exists (select from pg_stat_activity where backend_type = 'startup' and ({WaitsForQuery})))
         """;
 
+    /// <summary>Sessions outlast a promotion. If readers have all of them, no writer would get one.</summary>
+    private const string MakeRoom = """
+        with client as (select * from pg_stat_activity where backend_type = 'client backend')
+        select pg_terminate_backend(pid) from client where application_name <> $1
+          and (select count(*) from client) >= current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+        """;
+
     /// <summary>Returns when the server accepts writing sessions. It acknowledges their commits as the list
     /// says.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -25,6 +32,7 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
     {
         settings.Write("", list);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        _ = await session.AskAsync(MakeRoom, cancellationToken, DatabaseSession.Name);
         _ = await session.AskAsync("select pg_promote(false)", cancellationToken);
         await FinishAsync(session, cancellationToken);
     }

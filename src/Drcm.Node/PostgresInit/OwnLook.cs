@@ -66,8 +66,8 @@ internal sealed record OwnLook(
             yield return $"{files.OwnSettings} is left from an earlier database of drcm. If no other node has newer rows, remove it, and restart PostgreSQL";
         if (TimelineFile.Newest(files) is var newest && newest > timeline)
         {
-            yield return $"PostgreSQL runs on timeline {timeline}, but knows of timeline {newest}, so another server may have newer rows. "
-                + $"If not, move the history files after {timeline:X8} out of {files.Wal}";
+            yield return $"PostgreSQL runs on timeline {timeline}, but knows of timeline {newest}: it LACKS THE ROWS since that promotion. "
+                + $"Run the command on the node that had the primary. Only if that promotion was a test, move the history files after {timeline:X8} out of {files.Wal}";
         }
     }
 

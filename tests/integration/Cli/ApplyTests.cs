@@ -33,6 +33,17 @@ public sealed class ApplyTests : IDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public void Unproven_HostnamesChange_NamesOnlyTheNodeThatIsDown()
+    {
+        var nodes = Enumerable.Range(1, 3).Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = typo{n}\nkeep_alive_ip = 192.0.2.{n}\n");
+        var next = StateMachine.Configuration.CmConfigReader.Read($"[CM_SERVER]\n{string.Concat(nodes)}").Definition!;
+
+        var line = Assert.Single(Drcm.Cli.Configuration.ClusterCheck.Unproven(next, FakeDaemon.Status.Nodes));
+
+        Assert.StartsWith("n3 is down, and its hostname changes to typo3:", line, StringComparison.Ordinal);
+    }
+
     public void Dispose() => File.Delete(_file);
 
     [Fact]

@@ -96,6 +96,21 @@ public sealed class SickPrimaryTests
     }
 
     [Fact]
+    public async Task Serve_SettingsHaveATypingErrorWhenTheListChanges_NamesItAndContinuesAfterTheCorrection()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var path = trio[Primary].Database.Files.Settings;
+        var text = await File.ReadAllTextAsync(path, Test);
+        await File.WriteAllTextAsync(path, $"{text}oops ==\n", Test);
+
+        trio.ChangeList(SyncList.Nobody);
+
+        await trio.UntilAsync(Primary, r => r.Entry == trio.State.ListAt && trio[Primary].Problem.StartsWith($"correct {path}:", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(path, text, Test);
+        await trio.UntilAsync(Primary, r => r.IsInForce);
+    }
+
+    [Fact]
     public async Task Serve_FileOfDrcmIsRemoved_SaysThatChangesAreIgnored()
     {
         await using var trio = await DatabaseTrio.StartAsync();

@@ -86,6 +86,38 @@ public sealed class SickStandbyTests
         await trio.UntilAsync(Sick, r => !r.IgnoresSettings);
     }
 
+    [Fact]
+    public async Task Takeover_AlterSystemNamesThePrimary_AnswersAndServes()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var standby = trio[Sick].Database;
+
+        await standby.AskAsync($"alter system set primary_conninfo = $${await standby.AskAsync("show primary_conninfo")}$$");
+        await standby.AskAsync("select pg_reload_conf()");
+
+        await TakeOverAsync(trio);
+    }
+
+    [Fact]
+    public async Task Takeover_ReadersHaveAllSessions_AcceptsWriters()
+    {
+        await using var trio = await DatabaseTrio.StartAsync("max_connections = 12\n");
+        var readers = new List<DatabaseSession>();
+        var refused = await Assert.ThrowsAsync<DatabaseException>(async () =>
+        {
+            while (true)
+            {
+                readers.Add(await trio[Sick].Database.OpenAsync());
+                _ = await readers[^1].AskAsync("set application_name = reader", Test);
+            }
+        });
+        Assert.True(refused.IsFull, refused.Message);
+
+        await TakeOverAsync(trio);
+
+        foreach (var reader in readers) await reader.DisposeAsync();
+    }
+
     private static async Task FreezeReplayAsync(TestDatabase standby) =>
         _ = Posix.Kill(int.Parse((await standby.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
 

@@ -3,6 +3,7 @@ using Drcm.Node.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Databases;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Postgres;
@@ -81,7 +82,21 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(C, _ => trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal));
         File.Delete(trio[C].Memory.Path);
 
-        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming);
+        // The copy has the settings of the primary, whose socket is in use on this machine.
+        await Wait.UntilAsync(() => File.Exists(trio[C].Database.Files.OwnSettings), Test);
+        await trio.CutAsync(C);
+        Assert.Equal(ControlFile.Of(trio[A].Database.Files).System, ControlFile.Of(trio[C].Database.Files).System);
+    }
+
+    [Fact]
+    public async Task Follow_FileWithThePasswordIsRemoved_WritesItAgain()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var path = trio[C].Database.Files.OwnPassword;
+
+        File.Delete(path);
+
+        await Wait.UntilAsync(() => File.Exists(path), Test);
     }
 
     /// <summary>Such a server stays on the timeline of the primary.</summary>
