@@ -69,7 +69,8 @@ public sealed class PostgresInitTests
 
         var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["postgres", "init", "shop", "--yes", "--socket", served.Path], Token);
 
-        Assert.Equal((0, ""), (result.Exit, result.Errors));
+        Assert.Equal(0, result.Exit);
+        Assert.Contains("drcm: warning: n4 HAD A PRIMARY of this database", result.Errors, StringComparison.Ordinal);
         Assert.Equal("an operator began postgres:shop.\nn1 is the primary.\nn2 has the data, and receives all changes.\n", result.Output);
         Assert.Equal((ControlProtocol.PostgresInit, "shop"), (served.Source.Commands[0].Request.Command, served.Source.Commands[0].Request.Name));
     }
@@ -88,7 +89,7 @@ public sealed class PostgresInitTests
         var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["postgres", "init", "shop", "--yes", "--socket", served.Path], Token);
 
         Assert.Equal(1, result.Exit);
-        Assert.StartsWith("drcm: postgres:shop did not get a primary on n1: PostgreSQL does not start\n", result.Errors, StringComparison.Ordinal);
+        Assert.Contains("\ndrcm: postgres:shop did not get a primary on n1: PostgreSQL does not start\n", result.Errors, StringComparison.Ordinal);
     }
 
     private static ClusterStatus WithCopy(int? copied) => FakeDaemon.Status with
