@@ -22,14 +22,15 @@ internal sealed class HostLook(NodeId self, PostgresNeeds needs, string debian =
                 return host with { Problem = VersionProblem(missing.Version) ?? NewPortProblem() ?? TakenPortProblem(missing) ?? "" };
             }
             var files = await new DatabaseSearch(debian).FindAsync(needs.Cluster, cancellationToken);
-            var control = ControlFile.Of(files);
+            var (control, hasUserData) = (ControlFile.Of(files), KeptData.HasUserData(files));
             host = host with
             {
                 Directory = files.Data,
                 Bytes = SizeOf(Path.Combine(files.Data, "base")),
-                HasUserData = KeptData.HasUserData(files),
+                HasUserData = hasUserData,
                 IsStandby = control.IsStandby && $"{control.System}" == needs.System,
-                WasPrimary = !control.IsStandby && $"{control.System}" == needs.System,
+                // The empty clusters of cloned hosts have the same identifier, too.
+                WasPrimary = hasUserData && !control.IsStandby && $"{control.System}" == needs.System,
             };
             if (differences.OfAccess(files, host.IsStandby) is { } access) host = host with { Warnings = host.Warnings.Add(access) };
             if (host.IsStandby) host = host with { Warnings = [.. host.Warnings, .. InitWarnings.OfMounts(self.Value, files)] };

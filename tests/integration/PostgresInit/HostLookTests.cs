@@ -37,15 +37,18 @@ public sealed class HostLookTests
     }
 
     [Fact]
-    public async Task RunAsync_DataRanAsAPrimary_SaysSoOnlyForTheSameDatabase()
+    public async Task RunAsync_DataRanAsAPrimary_SaysSoOnlyForTheSameDatabaseWithTables()
     {
         await using var database = await TestDatabase.MakeAsync();
-        var needs = NeedsOf(database.Files);
+        var needs = NeedsOf(database.Files) with { System = $"{ControlFile.Of(database.Files).System}" };
+        var empty = await new HostLook(new NodeId("n2"), needs).RunAsync(None);
+        await database.StartPlainAsync();
+        await database.AskAsync("create table t as select 1 as i");
 
-        var same = await new HostLook(new NodeId("n2"), needs with { System = $"{ControlFile.Of(database.Files).System}" }).RunAsync(None);
+        var same = await new HostLook(new NodeId("n2"), needs).RunAsync(None);
         var other = await new HostLook(new NodeId("n2"), needs with { System = "1" }).RunAsync(None);
 
-        Assert.Equal((true, false), (same.WasPrimary, other.WasPrimary));
+        Assert.Equal((false, true, false), (empty.WasPrimary, same.WasPrimary, other.WasPrimary));
     }
 
     [Fact]
