@@ -38,6 +38,6 @@ internal sealed partial class LostFiles(CopySite site, MaintenanceHold hold, Own
         }
     }
 
-    [GeneratedRegex(@"/(PostgreSQL|mmap)\.\d+ \(deleted\)")]
+    [GeneratedRegex(@"/(PostgreSQL|mmap)\.\d+ \(deleted\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex RemovedMemory();
 }

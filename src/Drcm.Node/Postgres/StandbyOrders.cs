@@ -57,12 +57,16 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
 
     /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator asks for it, by removing the file
     /// of the copy from the spool. Data that have left the history are replaced in any case.</summary>
-    /// <returns>The end of the WAL; null: the server did not start, and its data are replaced.</returns>
+    /// <returns>The end of the WAL; null: the server did not start or refuses drcm, and its data are replaced.</returns>
     private async Task<WalEnd?> ReachSilenceOrReplaceAsync(Follow order, CancellationToken cancellationToken)
     {
         try
         {
             return await own.ReachSilenceAsync(order, cancellationToken);
+        }
+        catch (DatabaseException e) when (e.IsLockedOut && !hold.IsOn)
+        {
+            if (File.Exists(site.Memory.Path)) throw new DatabaseException($"{e.Message}; allow that on the primary, then remove {site.Memory.Path} for a new copy", e);
         }
         catch (Exception e) when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
         {

@@ -18,6 +18,7 @@ internal static class PlannedSuccessor
         if (database.Failed.ContainsKey(node)) return $"{node} failed to become the primary of {name}";
         if (report is null) return $"{node} has not reported about its copy of {name}";
         if (report.IsUnable) return $"{node} cannot be the primary of {name} at present";
+        if (report.IgnoresSettings) return $"{node} has an error in its settings of {name}";
         if (report.Receipt == WalReceipt.Lost || report.Entry != database.Last.At) return $"{node} does not receive {name} from {primary}";
         if (!database.Successors.Copies.Contains(report.Copy)) return $"{node} may not have all rows of {name} yet";
         return report.Unreplayed > UnreplayedMax ? $"{node} still has to replay {Megabytes(report.Unreplayed)} of {name}" : null;

@@ -118,6 +118,23 @@ public sealed class SickStandbyTests
         foreach (var reader in readers) await reader.DisposeAsync();
     }
 
+    [Fact]
+    public async Task Follow_StandbyHasMissedThatItsSuperuserMayLogInAgain_AdviceLeadsToANewCopy()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var session = await trio[Primary].Database.OpenAsync();
+        await session.AskAsync("alter role current_user nologin", Test);
+        await trio.UntilAsync(Sick, r => r.IgnoresSettings);
+        await trio.CutAsync(Sick);
+        await session.AskAsync("alter role current_user login", Test);
+
+        trio.Boot(Sick);
+        await trio.UntilAsync(Sick, _ => trio[Sick].Problem.EndsWith($"then remove {trio[Sick].Memory.Path} for a new copy", StringComparison.Ordinal));
+        File.Delete(trio[Sick].Memory.Path);
+
+        await trio.UntilAsync(Sick, r => r.Receipt == WalReceipt.Streaming);
+    }
+
     private static async Task FreezeReplayAsync(TestDatabase standby) =>
         _ = Posix.Kill(int.Parse((await standby.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
 
