@@ -14,6 +14,9 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
     private const int HandoverPatience = 4;
 
     private TimeSpan _progressAt;
+    /// <summary>Stops that had failed before. Waiting for them would only delay a restart, during which the addresses are down.</summary>
+    private ImmutableArray<ResourceId> _unstopped = [];
+
     private bool _hasToldStuck;
     private int _held = int.MaxValue;
     private LogIndex? _lastVersion;
@@ -35,6 +38,7 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
         HasBegun = true;
         IsOfHost = isOfHost;
         _progressAt = now;
+        _unstopped = [.. reconciler.Unstopped.Select(u => u.Resource)];
         effects.Note("shutting down: handing over what other nodes can take");
     }
 
@@ -60,7 +64,7 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
     public void End(TimeSpan now, ClusterState state, bool isLeading)
     {
         if (!IsClosing || _isOver) return;
-        var isReleased = reconciler.IsIdle && !reconciler.HoldsExclusive;
+        var isReleased = reconciler.HasReleasedAllBut(_unstopped);
         // Resources that cannot be stopped are left after a while; they stay unknown to the cluster.
         var rest = (DeadAfter(state) * HandoverPatience * 2) - (now - _progressAt);
         var isStuck = !isReleased && (reconciler.IsIdle || reconciler.IsStuck);

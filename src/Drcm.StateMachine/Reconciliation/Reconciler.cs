@@ -64,6 +64,10 @@ public partial class Reconciler
     public bool HoldsExclusive =>
         _adopted.Count > 0 || Awake.Any(r => r.MayBeHere && r.Here.IsExclusive);
 
+    /// <summary>No action runs or waits, and nothing exclusive may run, apart from those of these resources whose stop still fails.</summary>
+    public bool HasReleasedAllBut(ImmutableArray<ResourceId> unstopped) => _adopted.Count == 0 && Awake.All(r => r.Action is null
+        && ((r.StopFailures > 0 && unstopped.Contains(r.Id)) || (r.Phase is LocalPhase.Absent or LocalPhase.Running && !(r.MayBeHere && r.Here.IsExclusive))));
+
     /// <summary>Something exclusive was started here and has not been stopped, so its next monitor may acquire it again.</summary>
     public bool OwnsExclusive =>
         _adopted.Values.Any(e => e.Definition is not { IsExclusive: false }) || Awake.Any(r => r.Phase != LocalPhase.Absent && r.Here.IsExclusive);

@@ -311,7 +311,26 @@ public sealed class ClusterStories
             : ActionOutcome.Succeeded;
         leaving.Shutdown();
         Assert.True(world.RunUntil(() => leaving.HasLeft, TimeSpan.FromSeconds(40)), Failure(world));
-        Assert.Contains("n1: not all resources have stopped; trying for ", world.Story, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Shutdown_InMaintenanceWithAStopThatFails_WaitsOnlyForANewFailure(bool hasFailedBefore)
+    {
+        var world = Settled();
+        var slot = new SlotId(new ResourceId(ResourceKind.Ip, "ip1"), new NodeId("n1"));
+        var (leaving, leader) = (world.Hosts[slot.Home], world.Hosts[world.Log.Leader!.Value]);
+        leaving.Answers = r => r.Resource.Id == slot.Resource && r.Kind == ActionKind.Stop ? ActionOutcome.Failed : ActionOutcome.Succeeded;
+        if (hasFailedBefore) leader.Submit(new SwitchSlot(slot, SwitchKind.Stop));
+        Assert.True(world.RunUntil(() => !hasFailedBefore || world.Truth.Slots[slot].Phase == SlotPhase.Unknown, Soon), Failure(world));
+        leader.Submit(new EnterMaintenance());
+        Assert.True(world.RunUntil(() => world.Truth.InMaintenance, Soon), Failure(world));
+
+        leaving.Shutdown();
+
+        Assert.Equal(hasFailedBefore, world.RunUntil(() => leaving.HasLeft, world.Definition.Timing.DeadAfter * 4));
+        Assert.Equal(hasFailedBefore, !world.Story.Contains("n1: not all resources have stopped; trying for ", StringComparison.Ordinal));
     }
 
     [Fact]
