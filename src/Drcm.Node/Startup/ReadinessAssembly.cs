@@ -27,14 +27,16 @@ internal static class ReadinessAssembly
             async cancellationToken =>
             {
                 ofHost = await host.LookAsync(cancellationToken) ?? ofHost;
-                var edit = UnappliedEdit.Of(loop.State, identity.ConfigFile, writer.Problem);
-                return [.. edit, .. host.OfHostname(loop.State.Definition), .. ofHost, .. await peers.LookAsync(cancellationToken)];
+                // With a wrong hostname, the former file stays on purpose.
+                var ofFile = host.OfHostname(loop.State.Definition) is [_, ..] wrong ? wrong : UnappliedEdit.Of(loop.State, identity.ConfigFile, writer.Problem);
+                return [.. ofFile, .. ofHost, .. await peers.LookAsync(cancellationToken)];
             },
             what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true)
         {
             Changed = found => loop.Notice((own, _) => own.ReadinessSeen(found)),
             Stagger = () => PeerReadiness.TurnOf(self, loop.State.Definition ?? identity.Definition),
         };
+        writer.WhyUnusable = text => host.OfHostname(OwnFile.Of(text).Definition) is [var wrong, ..] ? wrong.Why : null;
         writer.Failed = monitor.LookAgain;
         new LookRequests(self, monitor, host).Open(requests);
         return monitor;

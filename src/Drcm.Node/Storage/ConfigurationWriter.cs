@@ -25,6 +25,9 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     /// <summary>Called when there is a new <see cref="Problem"/>.</summary>
     public Action? Failed { get; set; }
 
+    /// <summary>Why the daemon would not start with that text; null: it would. Such a text is not written.</summary>
+    public Func<string, string?> WhyUnusable { get; set; } = _ => null;
+
     /// <param name="definition">The configuration as canonical text.</param>
     /// <param name="file">Text of the applied file; empty: there is nothing to write.</param>
     /// <returns>Digest of this node's cm.cfg after the call; empty if the file cannot be read or used.</returns>
@@ -73,6 +76,7 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     {
         var former = File.Exists(configFile) ? File.ReadAllText(configFile) : "";
         if (former == file) return;
+        if (WhyUnusable(file) is { } why) throw new IOException(why);
         // If cm.cfg is a link, the file that it names is replaced and the link stays.
         var target = File.ResolveLinkTarget(configFile, returnFinalTarget: true)?.FullName ?? configFile;
         var mode = File.Exists(target) ? File.GetUnixFileMode(target) : UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;

@@ -9,6 +9,23 @@ namespace Drcm.Integration.Tests.Storage;
 public sealed class ConfigurationWriterTests
 {
     [Fact]
+    public void Keep_DaemonWouldNotStartWithTheFile_LeavesTheFormerOneUntilTheNext()
+    {
+        using var directory = new TemporaryDirectory();
+        var file = directory.Write("cm.cfg", "# old\n");
+        var writer = new ConfigurationWriter(file, directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance)
+        {
+            WhyUnusable = text => text == "# typo\n" ? "another hostname" : null,
+        };
+
+        writer.Keep(new LogIndex(7), "", "# typo\n");
+        Assert.Equal(("# old\n", "another hostname"), (File.ReadAllText(file), writer.Problem));
+
+        writer.Keep(new LogIndex(8), "", "# new\n");
+        Assert.Equal(("# new\n", ""), (File.ReadAllText(file), writer.Problem));
+    }
+
+    [Fact]
     public void TryAgain_TheDiskHasRefused_SaysWhyUntilTheFileIsWritten()
     {
         using var directory = new TemporaryDirectory();
