@@ -42,6 +42,10 @@ insist() {
 }
 
 assign() {
+    local known
+    insist "$url"
+    known=$(field .floating_ip.ip)
+    [ "$known" = "$address" ] || fail "floating IP ${url##*/} is $known, not $address; correct the number in the URL"
     insist "$url/actions/assign" -d "{\"server\": $server}"
     while [ "$(field .action.status)" = running ]; do
         pause "the provider is still assigning the address"
@@ -62,7 +66,7 @@ check() {
 }
 
 [[ $# = 5 && $1 == */floating_ips/* ]] || fail "usage: hetzner-ip.sh URL ADDRESS NETMASK INTERFACE start|stop|status" 2
-url=$1 here=$(dirname -- "${BASH_SOURCE[0]}") server='' token=''
+url=$1 address=$2 here=$(dirname -- "${BASH_SOURCE[0]}") server='' token=''
 if [ "$5" != stop ]; then
     hash curl jq 2>/dev/null || fail "curl or jq is missing; install both"
     read -r server token <"$here/../.auth/hetzner"

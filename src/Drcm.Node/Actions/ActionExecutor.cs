@@ -176,7 +176,7 @@ internal sealed partial class ActionExecutor(
             return await CallAsync(request, ScriptAction.Watch, cancellationToken);
         var seen = await SeeAsync(request, cancellationToken);
         if (_site.IsHere(request.Resource, seen, isStart: false) && seen.State != ProbeState.Active) return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
-        if (workOf(request.Resource).WhyRemoved(seen.State) is { Length: > 0 } why) return new ActionResult(request.Id, ActionOutcome.Removed, why);
+        if (workOf(request.Resource).WhyRemoved(seen) is { Length: > 0 } why) return new ActionResult(request.Id, ActionOutcome.Removed, why);
         return seen.State == ProbeState.Active
             ? new ActionResult(request.Id, ActionOutcome.Succeeded, "")
             : new ActionResult(request.Id, ActionOutcome.Failed, seen.Why);

@@ -38,7 +38,7 @@ internal class ResourceWork(ResourceDefinition resource)
     public virtual Task<string> AnnounceAsync(CancellationToken cancellationToken) => Task.FromResult("");
 
     /// <summary>If another program has removed what drcm had added here: which program, and how to prevent that. Empty: the result of the monitor decides.</summary>
-    public virtual string WhyRemoved(ProbeState seen) => "";
+    public virtual string WhyRemoved(ProbeResult seen) => "";
 
     /// <summary>After a stop, when the resource is not visible any more: what still uses it. Empty: nothing.</summary>
     public virtual Task<string> WhyNotGoneAsync(CancellationToken cancellationToken) => Task.FromResult("");

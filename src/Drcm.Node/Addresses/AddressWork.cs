@@ -27,11 +27,13 @@ internal sealed class AddressWork(IpAddressDefinition ip, AddressHolder holder, 
 
     /// <summary>An address that was removed and is back must be announced to the neighbours again. A custom script may have removed it itself, so only the
     /// built-in script is judged by this.</summary>
-    public override string WhyRemoved(ProbeState seen)
+    public override string WhyRemoved(ProbeResult seen)
     {
-        var device = takeRemoval(ip);
-        if (seen == ProbeState.Absent) device ??= ip.Devices.FirstOrDefault();
-        return device is not null && (seen == ProbeState.Absent || (seen == ProbeState.Active && BuiltInScript.Is(ip)))
+        var (device, isAbsent) = (takeRemoval(ip), seen.State == ProbeState.Absent);
+        // The address may be on its interface, and a provider sends it elsewhere.
+        if (isAbsent && device is null && ip.Probe == ProbeKind.Script && seen.Why.Length > 0) return seen.Why;
+        if (isAbsent) device ??= ip.Devices.FirstOrDefault();
+        return device is not null && (isAbsent || (seen.State == ProbeState.Active && BuiltInScript.Is(ip)))
             ? $"{ip.Address} was removed from {device}, not by drcm{NetworkPrograms.Hint(device)}"
             : "";
     }

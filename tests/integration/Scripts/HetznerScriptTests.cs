@@ -11,17 +11,19 @@ public sealed class HetznerScriptTests
     private const string Assign = "POST /v1/floating_ips/4711/actions/assign";
     private const string Action = "GET /v1/actions/7";
     private const string Look = "GET /v1/floating_ips/4711";
+    private const string Ours = Look + """|200|{"floating_ip":{"ip":"203.0.113.50"}}""";
     private const string Running = """{"action":{"id":7,"status":"running"}}""";
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     /// <param name="talk">Each request that has to come, with the status and the body of its answer.</param>
     [Theory]
-    [InlineData("start", 0, "", Assign + "|423|{}", Assign + "|429|{}", Assign + "|201|" + Running,
+    [InlineData("start", 0, "", Ours, Assign + "|423|{}", Assign + "|429|{}", Assign + "|201|" + Running,
         Action + """|200|{"action":{"id":7,"status":"success"}}""")]
-    [InlineData("start", 1, "no route", Assign + "|201|" + Running,
+    [InlineData("start", 1, "no route", Ours, Assign + "|201|" + Running,
         Action + """|200|{"action":{"id":7,"status":"error","error":{"message":"no route"}}}""")]
-    [InlineData("start", 1, "403", Assign + "|403|{}")]
+    [InlineData("start", 1, "403", Ours, Assign + "|403|{}")]
+    [InlineData("start", 1, "4711 is 203.0.113.51, not 203.0.113.50", Look + """|200|{"floating_ip":{"ip":"203.0.113.51"}}""")]
     [InlineData("status", 0, "", Look + """|200|{"floating_ip":{"server":1001}}""")]
     [InlineData("status", 3, "server 1002", Look + """|200|{"floating_ip":{"server":1002}}""")]
     [InlineData("status", 3, "server null", Look + """|200|{"floating_ip":{"server":null}}""")]
