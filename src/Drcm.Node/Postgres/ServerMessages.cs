@@ -16,30 +16,34 @@ internal static partial class ServerMessages
 
     /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote it from their first text on.</summary>
     public static IEnumerable<string> WithoutData(string[] lines) =>
-        lines.Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l)).Select(l => SqlText().Replace(l, "***"));
+        lines.Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l)).Select(l => SecretValue().Replace(SqlText().Replace(l, "***"), " ***"));
 
     /// <returns>The text after the word, in the first line that has it.</returns>
     private static string? After(Regex word, string[] lines) =>
         lines.Select(l => word.Match(l)).FirstOrDefault(m => m.Success)?.Result("$'").Trim();
 
-    [GeneratedRegex($"({Ends}):")]
+    [GeneratedRegex($"({Ends}):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Fatal();
 
-    [GeneratedRegex($"({Ends}|LOGG?|СООБЩЕНИЕ|ЗАПИСУВАННЯ|로그|日志|ჟურნალი):  ")]
+    [GeneratedRegex($"({Ends}|LOGG?|СООБЩЕНИЕ|ЗАПИСУВАННЯ|로그|日志|ჟურნალი):  ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex OfServer();
 
-    [GeneratedRegex("(D[EÉ]TAIL|DETALLE|DETTAGLI|DETALJ|ПОДРОБНОСТИ|ВІДОМОСТІ|詳細|상세정보|详细信息|დეტალები):")]
+    [GeneratedRegex("(D[EÉ]TAIL|DETALLE|DETTAGLI|DETALJ|ПОДРОБНОСТИ|ВІДОМОСТІ|詳細|상세정보|详细信息|დეტალები):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Detail();
 
-    [GeneratedRegex(@"(HINT|TIP[PS]|ASTUCE\s|SUGGERIMENTO|ПОДСКАЗКА|УКАЗІВКА|ヒント|힌트|提示|მინიშნება):")]
+    [GeneratedRegex(@"(HINT|TIP[PS]|ASTUCE\s|SUGGERIMENTO|ПОДСКАЗКА|УКАЗІВКА|ヒント|힌트|提示|მინიშნება):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Hint();
 
     /// <summary>The answer to clients that connect during the start.</summary>
     [GeneratedRegex("the database system is|das Datenbanksystem |el sistema de base|le système de base|il (sistema di )?database (è|si|non)|databassystemet "
-        + "|система (БД|баз)|データベースシステムは|데이터베이스 시스템[이은]|数据库系统(在|停止|启动)|მონაცემთა ბაზის სისტემ(ა|ის გაშვება)")]
+        + "|система (БД|баз)|データベースシステムは|데이터베이스 시스템[이은]|数据库系统(在|停止|启动)|მონაცემთა ბაზის სისტემ(ა|ის გაშვება)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Early();
 
+    /// <summary>What follows the quoted name of a setting that may have a secret. A reload logs each new value.</summary>
+    [GeneratedRegex(@"(?<=[""«»“]\s?[\w.]*(pass|secret|token|key|conninfo|\w\.\w)[\w.]*\s?[""«»”])\s.*[""«»“”].*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex SecretValue();
+
     /// <summary>From a quote of SQL on. In French and Italian, an apostrophe follows one of these letters.</summary>
-    [GeneratedRegex(@"((?<!\b[cdlns])'|\$\w*\$).*")]
+    [GeneratedRegex(@"((?<!\b[cdlns])'|\$\w*\$).*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex SqlText();
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 using Drcm.Node.Archive;
 using Drcm.Node.Audit;
 using Drcm.Node.Scripts;
@@ -116,7 +117,7 @@ internal sealed class NodePart
     {
         if (database.Files is null) _part.LeaveOut(_secrets.Hide($"{database.Name}: {database.WhyNot}"));
         else Try($"{database.Name}/server.log", () => _part.Add($"{database.Name}/server.log", database.Log(_secrets)));
-        foreach (var (name, path) in database.Settings) Try(name, () => _part.Add(name, database.Read(path, _secrets)));
+        foreach (var (name, path) in database.Settings) Try(name, () => _part.Add(name, database.Setting(path, _secrets)));
     }
 
     private void AddHistory()
@@ -171,7 +172,7 @@ internal sealed class NodePart
             else _part.LeaveOut($"{what}: no time");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException
-            or AuditDamagedException or StateSnapshotException)
+            or AuditDamagedException or StateSnapshotException or RegexMatchTimeoutException)
         {
             _part.LeaveOut(_secrets.Hide($"{what}: {e.Message}"));
         }

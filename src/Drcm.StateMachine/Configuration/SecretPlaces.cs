@@ -24,7 +24,7 @@ public static partial class SecretPlaces
 
     /// <summary>In doubled quotes, as inside a quoted value of cm.cfg; in quotes; or up to a blank.</summary>
     private const string Value = """(""(?<secret>[^"]+)""|"(?<secret>[^"]*)"|'(?<secret>[^']*)'|"""
-        + $$"""["']?(?<secret>([^\s,"']|["'](?=\w)|{{InnerComma}})+))""";
+        + $$"""["']?(?<secret>(\\\s|[^\s,"']|["'](?=\w)|{{InnerComma}})+))""";
 
     /// <exception cref="RegexMatchTimeoutException">The line is too difficult.</exception>
     public static IEnumerable<Range> In(string line)

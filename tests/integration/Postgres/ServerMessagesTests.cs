@@ -17,6 +17,12 @@ public sealed class ServerMessagesTests
     public void Reason_AnyLanguage_IsTheCauseWithDetailAndHint(string fatal, string detail, string hint, string early) =>
         Assert.Equal("a; b; c", ServerMessages.Reason([$"[7] {fatal}  old", $"[8] {fatal}  a", $"[8] {detail}  b", $"[8] {hint}  c", $"[9] {early}"]));
 
+    [Theory]
+    [InlineData("LOG:  parameter \"app.jwt\" changed to \"a b\"", "LOG:  parameter \"app.jwt\" ***")]
+    [InlineData("LOG:  Parameter »ssl_passphrase_command« auf »echo a« gesetzt", "LOG:  Parameter »ssl_passphrase_command« ***")]
+    [InlineData("LOG:  parameter \"work_mem\" changed to \"8MB\"", "LOG:  parameter \"work_mem\" changed to \"8MB\"")]
+    public void WithoutData_ReloadLogsAValue_HidesItIfItMayBeSecret(string line, string shown) => Assert.Equal([shown], ServerMessages.WithoutData([line]));
+
     [Fact]
     public void WithoutData_StatementsAndErrorsOfClients_QuoteNoText() => Assert.Equal(
         ["LOG:  statement: alter role app password ***", "LOG:  statement: select ***", "LOG:  l'archivage a échoué", "FATAL:  no disk"],

@@ -2,6 +2,7 @@ using Drcm.Integration.Tests.Postgres;
 using Drcm.Integration.Tests.Scripts;
 using Drcm.Node.Support;
 using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Databases;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Support;
@@ -14,7 +15,9 @@ public sealed class DatabasePartTests
     {
         using var files = new TemporaryDirectory();
         await using var database = await TestDatabase.MakeAsync();
-        await File.AppendAllTextAsync(database.Files.Settings, "log_statement = all\nprimary_conninfo = 'host=db password=Mark3r1'\n", TestContext.Current.CancellationToken);
+        await File.AppendAllTextAsync(
+            database.Files.Settings, "log_statement = all\nprimary_conninfo = 'password=''a Mark3r1'' user=b'\napp.salt 'Mark3r3'\n", TestContext.Current.CancellationToken);
+        database.Settings.Write("", SyncList.Nobody);
         await database.StartPlainAsync();
         await database.AskAsync("create role app password 'Mark3r2'");
         var config = files.Write("cm.cfg", $"""

@@ -69,6 +69,7 @@ public sealed class SecretsTests : IDisposable
     [InlineData("ipmitool -H board -p 623 -P abc power status", "ipmitool -H board -p 623 -P *** power status")]
     [InlineData("http://ann:abc", "http://ann:***")]
     [InlineData("http://db:8080", "http://db:8080")]
+    [InlineData(@"run --password one\ two -v", "run --password *** -v")]
     [InlineData("run secret_id=abc bypass=1", "run secret_id=*** bypass=1")]
     [InlineData("ip = 192.0.2.1 # see https://example.com/a", "ip = 192.0.2.1 # see https://example.com/a")]
     public void Shown_Text_HidesOnlySecrets(string line, string shown) => Assert.Equal(shown, Secrets.Shown(line));
