@@ -156,8 +156,8 @@ public sealed class KernelGateTests
     public async Task TryRenew_TheGateExists_ItsLeaseLastsLonger()
     {
         await using var network = await CreateAsync();
-        using var gate = Start(network, out var done);
-        Order(gate, done, TimeSpan.FromMinutes(1));
+        // A running gate would repair what the test changes.
+        using (var gate = Start(network, out var done)) Order(gate, done, TimeSpan.FromMinutes(1));
         using var renewal = network.Hosts[0].Within(() => new LeaseRenewal(Table));
         Assert.True(network.Hosts[0].Within(() => renewal.TryRenew(TimeSpan.FromHours(2))));
         foreach (var family in new[] { "inet", "arp" })

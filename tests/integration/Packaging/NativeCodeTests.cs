@@ -30,7 +30,13 @@ public sealed class NativeCodeTests
         var functions = starts.Zip(starts.Skip(1)).Where(f => f.First >= code.At && f.Second <= code.At + code.Bytes).ToArray();
 
         Assert.InRange(functions.Length, 1000, int.MaxValue);
-        Assert.DoesNotContain(functions, f => JumpsToItsStart(file.AsSpan(f.First..f.Second)));
+        // The same bytes can be inside another instruction, such as in the distance of a call.
+        foreach (var (start, end) in functions.Where(f => JumpsToItsStart(file.AsSpan(f.First..f.Second))))
+        {
+            var text = await DumpAsync("--disassemble", "--no-show-raw-insn", $"--start-address={start}", $"--stop-address={end}", program);
+            Assert.Contains($"{start:x}:", text, StringComparison.Ordinal);
+            Assert.DoesNotMatch($@"pop +%rbp\n.*\sjmp +{start:x} ", text);
+        }
     }
 
     private static bool JumpsToItsStart(ReadOnlySpan<byte> function)
@@ -51,11 +57,15 @@ public sealed class NativeCodeTests
     /// <summary>For code and its tables, the place in the file is also the address.</summary>
     private static async Task<Dictionary<string, (int At, int Bytes)>> SectionsAsync(string program)
     {
-        using var objdump = Process.Start(
-            new ProcessStartInfo("objdump", ["--section-headers", program]) { UseShellExecute = false, RedirectStandardOutput = true })!;
-        var text = await objdump.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+        var text = await DumpAsync("--section-headers", program);
         return text.Split('\n').Select(l => l.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .Where(row => row.Length == 7 && char.IsAsciiDigit(row[0][0]))
             .ToDictionary(row => row[1], row => (Convert.ToInt32(row[5], 16), Convert.ToInt32(row[2], 16)), StringComparer.Ordinal);
+    }
+
+    private static async Task<string> DumpAsync(params string[] words)
+    {
+        using var objdump = Process.Start(new ProcessStartInfo("objdump", words) { UseShellExecute = false, RedirectStandardOutput = true })!;
+        return await objdump.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
     }
 }
