@@ -54,7 +54,10 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
 
     public async Task HandOverAsync(HandOver order, CancellationToken cancellationToken)
     {
-        await new PrimaryHandover(await local.GetAsync(cancellationToken), own.Running.Id, order.To).PrepareAsync(cancellationToken);
+        var session = await local.GetAsync(cancellationToken);
+        // The standbys report that only at their next look.
+        if (await SettingFaults.WhyLockedOutAsync(session, cancellationToken) is { } why) throw new DatabaseException(why);
+        await new PrimaryHandover(session, own.Running.Id, order.To).PrepareAsync(cancellationToken);
         // The takeover begins meanwhile.
         state.Progress = state.Progress with { IsHandedOver = true };
         await own.StopAtOnceAsync();

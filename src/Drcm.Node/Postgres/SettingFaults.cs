@@ -100,6 +100,10 @@ internal static class SettingFaults
         return [.. found.Select(row => row[0]).OfType<string>()];
     }
 
+    /// <returns>Null: the server would accept a new session of drcm.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static Task<string?> WhyLockedOutAsync(DatabaseSession session, CancellationToken cancellationToken) => session.OneAsync(Closed, cancellationToken, session.User);
+
     /// <summary>Roles and databases whose commits do not wait for a standby. A site may want that, so <c>init</c> does not refuse them.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<IEnumerable<string>> OfRolesAsync(DatabaseSession session, CancellationToken cancellationToken) =>

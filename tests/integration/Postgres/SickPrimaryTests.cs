@@ -111,6 +111,19 @@ public sealed class SickPrimaryTests
     }
 
     [Fact]
+    public async Task HandOver_SuperuserMayNotLogIn_KeepsServing()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var before = trio[Primary].Database.Server.Running;
+        await trio[Primary].Database.AskAsync("alter role current_user nologin");
+
+        trio.MoveTo(DatabaseTrio.Names[1]);
+
+        var report = await trio.UntilAsync(Primary, r => r.Entry == trio.State.Move!.At && trio[Primary].Problem.Contains("LOGIN on the primary", StringComparison.Ordinal));
+        Assert.Equal((CopyRole.Primary, before), (report.Role, trio[Primary].Database.Server.Running));
+    }
+
+    [Fact]
     public async Task Serve_FileOfDrcmIsRemoved_SaysThatChangesAreIgnored()
     {
         await using var trio = await DatabaseTrio.StartAsync();
