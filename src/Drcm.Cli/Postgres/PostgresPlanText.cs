@@ -14,7 +14,7 @@ internal static class PostgresPlanText
         foreach (var warning in plan.Warnings) yield return $"{warning}.";
     }
 
-    /// <summary>What is shown even if nobody is asked.</summary>
+    /// <summary>The lines that are also shown with <c>--yes</c>.</summary>
     public static IEnumerable<string> Warnings(PostgresPlan plan) =>
         plan.Others.Where(o => o.IsSilent || (!o.IsStandby && (o.WasPrimary || o.HasUserData))).Select(Of).Concat(plan.Warnings);
 

@@ -10,7 +10,7 @@ internal sealed class CheckRun : IDisposable
     /// <summary>A look may take this long, even if it is made more often.</summary>
     private static readonly TimeSpan PatienceMin = TimeSpan.FromSeconds(1);
 
-    /// <summary>A check that is told of changes still looks this often, in case one was not told.</summary>
+    /// <summary>A check that waits for news still looks this often, because news can get lost.</summary>
     private static readonly TimeSpan SettledInterval = TimeSpan.FromSeconds(30);
 
     private readonly CheckRecord _record;

@@ -53,7 +53,7 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
         }
     }
 
-    /// <returns>All present properties of a unit that is followed; null: systemd does not answer in time, which says nothing of the unit.</returns>
+    /// <returns>The present properties of the unit; null: systemd does not answer in time, so they are unknown.</returns>
     public async Task<IReadOnlyDictionary<string, VariantValue>?> ReadAsync(string name, CancellationToken cancellationToken)
     {
         try

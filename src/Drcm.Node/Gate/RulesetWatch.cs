@@ -17,11 +17,11 @@ internal sealed class RulesetWatch : IDisposable
     private uint _known;
     private bool _isChanged;
 
-    /// <summary>Whether another program has changed anything since the tables were last made anew.</summary>
+    /// <summary>Whether another program has changed anything since the gate last wrote its whole tables.</summary>
     public bool HasChanged() => _isChanged |= Generation() != _known;
 
     /// <summary>Runs one transaction of the gate.</summary>
-    /// <param name="isWhole">It makes the tables anew.</param>
+    /// <param name="isWhole">The transaction writes the whole tables.</param>
     /// <returns>The result of the transaction.</returns>
     public T Own<T>(Func<T> transaction, bool isWhole)
     {
