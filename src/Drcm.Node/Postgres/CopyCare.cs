@@ -77,7 +77,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
         ];
         IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
-        IgnoresSettings = faults.Any(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal) || f.EndsWith(SettingFaults.LocksOut, StringComparison.Ordinal));
+        IgnoresSettings = faults.Any(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal) || f.EndsWith(LockedLogin.Effect, StringComparison.Ordinal));
         return faults;
     }
 

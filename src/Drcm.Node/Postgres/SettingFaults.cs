@@ -11,16 +11,6 @@ internal static class SettingFaults
     /// <summary>Ends the sentence about a fault with which a reload applies nothing.</summary>
     public const string IgnoresAll = "PostgreSQL ignores all changes";
 
-    /// <summary>Ends the sentence about a server that would refuse drcm a new session.</summary>
-    public const string LocksOut = "no standby can take over";
-
-    /// <summary>Open sessions go on, and the change reaches all standbys. Once the primary is gone, nobody can undo it.</summary>
-    private const string Closed = $"""
-        select 'run ALTER ROLE ' || quote_ident($1) || ' LOGIN on the primary: until then, {LocksOut}' where not exists (select from pg_roles where rolname = $1 and rolcanlogin)
-        union all
-        select 'run ALTER DATABASE postgres ALLOW_CONNECTIONS true on the primary: until then, {LocksOut}' from pg_database where datname = 'postgres' and not datallowconn
-        """;
-
     private const string Broken = $"""
         select 'correct ' || coalesce(sourcefile || ':' || sourceline, 'the settings') || ' (' || error || '): until then, {IgnoresAll}'
         from pg_file_settings where error is not null and not exists (select from pg_file_settings where applied)
@@ -88,7 +78,7 @@ internal static class SettingFaults
     {
         // A base backup uses two senders.
         var found = await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}");
-        found.AddRange(await session.AskAsync(Closed, cancellationToken, session.User));
+        found.Add([await LockedLogin.FindAsync(session, cancellationToken)]);
         found.AddRange(await session.AskAsync(Hasty, cancellationToken));
         found.AddRange(await session.AskAsync(Broken, cancellationToken));
         found.AddRange(await session.AskAsync(Lowered, cancellationToken));
@@ -99,10 +89,6 @@ internal static class SettingFaults
         }
         return [.. found.Select(row => row[0]).OfType<string>()];
     }
-
-    /// <returns>Null: the server would accept a new session of drcm.</returns>
-    /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static Task<string?> WhyLockedOutAsync(DatabaseSession session, CancellationToken cancellationToken) => session.OneAsync(Closed, cancellationToken, session.User);
 
     /// <summary>Roles and databases whose commits do not wait for a standby. A site may want that, so <c>init</c> does not refuse them.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>

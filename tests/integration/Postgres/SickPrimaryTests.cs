@@ -110,12 +110,21 @@ public sealed class SickPrimaryTests
         await trio.UntilAsync(Primary, r => r.IsInForce);
     }
 
-    [Fact]
-    public async Task HandOver_SuperuserMayNotLogIn_KeepsServing()
+    /// <summary>drcm also loses its session if an order comes during one of its statements.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task HandOver_SuperuserMayNotLogIn_KeepsServing(bool areSessionsEnded)
     {
         await using var trio = await DatabaseTrio.StartAsync();
         var before = trio[Primary].Database.Server.Running;
-        await trio[Primary].Database.AskAsync("alter role current_user nologin");
+        await using var session = await trio[Primary].Database.OpenAsync();
+        await session.AskAsync("alter role current_user nologin", Test);
+        if (areSessionsEnded)
+        {
+            const string others = "pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()";
+            await session.AskAsync($"select pg_terminate_backend(pid) from {others}", Test);
+        }
 
         trio.MoveTo(DatabaseTrio.Names[1]);
 
