@@ -10,6 +10,15 @@ internal static class PostgresPage
         ? "There are no rows in [CM_POSTGRES], or an operator has stopped them.\n"
         : string.Join('\n', databases.Select(Of));
 
+    /// <summary>The others may have another primary by now, so nothing is said about roles and takeovers.</summary>
+    public static string WithoutQuorum(string node, ImmutableArray<DatabaseLine> databases) =>
+        $"NO QUORUM: {node} does not know which node is the primary. Ask another node, or see drcm status.\n"
+        + string.Concat(
+            from line in databases
+            from copy in line.Copies
+            where copy.Position.Length > 0
+            select $"{line.Database}: {copy.Node} has last reported WAL up to {copy.Position}.\n");
+
     private static string Of(DatabaseLine line) =>
         $"{Heading(line)}\n{Promises(line)}\n{PlainTable.Render(Copies(line))}";
 

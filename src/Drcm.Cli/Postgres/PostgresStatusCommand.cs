@@ -17,11 +17,15 @@ internal static class PostgresStatusCommand
         };
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
-            var databases = Chosen(await client.StatusAsync(cancellationToken), parsed.GetValue(nickname));
+            var status = await client.StatusAsync(cancellationToken);
+            var databases = Chosen(status, parsed.GetValue(nickname));
+            var isKnown = status.Cluster.HasQuorum || databases.IsEmpty;
             if (parsed.GetValue(json))
                 foreach (var line in databases) Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
-            else Console.Out.Write(PostgresPage.Of(databases));
-            return databases.All(d => d.WhyNoPrimary is null) ? ExitCodes.Success : ExitCodes.Failed;
+            else if (isKnown) Console.Out.Write(PostgresPage.Of(databases));
+            else Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
+            if (databases.Any(d => d.WhyNoPrimary is not null)) return ExitCodes.Failed;
+            return isKnown ? ExitCodes.Success : ExitCodes.Unavailable;
         });
     }
 

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Drcm.Chaos.Databases;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Control;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
@@ -39,6 +40,21 @@ public sealed class FailingPostgresStories
         }
         await shop.UntilWholeAsync();
         await shop.NoRowIsLostAsync();
+    }
+
+    [Fact]
+    public async Task Status_PrimaryIsCutOff_DoesNotCallItThePrimary()
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story);
+        await shop.BeginAsync();
+        var cut = await shop.UntilWholeAsync();
+
+        await cut.Host.CutLinkAsync(LinkDirection.Both, Test);
+
+        await shop.Hosts.UntilAsync(
+            "it has no quorum", async _ => !(await shop.Hosts.StatusAsync(cut, Test)).Cluster.HasQuorum, Test);
+        var page = await ShopCluster.RunAsync(cut, "! drcm postgres status");
+        Assert.StartsWith($"NO QUORUM: {cut.Name} does not know", page, StringComparison.Ordinal);
     }
 
     [Full]
