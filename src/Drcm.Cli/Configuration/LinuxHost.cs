@@ -202,7 +202,7 @@ internal sealed partial class LinuxHost : IHostFacts
         }
     }
 
-    private static string ReadHostname()
+    internal static string ReadHostname()
     {
         try
         {

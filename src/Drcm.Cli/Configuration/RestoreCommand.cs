@@ -20,6 +20,7 @@ internal static class RestoreCommand
             Console.WriteLine($"{config} is the configuration in force already");
             return ExitCodes.Success;
         }
+        RefuseWrongHostname(config, edited, inForce.Text);
         var kept = $"{config}.edited";
         try
         {
@@ -33,5 +34,17 @@ internal static class RestoreCommand
         }
         Console.WriteLine($"{config} is configuration {inForce.Index} again; the edited file is {kept}");
         return ExitCodes.Success;
+    }
+
+    /// <summary>The daemon has kept its former file in that case.</summary>
+    private static void RefuseWrongHostname(string config, string edited, string inForce)
+    {
+        var hostname = LinuxHost.ReadHostname();
+        if (CmConfigReader.Read(edited).Definition?.NodeOf(hostname) is not { } self) return;
+        if (CmConfigReader.Read(inForce).Definition is not { } next || next.NodeOf(hostname) is not null) return;
+        if (next.Nodes.FirstOrDefault(n => n.Id == self.Id) is not { } wrong) return;
+        throw new ControlException(
+            $"drcmd would not start again: uname -n prints {hostname}, and the configuration in force has {wrong.Hostname}",
+            $"{config} stays; correct the hostname of {self.Id} with drcm config apply", ExitCodes.Failed);
     }
 }

@@ -71,6 +71,22 @@ public sealed class ConfigHistoryTests : IDisposable
         Assert.Equal(edited, await System.IO.File.ReadAllTextAsync($"{File}.edited", Test));
     }
 
+    [Fact]
+    public async Task Restore_OnlyTheEditedFileHasThisHost_KeepsIt()
+    {
+        await WriteAsync(_directory.Nodes(1));
+        using var daemon = _directory.Start();
+        await HistoryAsync(1);
+        var inForce = await System.IO.File.ReadAllTextAsync(File, Test);
+        var edited = inForce.Replace("host-a", System.Net.Dns.GetHostName(), StringComparison.Ordinal);
+        await System.IO.File.WriteAllTextAsync(File, edited, Test);
+
+        var restore = await AskAsync("restore");
+
+        Assert.Equal((1, edited), (restore.Exit, await System.IO.File.ReadAllTextAsync(File, Test)));
+        Assert.Contains("the configuration in force has host-a", restore.Errors, StringComparison.Ordinal);
+    }
+
     private async Task WriteAsync(string nodes)
     {
         _directory.Write(nodes);
