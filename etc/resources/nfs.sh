@@ -107,13 +107,20 @@ kill_tree() {
 # Whoever looks gets a session of his own: the daemon waits for all of this script's processes to be gone, and one that only looks holds nothing.
 answers() { bounded "$answer_seconds" setsid stat -f -- "$target" >/dev/null 2>&1; }
 
-# After errors of its disk, the kernel makes a file system read-only, and leaves the mount as it was. A remount by hand changes both.
+is_remote() { [[ $type =~ ^(nfs.*|cifs|smb3|fuse.*|none)$ ]]; }
+
+# A disk that one node has for itself. Its users must be stopped while it is not mounted.
+is_own_disk() { [ -n "$drbd" ] || { [ "${DRCM_EXCLUSIVE:-0}" = 1 ] && ! is_remote; }; }
+
+# After errors of its disk, ext4 becomes read-only, and leaves the mount as it was. A remount by hand changes both.
+# XFS changes neither, and answers a look at any file with an error.
 has_given_up() {
     local line point flags
-    [ -n "$drbd" ] || return 1
+    is_own_disk && is_mounted || return 1
+    bounded "$answer_seconds" setsid stat -- "$target" >/dev/null 2>&1 || return 0
     while read -r _ _ _ _ point flags line; do
         printf -v point %b "$point"
-        [[ $point != "$target" || $flags != rw* || ! ,${line##* }, =~ ,(ro|emergency_ro), ]] || return 0
+        [[ $point != "$target" || $flags != rw* || ! ,${line##* }, =~ ,(ro|emergency_ro|shutdown), ]] || return 0
     done </proc/self/mountinfo
     return 1
 }
@@ -122,10 +129,7 @@ has_given_up() {
 # node has for itself (DRCM_EXCLUSIVE=1).
 may_detach() {
     [ "${DRCM_EXCLUSIVE:-0}" != 1 ] || return 1
-    case $type in
-        nfs* | cifs | smb3 | fuse* | none) return 0 ;;
-        *) ! answers ;;
-    esac
+    is_remote || ! answers
 }
 
 # Asks the kernel, and reads no file: a typing error in any file of /etc/drbd.d stops drbdadm. Sets role (empty: the resource is not up), minors (the
@@ -227,12 +231,12 @@ mount_it() {
     local said
     local -a arguments=(-t "$type")
     if has_given_up; then
-        echo "$me: $target has become read-only after an error (see dmesg); mounting it again" >&2
+        echo "$me: $target accepts no writes after an error (see dmesg); mounting it again" >&2
         unmount_all
     elif is_mounted; then
         answers && return 0
         echo "$me: $target is stale; mounting it again" >&2
-        unmount_all stale
+        if is_own_disk; then unmount_all; else unmount_all stale; fi
     fi
     [ -d "$target" ] || mkdir -p -- "$target" || fail "mount point $target could not be made"
     [ -z "$options" ] || arguments+=(-o "$options")
@@ -243,7 +247,14 @@ mount_it() {
     fail "$source could not be mounted on $target: ${said%%$'\n'*}"
 }
 
+# A disk is repaired by the daemon, which first stops its users. They would write into the empty mount point.
 watch_it() {
+    if is_own_disk; then
+        is_mounted || fail "$target is not mounted"
+        ! has_given_up || fail "$target accepts no writes after an error; see dmesg"
+        answers || fail "$target does not answer; see dmesg"
+        return
+    fi
     is_mounted || echo "$me: $target is not mounted; mounting it" >&2
     mount_it
 }

@@ -6,7 +6,7 @@
 # The trial ends after the first step that fails, because the copies may be in a split brain then.
 set -euo pipefail
 # In the order in which they run. Each begins and ends with a healthy cluster, and the disk on h1. The last one removes the witness.
-steps=(move power-cut cable cut-off full-disk split-brain typing-error accept-loss secondary-disk primary-disk reboot two-nodes)
+steps=(move power-cut cable cut-off full-disk read-only split-brain typing-error accept-loss secondary-disk primary-disk reboot two-nodes)
 usage="drbd.sh [--steps NAME,...] PACKAGE.deb [MODULES]; the steps are: ${steps[*]}"
 chosen=("${steps[@]}")
 if [[ ${1-} == --steps ]]; then
@@ -57,7 +57,7 @@ keep_alive_interval_ms = 1000
 http_port = 0
 ${1-}
 [CM_FILESYSTEMS]
-data, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh --type ext4
+data, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh --type ext4 --options _netdev
 [CM_SERVICES]
 blocks, blocks, /etc/drcm/resources/service.sh
 [CM_GROUPS]
@@ -146,6 +146,13 @@ row() {
     until_writes 1
     count 1 "$1"
     say "... done: $1"
+}
+
+# has_nothing_below NAME: the mount on h1 hides no file.
+has_nothing_below() {
+    local below
+    below=$(on 1 unshare --mount sh -ec 'mount --bind / /mnt; ls -A /mnt/srv/data')
+    [[ -z $below ]] || fail "$1: the service has written into the empty mount point: $below"
 }
 
 # stays_unused K BEFORE NAME: hK has an older copy, and had acknowledged so many blocks. Fails if it continues with that copy.
@@ -259,6 +266,14 @@ step_full_disk() {
     row "full disk, moved while it is full"
 }
 
+step_read_only() {
+    local name="an error makes the file system read-only"
+    on 1 sh -ec 'mount -o remount,errors=remount-ro /srv/data; echo trial >/sys/fs/ext4/drbd0/trigger_fs_error'
+    until_event 'resource\.repaired'
+    row "$name"
+    has_nothing_below "$name"
+}
+
 # An administrator overrides the handler.
 step_split_brain() {
     "$hosts" cut 2
@@ -336,7 +351,7 @@ step_primary_disk() {
 
 # The writer opens its file for each block, so it does not keep DRBD's script from unmounting the disk.
 step_reboot() {
-    local name="reboot of the owner" boot below
+    local name="reboot of the owner" boot
     boot=$(on 1 cat /proc/sys/kernel/random/boot_id)
     on 1 systemctl is-active --quiet drbd || fail "$name: drbd.service is not active, so this step proves nothing"
     on 1 systemctl reboot || true
@@ -344,8 +359,7 @@ step_reboot() {
     until_true "$patience" "the boot of h1 is over" prints 'running|degraded' on 1 systemctl is-system-running
     ask node activate h1 >/dev/null 2>&1 || true
     row "$name"
-    below=$(on 1 unshare --mount sh -ec 'mount --bind / /mnt; ls -A /mnt/srv/data')
-    [[ -z $below ]] || fail "$name: the service has written into the empty mount point: $below"
+    has_nothing_below "$name"
 }
 
 # h2 is alone after h1, and its log lacks what h1 has decided. DRBD cannot correct that, because it starts late on h1.

@@ -55,16 +55,26 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
 
     /// <summary>A remount at another place changes only the file system, as an error does.</summary>
     [Fact]
-    public async Task Watch_KernelHasMadeItReadOnly_MountsItAgain()
+    public async Task Watch_KernelHasMadeItReadOnly_FailsAndOnlyAStartMountsItAgain()
     {
         await MustAsync(scripts.First, "mount");
         await scripts.ShellAsync($"unshare --mount sh -ec 'mount --bind {Target} /mnt; mount -o remount,ro /mnt'");
 
         Assert.Equal(3, (await RunAsync(scripts.First, "status")).ExitCode);
-        Assert.Contains("has become read-only after an error", (await RunAsync(scripts.First, "watch")).Output, StringComparison.Ordinal);
+        Assert.Equal(1, (await RunAsync(scripts.First, "watch")).ExitCode);
+        Assert.Contains("mounting it again", (await RunAsync(scripts.First, "mount")).Output, StringComparison.Ordinal);
         await scripts.ShellAsync($"touch {Target}/file && mount -o remount,ro {Target}");
         await MustAsync(scripts.First, "status");
         await MustAsync(scripts.First, "unmount");
+    }
+
+    [Fact]
+    public async Task Watch_NotMounted_DoesNotHideWhatServicesWriteThere()
+    {
+        var result = await RunAsync(scripts.First, "watch");
+
+        Assert.Equal((1, $"nfs.sh: {Target} is not mounted"), (result.ExitCode, result.Output.Trim()));
+        Assert.Equal("Secondary", _drbd["node1/role"]);
     }
 
     [Fact]

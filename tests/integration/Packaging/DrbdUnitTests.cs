@@ -19,6 +19,7 @@ public sealed class DrbdUnitTests
     {
         Assert.Contains(Order, Named(Daemon, "Wants"));
         Assert.Contains("drbd.service", Named(Order, "After"));
+        Assert.Contains("remote-fs.target", Named(Order, "After"));
         Assert.Equal([Order], Named("drbd@.service.d/drcm.conf", "Before"));
         Assert.Empty(Named(Order, "Before"));
         Assert.DoesNotContain(Named(Daemon, "After"), unit => unit.Contains("drbd", StringComparison.Ordinal));
