@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Drcm.Node.Drbd;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration;
 using Drcm.StateMachine.Configuration.Drbd;
 using Drcm.StateMachine.Control;
@@ -17,6 +18,9 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     /// <summary>DRBD connects within seconds, unless a firewall prevents it.</summary>
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(30);
 
+    /// <summary>If the first host takes longer, it has probably failed.</summary>
+    private static readonly TimeSpan BehindLimit = TimeSpan.FromMinutes(5);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     private const int DemotionsMax = 50;
@@ -28,7 +32,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
 
     public async Task<DiskHost> LookAsync(DrbdSetup setup, CancellationToken cancellationToken)
     {
-        var (disk, isFirst) = (DiskOf(setup), setup.Hosts[0].Node == Node);
+        var (disk, isFirst) = (DiskOf(setup), IsFirst(setup));
         var host = new DiskHost(Node, "") { Hostname = Dns.GetHostName(), Address = self.KeepAliveAddresses[^1], Bytes = EmptyDisk.SizeOf(disk) };
         var known = await programs.RunAsync(["drbdadm", "dump-xml"], Limit, cancellationToken);
         if (!known.HasStarted) return host with { Problem = "drbdadm is missing; install drbd-utils" };
@@ -56,6 +60,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
             return $"{setup.File} cannot be written: {e.Message}";
         }
         _created = run;
+        if (!IsFirst(setup)) _ = StayBehindAsync(run, setup);
         return await DoAsync(MetadataCommand(setup.Name, await VersionAsync(cancellationToken)), cancellationToken)
             ?? await DoAsync(["drbdadm", "up", setup.Name], cancellationToken)
             ?? (Directory.Exists("/run/systemd/system") ? await DoAsync(["systemctl", "enable", "drbd"], cancellationToken) : null)
@@ -67,6 +72,9 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     {
         if (_created != run) return "";
         _created = "";
+        // The first host is asked first. It keeps the resource once it has written to it.
+        if (!IsFirst(setup) && await programs.StateAsync(setup.Name, cancellationToken) is { Peers: [{ IsCurrent: true }] })
+            return "";
         var problem = await DoAsync(["drbdadm", "down", setup.Name], cancellationToken)
             ?? await DoAsync(["wipefs", "--all", "--types", "drbd", DiskOf(setup)], cancellationToken);
         if (problem is not null) return $"{problem}; {Undoing(setup, DiskOf(setup))}";
@@ -80,7 +88,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         if (!await IsConnectedAsync(setup.Name, cancellationToken))
             return $"DRBD reaches no {setup.Hosts.First(h => h.Node != Node).Hostname}; open TCP port {setup.Port} between the hosts";
         _created = "";
-        _ = monitor.TryHold(setup.Name, $"drcm drbd init still works on {setup.Name}");
+        _ = monitor.TryHold(setup.Name, StillWorks(setup));
         try
         {
             var problem = await DoAsync(["drbdadm", "primary", "--force", setup.Name], cancellationToken)
@@ -113,6 +121,24 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
 
     private static bool HasMaker(string type) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(d => File.Exists(Path.Combine(d, $"mkfs.{type}")));
+
+    private bool IsFirst(DrbdSetup setup) => setup.Hosts[0].Node == Node;
+
+    /// <summary>A small disk may be copied before the first host is done. Its file system would start here, and move
+    /// back at once.</summary>
+    private async Task StayBehindAsync(string run, DrbdSetup setup)
+    {
+        if (!monitor.TryHold(setup.Name, StillWorks(setup))) return;
+        var (began, first) = (Stopwatch.GetTimestamp(), new NodeId(setup.Hosts[0].Node));
+        while (_created == run && Stopwatch.GetElapsedTime(began) < BehindLimit
+            && monitor.State().Nodes.GetValueOrDefault(first)?.Unfit.ContainsKey(DrbdSource.NameOf(setup.Name)) == true)
+        {
+            await Task.Delay(Pause);
+        }
+        monitor.Release(setup.Name);
+    }
+
+    private static string StillWorks(DrbdSetup setup) => $"drcm drbd init still works on {setup.Name}";
 
     private string DiskOf(DrbdSetup setup) => setup.Hosts.First(h => h.Node == Node).Disk;
 
