@@ -16,6 +16,10 @@ public sealed record DiskState(string Name)
     /// <summary>The node's copy was seen to miss writes, and nothing that this log may lack has happened since.</summary>
     public bool IsSeenOutdated(NodeId node) => Outdated.GetValueOrDefault(node) > DoubtAt;
 
+    /// <summary>A node whose copy was seen to miss writes only after that entry; null: there is none.</summary>
+    public NodeId? OutdatedAfter(LogIndex at) =>
+        Outdated.Where(o => o.Value > at && o.Value > DoubtAt).Select(o => (NodeId?)o.Key).FirstOrDefault();
+
     /// <summary>The node's copy counts as outdated only because the log may lack entries.</summary>
     public bool IsInDoubt(NodeId node) => Outdated.TryGetValue(node, out var at) && at == DoubtAt;
 }

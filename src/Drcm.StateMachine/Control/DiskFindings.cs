@@ -28,10 +28,17 @@ internal static class DiskFindings
                 yield return new(HealthLevel.Degraded, "copies-differ", [line.Slot], $"the copies of {line.Disk} differ in {Words.Size(bytes)}, although DRBD calls both current",
                     $"DRBD copies these parts from the primary when it connects again. On the secondary: drbdadm disconnect {line.Disk}; drbdadm connect {line.Disk}");
             }
+            if (IsApartAtRest(line))
+            {
+                yield return new(HealthLevel.Degraded, "copies-apart", [line.Slot],
+                    $"the copies of {line.Disk} are not connected, so only one would get new writes",
+                    $"check the network of DRBD; drbdadm status {line.Disk} shows when they connect");
+            }
             if (line.NeedsAcceptLoss is { } heir)
             {
                 yield return new(HealthLevel.Degraded, "outdated-copy", [heir, line.Slot], $"{heir} cannot take over {line.Disk}: its copy may lack the newest writes",
-                    $"Start the host that has them. If it is lost for good, give them up: {DiskLoss.Command(line.Disk, heir)}");
+                    "Bring back the host or disk that has them. "
+                    + $"If it is lost for good, give them up: {DiskLoss.Command(line.Disk, heir)}");
             }
             foreach (var copy in line.Copies.Where(c => IsPrimaryByHand(status, line, c)))
             {
@@ -48,6 +55,10 @@ internal static class DiskFindings
 
     /// <summary>The disk on which a file system is; null: it is on none.</summary>
     public static DiskLine? Under(ClusterStatus status, MountLine mount) => status.Disks.FirstOrDefault(d => d.Slot.StartsWith($"{mount.Filesystem}@", StringComparison.Ordinal));
+
+    /// <summary>Without a primary, no copy becomes outdated.</summary>
+    private static bool IsApartAtRest(DiskLine line) => line is { Owner: null, SplitBrain: null }
+        && line.Copies.All(c => c is { WhyNot: null, Connection: not (null or Drbd.DrbdPeer.Connected) });
 
     /// <summary>A mount without drcm has a finding of its own. So has a primary that may not take over, such as one with frozen writes.</summary>
     private static bool IsPrimaryByHand(ClusterStatus status, DiskLine line, DiskCopyLine copy) => copy is { IsPrimary: true, WhyNot: null } && copy.Node != line.Owner

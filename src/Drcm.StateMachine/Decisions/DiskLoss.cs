@@ -12,12 +12,16 @@ public static class DiskLoss
 
     internal static string Command(string disk, string node) => $"drcm drbd accept-loss {disk} {ShellWords.Quoted(node)}";
 
-    /// <summary>The node that could continue if an operator gave up the writes of a node that is down; null: there is none, or no loss is needed.</summary>
+    /// <summary>The node that could continue if an operator gave up the writes of a lost host or disk; null: there is
+    /// none, or no loss is needed.</summary>
     internal static NodeId? Heir(ClusterState state, SlotTopology slot)
     {
-        if (DiskRecords.Of(state, slot.Identity) is not { } disk || state.Slots.GetValueOrDefault(slot.Id) is { IsPlaced: true }) return null;
+        if (DiskRecords.Of(state, slot.Identity) is not { } disk) return null;
+        if (state.Slots.GetValueOrDefault(slot.Id) is { IsPlaced: true, Owner: { } owner }
+            && !HasLostDisk(state, disk.Name, owner)) return null;
         NodeId[] up = [.. NodesOf(state, slot).Where(n => IsUp(state, n))];
-        if (up.Length == slot.Candidates.Length || !up.All(n => disk.Outdated.ContainsKey(n) || IsMarked(state, disk.Name, n))) return null;
+        if (up.Length == slot.Candidates.Length && !up.Any(n => HasLostDisk(state, disk.Name, n))) return null;
+        if (!up.All(n => disk.Outdated.ContainsKey(n) || IsMarked(state, disk.Name, n))) return null;
         return up.Where(n => FaultOf(state, disk.Name, n) is null || IsMarked(state, disk.Name, n)).Select(n => (NodeId?)n).FirstOrDefault();
     }
 
@@ -56,6 +60,9 @@ public static class DiskLoss
     }
 
     private static NodeId[] NodesOf(ClusterState state, SlotTopology slot) => [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
+
+    private static bool HasLostDisk(ClusterState state, string disk, NodeId node) =>
+        FaultOf(state, disk, node) == DiskReport.FaultOf(disk, "Diskless");
 
     private static bool IsUp(ClusterState state, NodeId node) => state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up;
 

@@ -72,6 +72,12 @@ internal static class ReplicatedDisks
             case DiskNews.Unguarded:
                 plan.Emit(new DiskUnguarded(disk, slot, at), $"DRBD on {node} may write to {disk} alone now: a takeover of {slot} waits for fencing; see drcm config check there");
                 break;
+            case DiskNews.Current when plan.State.Disks.GetValueOrDefault(disk)?.OutdatedAfter(at) is { } later:
+                plan.Emit(
+                    new DiskCurrent(disk, node, at),
+                    $"DRBD calls the copy of {disk} on {node} current, so {node} may take over; "
+                        + $"if the disk of {later} was replaced, the writes that only {later} had are lost");
+                break;
             case DiskNews.Current:
                 plan.Emit(new DiskCurrent(disk, node, at), $"{node} has all writes to {disk} again, and may take over");
                 break;

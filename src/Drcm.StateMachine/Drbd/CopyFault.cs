@@ -18,4 +18,8 @@ public static class CopyFault
         _ when seen.IsWhole || (isOwner && !DrbdState.MissesWrites(seen.Disk)) => null,
         _ => DiskReport.FaultOf(disk, seen.Disk),
     };
+
+    /// <summary>The log can call only the copy of a listed node outdated, so the handler gets no answer.</summary>
+    internal static string WithoutPeer(string disk) =>
+        $"writes to {disk} wait, because its lost peer is no backup node in cm.cfg; list that node again";
 }

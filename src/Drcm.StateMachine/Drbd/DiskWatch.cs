@@ -52,6 +52,7 @@ public sealed class DiskWatch(NodeId self, string disk)
         if (seen is not { IsFrozen: true } || slot?.IsPlacedOn(self) != true) _frozenFor = 0;
         else if (_frozenFor == 0) (_frozenFor, _frozenAt) = (1, state.Version);
         else if (isDue) _frozenFor++;
+        if (_frozenFor > 0 && others.IsEmpty) Fault = CopyFault.WithoutPeer(disk);
         if (seen is null || slot is null) return [];
         var look = new Look(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
         if (slot.Owner != self) return [.. Current(look), .. isLeading ? Lost(look) : [], .. state.Level >= FeatureLevel.Fourth ? BesideOwner(look) : []];

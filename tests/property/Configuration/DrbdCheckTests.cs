@@ -98,7 +98,14 @@ public sealed class DrbdCheckTests
         Assert.All(found, f => Assert.Equal("add an address on another network, for example that of DRBD; or add a witness", f.Remedy));
     }
 
-    private static Diagnostic[] Check(string resource, out CmConfigFile file, Func<FakeHost, FakeHost>? prepare = null, bool hasWitness = true)
+    [Fact]
+    public void Check_OtherHostIsNoBackupNode_SaysThatWritesWouldWait() => Assert.Equal(
+        "filesystem:data has no backup node, so its writes wait if the other host of r0 fails",
+        Assert.Single(Check(Resource(Asks, ["n1", "n2"]), out _, backups: "")).What);
+
+    private static Diagnostic[] Check(
+        string resource, out CmConfigFile file, Func<FakeHost, FakeHost>? prepare = null, bool hasWitness = true,
+        string backups = "n1:data")
     {
         const string witness = """
 
@@ -108,7 +115,7 @@ public sealed class DrbdCheckTests
             keep_alive_ip = 192.0.2.3
             witness = 1
             """;
-        file = CmConfigReader.Read("""
+        file = CmConfigReader.Read($"""
             [CM_SERVER]
             [CM_FILESYSTEMS]
             data, drbd:r0, /srv/data, /nfs.sh --type ext4
@@ -121,7 +128,7 @@ public sealed class DrbdCheckTests
             nodename = n2
             hostname = n2
             keep_alive_ip = 192.0.2.2
-            node_backup_filesystems = n1:data
+            node_backup_filesystems = {backups}
             """ + (hasWitness ? witness : ""));
         var host = new FakeHost { Hostname = "n1" }.WithText("/usr/bin/drcm", "");
         host.Disks["r0"] = resource;

@@ -40,6 +40,12 @@ internal static class DrbdCheck
             }
             var found = file is null ? [] : Resource(file, isNine: host.Read(Version)?.StartsWith("version: 8", StringComparison.Ordinal) != true).Concat(InForce(file, host));
             foreach (var (what, remedy) in found.Concat(Host(filesystem, host))) yield return Diagnostic.Warning(at, what, remedy);
+            if (file is { AsksDrcm: true } && definition.Nodes.Count(n => ReleaseRules.MayRun(n, filesystem.Id)) == 1)
+            {
+                yield return Diagnostic.Warning(at,
+                    $"{filesystem.Id} has no backup node, so its writes wait if the other host of {name} fails",
+                    $"list that host as a backup node, or run drbdadm down {name} there");
+            }
             if (!definition.IsPair) continue;
             foreach (var node in definition.Nodes.Where(n => n.KeepAliveAddresses.Length == 1 && ReleaseRules.MayRun(n, filesystem.Id)))
             {
