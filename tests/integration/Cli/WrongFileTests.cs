@@ -22,6 +22,17 @@ public sealed class WrongFileTests : IDisposable
         Assert.Contains("is larger than", result.Output + result.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Audit_DamagedHistory_NamesTheFileAndWhatIsExpected()
+    {
+        var path = _files.Write("audit.db", new string('x', 4096));
+
+        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["audit", "--db", path], TestContext.Current.CancellationToken);
+
+        Assert.Equal(1, result.Exit);
+        Assert.Contains($"{path} is neither an audit.db nor an archive", result.Errors, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("{\"format\": 1, \"rel", "is no state of a cluster")]
     [InlineData(

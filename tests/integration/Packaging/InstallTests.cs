@@ -48,6 +48,9 @@ public sealed class InstallTests : IDisposable
         Assert.Subset(first.ToHashSet(), shipped[true].Select(f => $"/usr/share/doc/drcm/{f}").ToHashSet());
         Assert.Equal(Paths.Concat(shipped[false].Select(f => $"/etc/drcm/{f}")).Order(StringComparer.Ordinal), first.Where(p => !p.StartsWith("/usr/share/doc/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
         Assert.All(first, path => Assert.True(File.Exists(On(path)), path));
+        Assert.Contains("/usr/share/doc/drcm/docs/images/status.png", first);
+        var page = await File.ReadAllTextAsync(On("/usr/share/doc/drcm/docs/configuration.md"), Test);
+        Assert.Contains("](../examples/", page, StringComparison.Ordinal);
         Assert.True(File.GetUnixFileMode(On("/usr/lib/drcm")).HasFlag(UnixFileMode.OtherExecute));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(On("/etc/drcm/.auth")));
         Assert.All(["/etc/drcm/my_cluster_conf", "/etc/drcm/crontabs"], folder => Assert.True(Directory.Exists(On(folder)), folder));

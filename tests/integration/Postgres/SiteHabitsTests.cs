@@ -75,6 +75,36 @@ public sealed class SiteHabitsTests
         Assert.All(folders, folder => Assert.True(Directory.Exists(folder), $"{folder} is gone"));
     }
 
+    /// <summary>A standby with a recovery target has more WAL than it replays.</summary>
+    [Fact]
+    public async Task Promote_TimelineBeginsBeforeTheReportedEnd_CopyIsSetAside()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var next = DatabaseTrio.Names[1];
+        await trio.StopAsync(DatabaseTrio.Names[0]);
+        var end = (await trio.UntilAsync(next, r => r.IsSilent && r.Entry == trio.State.TakeoverAt)).End;
+
+        trio.PromoteTo(next, end with { Position = end.Position + 1 }, SyncList.Closed);
+
+        await trio.UntilAsync(next, r => r is { IsStray: true, Role: CopyRole.Down });
+        Assert.Contains("although it had WAL up to", Assert.Single(trio[next].SetAside), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task GetAsync_RoleHasEveryTimeoutOfItsVersion_SessionHasNone()
+    {
+        const string timeouts = "from pg_settings where name ~ '^(statement|lock|transaction|idle_.*session)_timeout$'";
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await database.AskAsync(
+            (await database.AskAsync($"select string_agg(format('alter role all set %s = 99999', name), ';') {timeouts}"))!);
+        await using var local = new LocalSession(database.Files);
+
+        var session = await local.GetAsync(Test);
+
+        Assert.Equal("0", await session.OneAsync($"select max(setting) {timeouts}", Test));
+    }
+
     [Fact]
     public async Task StartAsync_FoldersOfRunAreGone_MakesThem()
     {

@@ -13,6 +13,7 @@ namespace Drcm.Integration.Tests.Support;
 public sealed class SecretStories : IAsyncDisposable
 {
     private const string Marker = "Mark3r";
+    private const string Events = "api/v1/events?last=1000&follow=0";
 
     private readonly LoopbackCluster _cluster = new() { HttpPort = FreePort.Next() };
     private readonly TemporaryDirectory _files = new();
@@ -43,7 +44,9 @@ public sealed class SecretStories : IAsyncDisposable
         foreach (var log in Directory.GetFiles(Logs)) shown[log] = await File.ReadAllTextAsync(log, Test);
 
         Assert.Empty(shown.SelectMany(s => s.Value.Split('\n').Where(l => l.Contains(Marker, StringComparison.Ordinal)).Select(l => $"{s.Key}: {l}")));
-        Assert.All(["apply", "events tail -n 100", "api/v1/status", "mails", "report"], name => Assert.Contains("***", shown[name], StringComparison.Ordinal));
+        Assert.All(
+            ["apply", "history", "diff", "events tail -n 100", "api/v1/status", Events, "mails", "report"],
+            name => Assert.Contains("***", shown[name], StringComparison.Ordinal));
     }
 
     private string Logs => Path.Combine(Path.GetDirectoryName(_cluster.ConfigOf(1))!, "log");
@@ -55,10 +58,12 @@ public sealed class SecretStories : IAsyncDisposable
         foreach (var command in (string[])["status", "status --json", "status --check", "why app1", "why service:queue", "why filesystem:share", "why n1", "simulate --each",
             "events tail -n 100", "alerts list", "audit"])
             Add(command, await _cluster.RunAsync(1, command.Split(' '), Test));
-        foreach (var command in (string[])["history", "check"])
-            Add(command, await RunProgram.ToEndAsync(RunProgram.Drcm, ["config", command, "--config", _cluster.ConfigOf(1)], Test));
+        foreach (var command in (string[])["history", "check"]) Add(command, await ConfigAsync(command));
+        var first = Directory.GetFiles(Path.Combine(_cluster.SpoolOf(1), "configurations")).Min(StringComparer.Ordinal);
+        Add("diff", await ConfigAsync("diff", Path.GetFileNameWithoutExtension(first)!.TrimStart('0')));
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        foreach (var route in (string[])["healthz", "readyz", "metrics", "api/v1/status", "api/v1/ownership"])
+        foreach (var route in (string[])["healthz", "readyz", "metrics", "api/v1/status", "api/v1/ownership",
+            "api/v1/forecast?fail=n1", Events])
         {
             using var answer = await client.GetAsync(new Uri($"http://{_cluster.Address(1)}:{_cluster.HttpPort}/{route}"), Test);
             shown[route] = await answer.Content.ReadAsStringAsync(Test);
@@ -70,6 +75,15 @@ public sealed class SecretStories : IAsyncDisposable
         return shown;
 
         void Add(string name, ProgramResult result) => shown[name] = result.Output + result.Errors;
+    }
+
+    /// <summary>The daemon gets its spool from an option, and these commands read it from the file.</summary>
+    private async Task<ProgramResult> ConfigAsync(params string[] words)
+    {
+        var text = (await File.ReadAllTextAsync(_cluster.ConfigOf(1), Test))
+            .Replace("[CM_SERVER]", $"[CM_SERVER]\nspool_dir = {_cluster.SpoolOf(1)}", StringComparison.Ordinal);
+        string[] arguments = ["config", .. words, "--config", _files.Write("cm.cfg", text)];
+        return await RunProgram.ToEndAsync(RunProgram.Drcm, arguments, Test);
     }
 
     /// <summary>The URLs have an address of this cluster's own on which nothing listens.</summary>

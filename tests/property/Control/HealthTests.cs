@@ -35,6 +35,23 @@ public sealed partial class HealthTests
         Assert.Equal("Healthy: 2 nodes up, 0 resources running at home.", Assert.Single(health.Sentences));
     }
 
+    [Theory]
+    [InlineData(HostFaultKind.Edit, true)]
+    [InlineData(HostFaultKind.Unwritten, false)]
+    public void Of_FileDiffers_AdvisesToApplyOnlyAnEdit(HostFaultKind kind, bool isAdvised)
+    {
+        var status = Good with
+        {
+            Nodes = [Node("n1"), Node("n2") with { ConfigMatches = false }],
+            Unfit = [new UnfitLine("n2", new HostFault(kind).ToString(), "why", default, [])],
+        };
+
+        var health = Health.Of(status);
+
+        Assert.Equal(HealthLevel.Degraded, health.Level);
+        Assert.Equal(isAdvised, health.Sentences.Any(s => s.Contains("config apply", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void About_OneNodeIsDown_OnlyThatNodeHasAFindingWithItsRemedy()
     {
