@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Drcm.TestHosts;
-using Drcm.Tests;
 using Xunit;
 using Xunit.v3;
 

@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using Drcm.Consensus;
-using Drcm.Integration.Tests.Audit;
-using Drcm.Node.Audit;
-using Drcm.Node.AuditTool;
+using Drcm.Integration.Tests.Node.History;
+using Drcm.Node.History.Audit;
+using Drcm.Node.History.AuditTool;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Bench;
 

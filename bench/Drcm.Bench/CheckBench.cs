@@ -1,4 +1,4 @@
-using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.TestHosts;
 

@@ -1,5 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.Node.Audit;
+using Drcm.Node.History.Audit;
 using Microsoft.Data.Sqlite;
 
 namespace Drcm.Bench;

@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
 using Drcm.TestHosts;
 
 namespace Drcm.Bench;

@@ -1,11 +1,12 @@
 using System.Diagnostics;
 using System.Text;
-using Drcm.Cli.Forecasts;
+using Drcm.Cli.Shell.Forecasts;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Forecasts;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Forecasts;
 
 namespace Drcm.Bench;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Bench;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Drcm.Cli.Connection;
-using Drcm.Integration.Tests.Membership;
+using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
+using Drcm.Integration.Tests.Stories.Membership;
+using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Bench;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Views.Protocol;
 using Drcm.TestHosts;
 
 namespace Drcm.Bench;

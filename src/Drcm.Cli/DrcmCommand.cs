@@ -1,25 +1,21 @@
 using System.CommandLine.Help;
-using Drcm.Cli.Agents;
-using Drcm.Cli.Alerts;
-using Drcm.Cli.Auth;
-using Drcm.Cli.Completion;
+using Drcm.Cli.Changing;
+using Drcm.Cli.Changing.Auth;
+using Drcm.Cli.Changing.Drills;
 using Drcm.Cli.Configuration;
+using Drcm.Cli.Configuration.Agents;
 using Drcm.Cli.Demo;
-using Drcm.Cli.Drbd;
-using Drcm.Cli.Drills;
-using Drcm.Cli.Events;
-using Drcm.Cli.Explanations;
-using Drcm.Cli.Import;
-using Drcm.Cli.Log;
-using Drcm.Cli.Manuals;
-using Drcm.Cli.Operations;
-using Drcm.Cli.Ping;
-using Drcm.Cli.Postgres;
-using Drcm.Cli.Release;
-using Drcm.Cli.Simulation;
-using Drcm.Cli.Status;
-using Drcm.Cli.Support;
-using Drcm.Cli.Sync;
+using Drcm.Cli.Help;
+using Drcm.Cli.Help.Completion;
+using Drcm.Cli.Help.Manuals;
+using Drcm.Cli.Migration.Import;
+using Drcm.Cli.Replicas.Directories;
+using Drcm.Cli.Replicas.Drbd;
+using Drcm.Cli.Replicas.Postgres;
+using Drcm.Cli.Shell.Output;
+using Drcm.Cli.Watching;
+using Drcm.Cli.Watching.Events;
+using Drcm.Cli.Watching.Status;
 
 namespace Drcm.Cli;
 
@@ -49,7 +45,7 @@ internal static class DrcmCommand
         catch (IOException e)
         {
             // Commands handle the errors of their own files and sockets. What remains is an error of the output, such as a full disk.
-            Output.ErrorOutput.Say($"drcm: the output cannot be written: {e.Message}");
+            ErrorOutput.Say($"drcm: the output cannot be written: {e.Message}");
             return ExitCodes.Failed;
         }
     }

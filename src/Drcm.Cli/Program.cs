@@ -1,6 +1,6 @@
 using Drcm.Cli;
-using Drcm.Cli.Original;
-using Drcm.Node.Clock;
+using Drcm.Cli.Migration.Original;
+using Drcm.Node.Host.Clock;
 
 PosixTimeZone.Use();
 return ServerProgram.IsCalled ? await ServerProgram.RunAsync(args) : await DrcmCommand.RunAsync(args);

@@ -1,12 +1,27 @@
 using Drcm.Consensus;
-using Drcm.Node.Control;
-using Drcm.Node.Datagrams;
+using Drcm.Node.History.Audit;
+using Drcm.Node.Host.Memory;
+using Drcm.Node.Host.Native;
+using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
-using Drcm.Node.Storage;
+using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Protection.Guarding;
+using Drcm.Node.Replicas.Drbd;
+using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Addresses;
+using Drcm.Node.Resources.Checks;
+using Drcm.Node.Resources.Mounts;
+using Drcm.Node.Service.Alerts;
+using Drcm.Node.Service.Control;
+using Drcm.Node.Service.Http;
+using Drcm.Node.Service.Rotation;
+using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -70,7 +85,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("alerts", TellPeopleAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("HTTP", StartLaterAsync(parts.Http.Start, HttpDelayMax, _stopping.Token)));
         _pumps.Add(WatchAsync("the places of the nodes", FollowPlacesAsync(_stopping.Token)));
-        _pumps.Add(WatchAsync("spare memory", Memory.SpareMemory.ReturnAsync(_stopping.Token)));
+        _pumps.Add(WatchAsync("spare memory", SpareMemory.ReturnAsync(_stopping.Token)));
         await parts.Control.StartAsync(cancellationToken);
         LogStarted(parts.Identity.Id.Value, parts.Identity.ConfigFile);
         _ = BeginAnewAsync();
@@ -97,7 +112,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// <summary>Hands over the resources, then the leadership. Then ends the loop, and closes sockets and files.</summary>
     private async Task EndPartsAsync(CancellationToken cancellationToken)
     {
-        var isOfHost = ExitCode == 0 && await Actions.HostShutdown.Of(parts.Identity.Id).HasBegunAsync();
+        var isOfHost = ExitCode == 0 && await HostShutdown.Of(parts.Identity.Id).HasBegunAsync();
         if (ExitCode == 0)
         {
             parts.Loop.Shutdown(isOfHost);
@@ -152,7 +167,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         await EndAsync(CancellationToken.None);
         if (_isToldToEnd) return;
         parts.Guard.Acknowledge();
-        LogNotAnew(Native.SameProcess.BeginAnew());
+        LogNotAnew(SameProcess.BeginAnew());
         lifetime.StopApplication();
     }
 
@@ -258,27 +273,27 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
 
 /// <summary>All parts of the daemon.</summary>
 internal sealed record DaemonParts(
-    Identity.NodeIdentity Identity,
+    NodeIdentity Identity,
     IReplicatedLog Log,
     IPeerChannel Peers,
     UdpLink Udp,
     NodeLoop Loop,
     ControlServer Control,
-    Rotation.KeyRotator Rotator,
-    Guarding.GuardLink Guard,
-    Guarding.GuardSupervisor Watch,
-    Addresses.FloatingAddresses FloatingAddresses,
-    Audit.AuditWriter Audit,
-    Http.HttpServer Http,
-    Replication.Replicator Replicator,
-    Alerts.AlertDispatcher Alerts,
+    KeyRotator Rotator,
+    GuardLink Guard,
+    GuardSupervisor Watch,
+    Resources.Addresses.FloatingAddresses FloatingAddresses,
+    AuditWriter Audit,
+    HttpServer Http,
+    Replicas.Directories.Replicator Replicator,
+    AlertDispatcher Alerts,
     PeerAddresses Addresses,
-    Mounts.MountMonitor Mounts,
-    Addresses.LinkMonitor Links,
-    Checks.CheckMonitor Checks,
-    Checks.ReadinessMonitor Readiness,
-    Postgres.OwnCopies Databases,
-    Drbd.DiskMonitor Disks,
-    Actions.ExitMonitor<ResourceId> Exits,
-    Scripts.ResourceLogs Logs,
+    MountMonitor Mounts,
+    LinkMonitor Links,
+    CheckMonitor Checks,
+    ReadinessMonitor Readiness,
+    OwnCopies Databases,
+    DiskMonitor Disks,
+    ExitMonitor<ResourceId> Exits,
+    ResourceLogs Logs,
     OwnFileMonitor OwnFile);

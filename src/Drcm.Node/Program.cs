@@ -1,12 +1,12 @@
 using Drcm.Node;
-using Drcm.Node.Asking;
-using Drcm.Node.AuditTool;
-using Drcm.Node.Clock;
-using Drcm.Node.Crontabs;
-using Drcm.Node.Guarding;
-using Drcm.Node.LogTool;
+using Drcm.Node.History.AuditTool;
+using Drcm.Node.History.LogTool;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Protection.Guarding;
+using Drcm.Node.Resources.Crontabs;
+using Drcm.Node.Service.Control;
+using Drcm.Node.Service.Support;
 using Drcm.Node.Startup;
-using Drcm.Node.Support;
 
 try
 {

@@ -4,8 +4,8 @@ using Drcm.Chaos.Files;
 using Drcm.Chaos.Observation;
 using Drcm.Chaos.Reports;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.Node.Storage;
-using Drcm.StateMachine.Control;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos;

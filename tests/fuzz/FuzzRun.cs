@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Drcm.StateMachine;
 
 namespace Drcm.Fuzz;
 

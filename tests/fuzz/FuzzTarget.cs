@@ -1,5 +1,3 @@
-using Drcm.StateMachine;
-
 namespace Drcm.Fuzz;
 
 /// <summary>A decoder under test. Each instance is used by one thread only.</summary>

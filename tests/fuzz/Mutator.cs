@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Drcm.StateMachine;
 
 namespace Drcm.Fuzz;
 

@@ -1,5 +1,5 @@
-using Drcm.Node.Guarding;
-using Drcm.Node.Watchdog;
+using Drcm.Node.Host.Watchdog;
+using Drcm.Node.Protection.Guarding;
 
 namespace Drcm.TestGuard;
 

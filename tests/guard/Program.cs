@@ -1,4 +1,4 @@
-using Drcm.Node.Guarding;
+using Drcm.Node.Protection.Guarding;
 using Drcm.TestGuard;
 
 // The guard of drcmd, on a host that it cannot reset.

@@ -1,5 +1,5 @@
-using Drcm.Node.Native;
-using Drcm.Node.Watchdog;
+using Drcm.Node.Host.Native;
+using Drcm.Node.Host.Watchdog;
 
 namespace Drcm.TestGuard;
 

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Drcm.Integration.Tests;
 using Xunit;
 using Xunit.v3;
 

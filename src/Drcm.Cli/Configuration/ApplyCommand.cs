@@ -1,6 +1,9 @@
-using Drcm.Cli.Forecasts;
-using Drcm.Cli.Operations;
-using Drcm.StateMachine.Configuration.Ocf;
+using Drcm.Cli.Shell.Acting;
+using Drcm.Cli.Shell.Forecasts;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Model.Ocf;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.Cli.Configuration;
 

@@ -1,5 +1,4 @@
-using Drcm.Cli.Forecasts;
-using Drcm.Cli.Operations;
+using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Configuration;
 

@@ -1,4 +1,5 @@
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.Cli.Configuration;
 

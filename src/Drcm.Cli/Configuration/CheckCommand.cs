@@ -1,6 +1,8 @@
 using System.Text.Json;
-using Drcm.Cli.Forecasts;
-using Drcm.StateMachine.Configuration.Fencing;
+using Drcm.Cli.Shell.Forecasts;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Model.Fencing;
 
 namespace Drcm.Cli.Configuration;
 

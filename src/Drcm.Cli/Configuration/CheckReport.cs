@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
-using Drcm.Cli.Forecasts;
-using Drcm.StateMachine.Configuration.Fencing;
+using Drcm.Cli.Shell.Forecasts;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Model.Fencing;
+using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.Cli.Configuration;
 
@@ -27,7 +29,7 @@ internal sealed record FindingReport(string Severity, int Line, int Column, stri
     public bool IsWatched { get; init; }
 
     public static FindingReport Of(Diagnostic finding) => new(
-        finding.Severity == StateMachine.Configuration.Severity.Error ? "error" : "warning",
+        finding.Severity == StateMachine.Configuration.Syntax.Severity.Error ? "error" : "warning",
         finding.Line, finding.Column, finding.What, finding.Remedy, finding.Prevents?.ToString() ?? "")
     {
         Fault = finding.Fault?.ToString() ?? "", IsWatched = finding.IsWatched,

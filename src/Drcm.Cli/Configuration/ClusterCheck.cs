@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
-using Drcm.Cli.Programs;
-using Drcm.StateMachine.Cluster;
+using Drcm.Cli.Shell.Programs;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Cli.Configuration;
 

@@ -1,4 +1,5 @@
-using Drcm.Node.Identity;
+using Drcm.Node.Host.Files;
+using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Configuration;
 

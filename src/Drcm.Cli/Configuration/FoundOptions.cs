@@ -1,5 +1,6 @@
-using Drcm.StateMachine.Configuration.Ocf;
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Configuration.Model.Ocf;
+using Drcm.StateMachine.Configuration.Model.Uses;
+using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Configuration;
 

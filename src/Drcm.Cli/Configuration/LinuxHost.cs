@@ -3,10 +3,10 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.NetworkInformation;
 using System.Runtime.InteropServices;
-using Drcm.Cli.Programs;
-using Drcm.Node.Identity;
-using Drcm.StateMachine.Configuration.Fencing;
-using Drcm.StateMachine.Configuration.Ocf;
+using Drcm.Cli.Shell.Programs;
+using Drcm.Node.Host.Files;
+using Drcm.StateMachine.Configuration.Model.Fencing;
+using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.Cli.Configuration;
 

@@ -1,4 +1,4 @@
-using Drcm.Cli.Output;
+using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Configuration;
 

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Configuration.Reading;
+
 namespace Drcm.Cli.Configuration;
 
 /// <summary><c>drcm config restore</c>: undoes an edit of this node's cm.cfg that nobody has applied.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.Cli.Configuration;
 

@@ -1,3 +1,6 @@
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Stored;
+
 namespace Drcm.Cli.Configuration;
 
 /// <summary>What <c>drcm config show --json</c> prints. <c>keys</c> has every key; the other values have their own types and units.</summary>

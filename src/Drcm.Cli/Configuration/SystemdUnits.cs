@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Drcm.Cli.Programs;
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.Cli.Shell.Programs;
+using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.Cli.Configuration;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Drcm.StateMachine.Configuration.Describing;
 
 namespace Drcm.Cli.Configuration;
 

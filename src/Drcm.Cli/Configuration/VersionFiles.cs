@@ -1,3 +1,6 @@
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Reading;
+
 namespace Drcm.Cli.Configuration;
 
 /// <summary>The configurations that this node has kept. They are files, so they can be read without a daemon.</summary>

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Drcm.Cli.Auth;
+using Drcm.Cli.Changing.Auth;
 
 namespace Drcm.Cli.Demo;
 
@@ -50,7 +50,7 @@ internal sealed class DemoDirectory(string path)
         AuthKeyFile.Create(Config);
         File.WriteAllText(Script, RecordingScript.Text(Path));
         File.SetUnixFileMode(Script, OwnerOnly);
-        foreach (var cron in plan.Definition.Resources.OfType<StateMachine.Configuration.CrontabDefinition>())
+        foreach (var cron in plan.Definition.Resources.OfType<CrontabDefinition>())
         {
             Directory.CreateDirectory(cron.InstallLocation);
             Directory.CreateDirectory(System.IO.Path.GetDirectoryName(cron.TemplateFile)!);

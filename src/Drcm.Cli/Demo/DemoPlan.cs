@@ -1,4 +1,6 @@
-using Drcm.Node.Identity;
+using Drcm.Node.Host.Files;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.Cli.Demo;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Drcm.Cli.Output;
-using Drcm.Cli.Programs;
+using Drcm.Cli.Shell.Output;
+using Drcm.Cli.Shell.Programs;
 
 namespace Drcm.Cli.Demo;
 

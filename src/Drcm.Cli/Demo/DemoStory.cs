@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using Drcm.Cli.Output;
-using Drcm.StateMachine.Cluster;
+using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Demo;
 

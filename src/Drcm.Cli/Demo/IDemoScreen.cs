@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Drcm.Cli.Output;
+using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Demo;
 

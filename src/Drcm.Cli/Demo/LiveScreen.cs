@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Drcm.Cli.Output;
-using Drcm.Cli.Status;
-using Drcm.StateMachine.Cluster;
+using Drcm.Cli.Shell.Output;
+using Drcm.Cli.Watching.Status;
+using Drcm.StateMachine.State;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 

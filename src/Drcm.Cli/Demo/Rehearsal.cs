@@ -1,4 +1,6 @@
 using System.Collections.Frozen;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Demo;
 

@@ -14,7 +14,7 @@ public sealed partial class ClusterLog
 
     private string RaftDirectory => LogDirectory.PathIn(_options.Directory, Generation.Directory);
 
-    private bool HasStoredLog => _options.Files.Exists(Path.Combine(RaftDirectory, MembersFile.Name)) || _options.Files.Exists(Path.Combine(RaftDirectory, Storage.VoteFile.Name));
+    private bool HasStoredLog => _options.Files.Exists(Path.Combine(RaftDirectory, MembersFile.Name)) || _options.Files.Exists(Path.Combine(RaftDirectory, VoteFile.Name));
 
     private FollowedLog NewLearner() => new(_options.Self, _requests, () => [.. _options.Members.Keys]);
 

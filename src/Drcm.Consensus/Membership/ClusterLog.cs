@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Consensus.Membership;

@@ -1,6 +1,7 @@
 using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Membership;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Membership;
 

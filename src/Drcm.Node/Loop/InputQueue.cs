@@ -1,4 +1,4 @@
-using Drcm.Node.Native;
+using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Loop;
 

@@ -1,7 +1,7 @@
 using Drcm.Consensus;
-using Drcm.Node.Observation;
+using Drcm.Node.History.Observation;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.State;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Loop;

@@ -1,16 +1,17 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
-using Drcm.Node.Datagrams;
+using Drcm.Node.Peers.Datagrams;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Guarding;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.Guarding;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Loop;
 
@@ -264,7 +265,7 @@ internal sealed partial class NodeLoop : INodeEffects
     }
 
     /// <summary>Runs once what the crontabs of this node have missed, where <c>catch_up</c> asks for it. A restarted daemon reads old events again.
-    /// <see cref="Crontabs.CatchUpRecord"/> contains the runs that it has already started, and the check of the lease refuses an outdated token.</summary>
+    /// <see cref="Resources.Crontabs.CatchUpRecord"/> contains the runs that it has already started, and the check of the lease refuses an outdated token.</summary>
     private void MakeUpForMissed(ImmutableArray<AppliedEvent> events)
     {
         foreach (var applied in events)

@@ -1,6 +1,6 @@
-using Drcm.Node.Datagrams;
+using Drcm.Node.Peers.Datagrams;
 using Drcm.StateMachine;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Node.Loop;

@@ -1,7 +1,7 @@
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
-using Drcm.StateMachine.Recovery;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Loop;
 

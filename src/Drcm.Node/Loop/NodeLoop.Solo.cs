@@ -1,11 +1,12 @@
 using Drcm.Consensus;
-using Drcm.Node.Observation;
-using Drcm.Node.Solo;
+using Drcm.Node.History.Observation;
+using Drcm.Node.Peers.Solo;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Loop;
 

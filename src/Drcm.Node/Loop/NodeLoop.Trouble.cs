@@ -1,4 +1,4 @@
-using Drcm.Node.Storage;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine.Reconciliation;
 using Microsoft.Extensions.Logging;
 

@@ -1,14 +1,14 @@
-using Drcm.Node.Observation;
 using Drcm.Consensus;
-using Drcm.Node.Datagrams;
-using Drcm.Node.Memory;
+using Drcm.Node.History.Observation;
+using Drcm.Node.Host.Memory;
+using Drcm.Node.Peers.Datagrams;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Loop;

@@ -1,5 +1,5 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Loop;
 

@@ -1,4 +1,5 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Syntax;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Startup;

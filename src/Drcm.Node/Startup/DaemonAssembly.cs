@@ -2,42 +2,48 @@ using System.Runtime.CompilerServices;
 using Drcm.Consensus;
 using Drcm.Consensus.Membership;
 using Drcm.Consensus.Transport;
-using Drcm.Node.Actions;
-using Drcm.Node.Addresses;
-using Drcm.Node.Alerts;
-using Drcm.Node.Announcements;
-using Drcm.Node.Audit;
-using Drcm.Node.AuditTool;
-using Drcm.Node.Checks;
-using Drcm.Node.Clock;
-using Drcm.Node.Commands;
-using Drcm.Node.Control;
-using Drcm.Node.Crontabs;
-using Drcm.Node.Datagrams;
-using Drcm.Node.Fencing;
-using Drcm.Node.Gate;
-using Drcm.Node.Guarding;
-using Drcm.Node.Http;
-using Drcm.Node.Identity;
-using Drcm.Node.Keys;
-using Drcm.Node.Logging;
+using Drcm.Node.History.Audit;
+using Drcm.Node.History.AuditTool;
+using Drcm.Node.History.Metrics;
+using Drcm.Node.History.Observation;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Logging;
+using Drcm.Node.Host.Network;
+using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
-using Drcm.Node.Metrics;
-using Drcm.Node.Mounts;
-using Drcm.Node.Observation;
-using Drcm.Node.PostgresInit;
-using Drcm.Node.Recovery;
-using Drcm.Node.Replication;
-using Drcm.Node.Rotation;
-using Drcm.Node.Scraping;
-using Drcm.Node.Scripts;
-using Drcm.Node.Solo;
-using Drcm.Node.Storage;
+using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Peers.Solo;
+using Drcm.Node.Protection.Fencing;
+using Drcm.Node.Protection.Gate;
+using Drcm.Node.Protection.Guarding;
+using Drcm.Node.Replicas.Directories;
+using Drcm.Node.Replicas.Drbd;
+using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Addresses;
+using Drcm.Node.Resources.Announcements;
+using Drcm.Node.Resources.Checks;
+using Drcm.Node.Resources.Crontabs;
+using Drcm.Node.Resources.Mounts;
+using Drcm.Node.Service.Alerts;
+using Drcm.Node.Service.Commands;
+using Drcm.Node.Service.Control;
+using Drcm.Node.Service.Drbd;
+using Drcm.Node.Service.Http;
+using Drcm.Node.Service.Postgres;
+using Drcm.Node.Service.Rotation;
+using Drcm.Node.Service.Scraping;
+using Drcm.Node.Service.Support;
+using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Keys;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Startup;
@@ -79,7 +85,7 @@ internal static class DaemonAssembly
         var floating = Floating(identity, holder, interfaces, loggers);
         var logs = new ResourceLogs(local, TimeProvider.System) { Writer = writer };
         var configuration = new ConfigurationWriter(identity.ConfigFile, local.SpoolDir, applied, edited, loggers.CreateLogger<ConfigurationWriter>());
-        var databases = new Postgres.OwnCopies(identity.Id, spool.Incarnation);
+        var databases = new OwnCopies(identity.Id, spool.Incarnation);
         var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases);
         var copies = new CopyHistory(local.SpoolDir);
         var gates = new PushGates(local.RunDir, local.ClusterGroup);
@@ -165,10 +171,10 @@ internal static class DaemonAssembly
         };
         floating.Start(identity.Definition, adopted, lease.Inherited, local.AnnounceInterval);
         var commands = new CommandForwarder(identity.Id.Value, log, log.Requests, loop);
-        databases.SiteOf = DatabaseAssembly.Sites(identity, ring, loop, commands, loggers.CreateLogger<Postgres.OwnCopies>()).FindAsync;
+        databases.SiteOf = DatabaseAssembly.Sites(identity, ring, loop, commands, loggers.CreateLogger<OwnCopies>()).FindAsync;
         Replicate(identity, replicator, copies, gates, loop, log, commands, groups, logs);
-        var drbd = new Drbd.DrbdPrograms(identity.Id, new ScriptRunner());
-        var disks = new Drbd.DiskMonitor(identity.Id, drbd)
+        var drbd = new DrbdPrograms(identity.Id, new ScriptRunner());
+        var disks = new DiskMonitor(identity.Id, drbd)
         {
             State = () => loop.State,
             IsLeading = () => log.Leadership.IsSelf,
@@ -193,12 +199,12 @@ internal static class DaemonAssembly
             new ForecastHandler(identity.Id.Value, log, log.Requests, loop, Path.Combine(local.SpoolDir, AuditDatabase.FileName)), recovery, ring, rotator, () => Protection(watch, guard, floating, local), audit,
             new ReportGenerator(Path.Combine(local.SpoolDir, AuditDatabase.FileName), identity.ConfigFile, TimeProvider.System), replicator, alerts, agents, new InitHandler(identity.Id, log.Requests, loop, databases, commands),
             new RestartHandler(identity.Id, databases),
-            new Drbd.FencePeerHandler(identity.Id, loop, commands, disks),
-            new Drbd.AcceptLossHandler(log.Requests, loop, commands, new Drbd.OutdatedMark(identity.Id, drbd, disks)),
-            new DrbdInit.DiskInitHandler(log.Requests, new DrbdInit.DiskInit(identity.Self, drbd, disks)));
+            new FencePeerHandler(identity.Id, loop, commands, disks),
+            new AcceptLossHandler(log.Requests, loop, commands, new OutdatedMark(identity.Id, drbd, disks)),
+            new DiskInitHandler(log.Requests, new DiskInit(identity.Self, drbd, disks)));
         PeerStatusHandler.Open(log.Requests, handler);
         LeaderWhy.Open(log.Requests, handler);
-        Support.PartHandler.Open(log.Requests, new Support.ReportPlace(identity.ConfigFile, local), handler);
+        PartHandler.Open(log.Requests, new ReportPlace(identity.ConfigFile, local), handler);
         var control = new ControlServer(
             new ControlOptions(Path.Combine(local.RunDir, ControlProtocol.SocketName), local.ClusterGroup),
             handler,
@@ -265,7 +271,7 @@ internal static class DaemonAssembly
     }
 
     public static ActionExecutor Actions(NodeIdentity identity, StartedGroups groups, AddressHolder addresses, Func<IpAddressDefinition, string?> takeRemoval, ResourceLogs logs, ILoggerFactory loggers,
-        Postgres.OwnCopies? databases = null)
+        OwnCopies? databases = null)
     {
         var crontabs = new CrontabPlace(identity.Local.RunDir, identity.Local.GuardsCrontabs, TimeProvider.System, HostCron.Rules());
         return new ActionExecutor(

@@ -1,12 +1,14 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
-using Drcm.Node.Certificates;
-using Drcm.Node.Datagrams;
-using Drcm.Node.Identity;
-using Drcm.Node.Logging;
-using Drcm.Node.Native;
-using Drcm.Node.Storage;
-using Drcm.StateMachine.Configuration;
+using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Logging;
+using Drcm.Node.Host.Native;
+using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Systemd;
@@ -54,7 +56,7 @@ internal static class DaemonHost
 
     private static async Task<int> RunAsync(DaemonArguments arguments, NodeIdentity identity, AppliedConfiguration? applied, ServiceSignals signals)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         var detail = new CurrentDetail(LogDetail.Of(identity.Local));
         using var writer = new LogWriter();
         var file = AddLogging(builder, identity.Local, detail, writer);

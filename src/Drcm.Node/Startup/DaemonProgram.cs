@@ -1,4 +1,4 @@
-using Drcm.Node.Identity;
+using Drcm.Node.Spool.Identity;
 using Microsoft.Extensions.Hosting.Systemd;
 
 namespace Drcm.Node.Startup;

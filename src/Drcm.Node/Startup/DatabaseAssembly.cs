@@ -1,12 +1,11 @@
-using Drcm.Node.Commands;
-using Drcm.Node.Identity;
-using Drcm.Node.Keys;
 using Drcm.Node.Loop;
-using Drcm.Node.Postgres;
+using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.State.Rules;
+using Drcm.StateMachine.Views.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Startup;

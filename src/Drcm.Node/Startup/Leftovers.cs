@@ -1,11 +1,11 @@
-using Drcm.Node.Actions;
-using Drcm.Node.Addresses;
-using Drcm.Node.Announcements;
-using Drcm.Node.Identity;
-using Drcm.Node.Scripts;
-using Drcm.Node.Storage;
+using Drcm.Node.Host.Scripts;
+using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Addresses;
+using Drcm.Node.Resources.Announcements;
+using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Reconciliation;
 using Microsoft.Extensions.Logging;
 

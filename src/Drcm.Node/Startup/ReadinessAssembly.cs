@@ -1,11 +1,11 @@
 using Drcm.Consensus.Transport;
-using Drcm.Node.Checks;
-using Drcm.Node.Datagrams;
-using Drcm.Node.Identity;
+using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
-using Drcm.Node.Scripts;
-using Drcm.Node.Storage;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Resources.Checks;
+using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.Node.Startup;
 

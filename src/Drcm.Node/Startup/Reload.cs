@@ -1,6 +1,8 @@
-using Drcm.Node.Identity;
-using Drcm.Node.Logging;
-using Drcm.StateMachine.Configuration;
+using Drcm.Node.Host.Logging;
+using Drcm.Node.Spool.Identity;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Startup;

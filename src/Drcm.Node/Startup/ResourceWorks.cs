@@ -1,11 +1,11 @@
-using Drcm.Node.Actions;
-using Drcm.Node.Addresses;
-using Drcm.Node.Announcements;
-using Drcm.Node.Crontabs;
-using Drcm.Node.Mounts;
-using Drcm.Node.Postgres;
-using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Addresses;
+using Drcm.Node.Resources.Announcements;
+using Drcm.Node.Resources.Crontabs;
+using Drcm.Node.Resources.Mounts;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Startup;
 

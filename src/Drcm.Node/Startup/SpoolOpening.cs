@@ -1,9 +1,8 @@
 using Drcm.Consensus.Membership;
-using Drcm.Node.Identity;
-using Drcm.Node.Solo;
-using Drcm.Node.Storage;
+using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Node.Startup;
 

@@ -1,6 +1,8 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model.Uses;
+using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 

@@ -1,5 +1,11 @@
 using System.Diagnostics;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Drbd;
+using Drcm.StateMachine.Decisions.Postgres;
+using Drcm.StateMachine.Decisions.Requests;
+using Drcm.StateMachine.Decisions.Steps;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 

@@ -1,5 +1,7 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.StateMachine.Decisions;
 

@@ -1,5 +1,7 @@
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 

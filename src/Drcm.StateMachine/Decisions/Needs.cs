@@ -1,5 +1,5 @@
-using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 

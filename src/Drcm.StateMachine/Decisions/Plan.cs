@@ -1,5 +1,10 @@
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Decisions.Postgres;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions;
 

@@ -1,5 +1,8 @@
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions;
 

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Configuration.Stored;
+
 namespace Drcm.StateMachine.Events;
 
 /// <summary>Something that happened, as committed in the log. Past tense; never renamed, never reused (CONTRIBUTING.md). Everything else about an event is in
@@ -10,7 +12,7 @@ public abstract record ClusterEvent
 }
 
 /// <summary>The cluster runs by this definition from here on.</summary>
-/// <param name="Definition">Canonical text (<see cref="Configuration.CanonicalText"/>).</param>
+/// <param name="Definition">Canonical text (<see cref="Configuration.Stored.CanonicalText"/>).</param>
 /// <param name="File">The operator's file, unchanged, for every node; empty: nodes keep their files.</param>
 public sealed record ClusterConfigured(string Definition, string File = "") : ClusterEvent(EventTable.ClusterConfigured)
 {
@@ -22,7 +24,7 @@ public sealed record ClusterConfigured(string Definition, string File = "") : Cl
     /// while it applies an entry.</summary>
     public void Prepare()
     {
-        if (DefinitionText.Read(Definition, out _) is { } definition) _ = Configuration.Topology.Of(definition);
+        if (DefinitionText.Read(Definition, out _) is { } definition) _ = Topology.Of(definition);
     }
 }
 

@@ -1,4 +1,3 @@
-using Drcm.StateMachine.Configuration.Lines;
 using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.StateMachine.Events;

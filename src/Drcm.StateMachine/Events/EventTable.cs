@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using Drcm.StateMachine.Databases;
 
 namespace Drcm.StateMachine.Events;
 

@@ -1,8 +1,10 @@
 using System.Numerics;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.KeepAlive;
-using Drcm.StateMachine.Solo;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Requests;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.Solo;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Nodes;
 

@@ -1,6 +1,6 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

@@ -1,8 +1,8 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Guarding;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.Guarding;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.Solo;
 using Drcm.StateMachine.Reconciliation;
-using Drcm.StateMachine.Solo;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

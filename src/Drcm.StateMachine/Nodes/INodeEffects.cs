@@ -1,9 +1,9 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Guarding;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.Guarding;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

@@ -1,7 +1,8 @@
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.KeepAlive;
-using Drcm.StateMachine.Solo;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.Solo;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

@@ -1,5 +1,6 @@
-using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Decisions.Requests;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

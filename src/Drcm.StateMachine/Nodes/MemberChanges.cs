@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
 
 namespace Drcm.StateMachine.Nodes;
 

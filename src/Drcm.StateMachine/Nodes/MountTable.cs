@@ -1,6 +1,6 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

@@ -1,8 +1,12 @@
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.KeepAlive;
-using Drcm.StateMachine.Recovery;
-using Drcm.StateMachine.Solo;
+using Drcm.StateMachine.Decisions.Drbd;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Decisions.Postgres;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.Solo;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Nodes;
 

@@ -1,5 +1,6 @@
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Decisions.Steps;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.StateMachine.Nodes;

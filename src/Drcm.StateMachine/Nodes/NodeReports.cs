@@ -1,4 +1,4 @@
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.StateMachine.Nodes;
 

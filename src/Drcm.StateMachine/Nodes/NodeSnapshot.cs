@@ -1,8 +1,11 @@
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Decisions.Drbd;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
-using Drcm.StateMachine.Takeovers;
+using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

@@ -1,8 +1,8 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Databases;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

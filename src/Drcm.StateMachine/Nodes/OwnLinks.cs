@@ -1,10 +1,10 @@
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.StateMachine.Nodes;
 
 /// <summary>An interface for floating addresses, as it is at this moment.</summary>
-/// <param name="Link">As <see cref="Configuration.IpAddressDefinition.Link"/>.</param>
+/// <param name="Link">As <see cref="Configuration.Model.IpAddressDefinition.Link"/>.</param>
 /// <param name="Fault">Null: it works.</param>
 public readonly record struct SeenLink(string Link, LinkFault? Fault);
 

@@ -1,7 +1,7 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.KeepAlive;
-using Drcm.StateMachine.Recovery;
-using Drcm.StateMachine.Solo;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.Leases.Solo;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 

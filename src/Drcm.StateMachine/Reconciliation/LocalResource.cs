@@ -1,5 +1,5 @@
-using Drcm.StateMachine.Configuration.Uses;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Configuration.Model.Uses;
+using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.StateMachine.Reconciliation;
 

@@ -1,4 +1,5 @@
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Reconciliation;
 

@@ -1,5 +1,6 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Reconciliation;
 

@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Reconciliation;
 

@@ -1,5 +1,5 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Reconciliation;
 

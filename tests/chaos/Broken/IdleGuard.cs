@@ -1,7 +1,7 @@
-using Drcm.Node.Clock;
-using Drcm.Node.Guarding;
-using Drcm.Node.Identity;
-using Drcm.Node.Native;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Native;
+using Drcm.Node.Protection.Guarding;
+using Drcm.Node.Spool.Identity;
 
 namespace Drcm.Chaos.Broken;
 

@@ -1,6 +1,6 @@
-using Drcm.Cli.Connection;
+using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Views.Protocol;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;

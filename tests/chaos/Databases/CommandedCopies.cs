@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;

@@ -1,7 +1,9 @@
 using System.Net.Sockets;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
@@ -62,7 +64,7 @@ public sealed class CopiesRun : IAsyncDisposable
         var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, configuration, _ => { }, cancellationToken, site: site, spoolMiB: spoolMiB, mayEnd: mayEnd);
         return await cluster.ReadyAsync(async () =>
         {
-            await cluster.UntilAllAsync("all nodes are up", s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == StateMachine.Cluster.NodeStatus.Up), cancellationToken);
+            await cluster.UntilAllAsync("all nodes are up", s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == NodeStatus.Up), cancellationToken);
             var begun = await cluster.DaemonOf("node1").Control.InitPostgresAsync(Database, cancellationToken);
             if (begun.Outcome != CommandOutcome.Committed) throw new InvalidOperationException(string.Join('\n', begun.Lines));
         });

@@ -1,9 +1,9 @@
 using Drcm.Chaos.Observation;
-using Drcm.Cli.Connection;
+using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;

@@ -1,5 +1,6 @@
 using Drcm.Chaos.Files;
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Faults;
 
@@ -80,7 +81,7 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
 
     private static string Ballast(HostDaemon daemon) => Path.Combine(daemon.Host.SpoolDirectory, "ballast");
 
-    private TestHosts.TestHost HostOf(int number) => cluster.Network.Hosts[number - 1];
+    private TestHost HostOf(int number) => cluster.Network.Hosts[number - 1];
 
     private async Task CutOneWayAsync(Fault fault, CancellationToken cancellationToken)
     {
@@ -92,7 +93,7 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
         }
         foreach (var peer in fault.Peers.Select(HostOf))
         {
-            var isFrom = fault.Direction == TestHosts.LinkDirection.FromHost;
+            var isFrom = fault.Direction == LinkDirection.FromHost;
             await cluster.Network.CutOneWayAsync(isFrom ? host : peer, isFrom ? peer : host, cancellationToken);
         }
     }

@@ -1,3 +1,5 @@
+using Drcm.TestHosts;
+
 namespace Drcm.Chaos.Faults;
 
 /// <summary>Faults of a host. The report shows these names in words.</summary>
@@ -34,7 +36,7 @@ internal enum FaultKind
 /// <param name="Peers">For cuts: the hosts that it can no longer reach.</param>
 /// <param name="IsRestarted">A killed daemon is started again at once, as a service manager does. False: it is started when the fault is healed.</param>
 /// <param name="Direction">Only for one-way cuts.</param>
-internal sealed record Fault(FaultKind Kind, int Host, int[] Peers, bool IsRestarted, TestHosts.LinkDirection Direction)
+internal sealed record Fault(FaultKind Kind, int Host, int[] Peers, bool IsRestarted, LinkDirection Direction)
 {
     /// <summary>The node stays owner, voter and member of the log.</summary>
     public bool IsHarmless => Kind is FaultKind.KillGuard or FaultKind.SlowScripts;
@@ -56,6 +58,6 @@ internal sealed record Fault(FaultKind Kind, int Host, int[] Peers, bool IsResta
 
     public override string ToString() =>
         $"{Words(Kind)} on node{Host}"
-        + (Peers.Length > 0 ? $" {(Direction == TestHosts.LinkDirection.ToHost ? "from" : "to")} {string.Join('+', Peers.Select(p => $"node{p}"))}" : "")
+        + (Peers.Length > 0 ? $" {(Direction == LinkDirection.ToHost ? "from" : "to")} {string.Join('+', Peers.Select(p => $"node{p}"))}" : "")
         + (IsRestarted ? ", started again at once" : "");
 }

@@ -1,7 +1,7 @@
-using Drcm.Cli.Connection;
+using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Chaos.Files;
 

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
-using Drcm.Cli.Connection;
+using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Chaos.Observation;
 

@@ -1,5 +1,5 @@
-using Drcm.Node.Clock;
-using Drcm.Node.Storage;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Spool.Storage;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Observation;

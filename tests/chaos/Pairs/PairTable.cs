@@ -2,7 +2,6 @@ using Drcm.Chaos.Faults;
 using Drcm.Chaos.Files;
 using Drcm.Chaos.Observation;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Pairs;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Engines;

@@ -1,4 +1,3 @@
-using Drcm.Consensus.Engines.DotNext;
 using Xunit;
 
 namespace Drcm.Consensus.Tests.Engines;

@@ -1,4 +1,3 @@
-using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Engines;

@@ -1,4 +1,4 @@
-using Drcm.Consensus.Engines.DotNext;
+using Drcm.Consensus.Storage;
 using Drcm.Consensus.Tests.Support;
 using Drcm.Consensus.Transport;
 
@@ -16,7 +16,7 @@ public sealed class SlowLinkTests
 
     private const int EntryBytes = 32 * 1024;
 
-    private static readonly Consensus.Storage.StoreOptions Storage = new()
+    private static readonly StoreOptions Storage = new()
     {
         Directory = "", SegmentBytes = 64 * 1024, ZeroedBytes = 16 * 1024, TailBytes = 1, TailEntries = 1, KeptEntries = 0,
     };

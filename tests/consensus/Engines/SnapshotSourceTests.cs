@@ -1,4 +1,4 @@
-using Drcm.Consensus.Engines.DotNext;
+using Drcm.Consensus.Storage;
 using Drcm.Consensus.Tests.Support;
 using Drcm.Consensus.Transport;
 using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
@@ -13,7 +13,7 @@ public sealed class SnapshotSourceTests
     private const int Entries = 40;
 
     /// <summary>Small segments, and no entries kept after compaction, so that the data is only in the snapshot.</summary>
-    private static readonly Consensus.Storage.StoreOptions Storage = new()
+    private static readonly StoreOptions Storage = new()
     {
         Directory = "", SegmentBytes = 64 * 1024, ZeroedBytes = 16 * 1024, TailBytes = 1, TailEntries = 1, KeptEntries = 0,
     };

@@ -1,4 +1,3 @@
-using Drcm.Consensus;
 using Drcm.Simulation.Linear;
 
 namespace Drcm.Consensus.Tests.Linear;

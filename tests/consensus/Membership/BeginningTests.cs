@@ -2,6 +2,7 @@ using Drcm.Consensus.Membership;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Tests.Support;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 using Drcm.TestHosts;
 
 namespace Drcm.Consensus.Tests.Membership;

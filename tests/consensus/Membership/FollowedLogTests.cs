@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Drcm.Consensus.Membership;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Tests.Membership;
 

@@ -1,7 +1,6 @@
 using Drcm.Consensus.Engines.DotNext;
-using Drcm.Consensus.Membership;
 using Drcm.Consensus.Storage;
-using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 using Drcm.TestHosts;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,5 @@
 using Drcm.Consensus.Engines.DotNext;
-using Drcm.Consensus.Membership;
-using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Consensus.Tests.Support;

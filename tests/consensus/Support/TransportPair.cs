@@ -1,4 +1,3 @@
-using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Transport;
 
 namespace Drcm.Consensus.Tests.Support;

@@ -1,4 +1,3 @@
-using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Tests.Support;
 using Drcm.Consensus.Transport;
 using static Drcm.Consensus.Tests.Support.LogClusterExtensions;

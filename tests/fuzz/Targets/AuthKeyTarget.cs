@@ -1,8 +1,6 @@
-using Drcm.Cli.Auth;
-using Drcm.Node;
-using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.Cli.Changing.Auth;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Fuzz.Targets;
 

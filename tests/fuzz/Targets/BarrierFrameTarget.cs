@@ -1,7 +1,6 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Transport;
-using Drcm.StateMachine;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,5 +1,6 @@
-using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events;
 
 namespace Drcm.Fuzz.Targets;

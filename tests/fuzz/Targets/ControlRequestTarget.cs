@@ -1,7 +1,6 @@
 using System.Text.Json;
-using Drcm.Node.Control;
-using Drcm.StateMachine;
-using Drcm.StateMachine.Control;
+using Drcm.Node.Service.Control;
+using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Fuzz.Targets;
 

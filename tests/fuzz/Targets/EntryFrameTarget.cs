@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Drcm.Consensus.Entries;
-using Drcm.StateMachine;
 
 namespace Drcm.Fuzz.Targets;
 

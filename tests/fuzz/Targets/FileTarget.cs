@@ -1,3 +1,5 @@
+using Drcm.Node;
+
 namespace Drcm.Fuzz.Targets;
 
 /// <summary>A decoder that reads a file by its name.</summary>
@@ -17,7 +19,7 @@ internal abstract class FileTarget(string name, string directory, string fileNam
         {
             Read(input);
         }
-        catch (Node.StartupException e)
+        catch (StartupException e)
         {
             Require(e.Message.Contains(';'), "a refusal without a remedy");
         }

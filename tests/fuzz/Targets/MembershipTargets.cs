@@ -2,8 +2,7 @@ using System.Buffers.Binary;
 using Drcm.Consensus;
 using Drcm.Consensus.Membership;
 using Drcm.Consensus.Storage;
-using Drcm.Consensus.Transport;
-using Drcm.StateMachine;
+using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Fuzz.Targets;
 

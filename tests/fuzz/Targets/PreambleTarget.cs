@@ -1,5 +1,4 @@
 using Drcm.Consensus.Transport;
-using Drcm.StateMachine;
 
 namespace Drcm.Fuzz.Targets;
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Drcm.Consensus.Transport;
-using Drcm.StateMachine;
 
 namespace Drcm.Fuzz.Targets;
 

@@ -1,7 +1,6 @@
-using Drcm.Node;
-using Drcm.Node.Storage;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Fuzz.Targets;

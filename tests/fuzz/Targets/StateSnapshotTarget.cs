@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 using MessagePack;
 
 namespace Drcm.Fuzz.Targets;

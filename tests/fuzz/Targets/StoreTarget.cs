@@ -1,9 +1,7 @@
 using System.Buffers.Binary;
 using Drcm.Consensus;
-using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Inspection;
 using Drcm.Consensus.Storage;
-using Drcm.StateMachine;
 
 namespace Drcm.Fuzz.Targets;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Drcm.Consensus;
 using Drcm.Consensus.Storage;
-using Drcm.StateMachine;
 using Record = Drcm.Consensus.Storage.Record;
 
 namespace Drcm.Fuzz.Targets;

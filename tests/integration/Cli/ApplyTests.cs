@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
@@ -37,7 +38,7 @@ public sealed class ApplyTests : IDisposable
     public void Unproven_HostnamesChange_NamesOnlyTheNodeThatIsDown()
     {
         var nodes = Enumerable.Range(1, 3).Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = typo{n}\nkeep_alive_ip = 192.0.2.{n}\n");
-        var next = StateMachine.Configuration.CmConfigReader.Read($"[CM_SERVER]\n{string.Concat(nodes)}").Definition!;
+        var next = CmConfigReader.Read($"[CM_SERVER]\n{string.Concat(nodes)}").Definition!;
 
         var line = Assert.Single(Drcm.Cli.Configuration.ClusterCheck.Unproven(next, FakeDaemon.Status.Nodes));
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;

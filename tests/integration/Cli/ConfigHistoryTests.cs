@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Drcm.Integration.Tests.Startup;
+using Drcm.Integration.Tests.Node.Startup;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -1,4 +1,5 @@
-using Drcm.StateMachine.Control;
+using Drcm.Cli.Shell.Connection;
+using Drcm.StateMachine.Views.Protocol;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
@@ -65,7 +66,7 @@ public sealed class ControlEventsTests
 
         await served.Server.StopAsync(Token);
 
-        await Assert.ThrowsAsync<Drcm.Cli.Connection.ControlException>(async () => await events.MoveNextAsync());
+        await Assert.ThrowsAsync<ControlException>(async () => await events.MoveNextAsync());
     }
 
     /// <summary>Without the limit, the daemon would wait for this reader forever, and the test would not end.</summary>

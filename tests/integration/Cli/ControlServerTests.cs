@@ -1,9 +1,10 @@
 using System.Net.Sockets;
 using System.Text.Json;
-using Drcm.Cli.Connection;
+using Drcm.Cli.Shell.Connection;
 using Drcm.Node;
-using Drcm.Node.Control;
-using Drcm.StateMachine.Control;
+using Drcm.Node.Service.Control;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

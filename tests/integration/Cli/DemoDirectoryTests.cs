@@ -1,5 +1,5 @@
 using Drcm.Cli.Demo;
-using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Node.Host.Scripts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;

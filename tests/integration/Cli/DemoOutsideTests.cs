@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Property.Tests.Configuration;
 using Xunit;
 

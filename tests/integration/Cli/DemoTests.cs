@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.TestHosts;
 using Xunit;
 

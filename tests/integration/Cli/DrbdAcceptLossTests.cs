@@ -1,5 +1,5 @@
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;

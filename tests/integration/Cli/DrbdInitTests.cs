@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Views.Protocol;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;

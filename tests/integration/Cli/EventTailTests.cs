@@ -1,6 +1,6 @@
-using Drcm.Cli.Connection;
-using Drcm.Cli.Events;
-using Drcm.StateMachine.Control;
+using Drcm.Cli.Shell.Connection;
+using Drcm.Cli.Watching.Events;
+using Drcm.StateMachine.Views.Protocol;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;

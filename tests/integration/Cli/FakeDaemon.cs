@@ -1,12 +1,16 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using Drcm.Node.AuditTool;
-using Drcm.Node.Control;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Control;
+using Drcm.Node.History.AuditTool;
+using Drcm.Node.Service.Control;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Explanations;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Explanations;
+using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Integration.Tests.Cli;
 
@@ -73,7 +77,7 @@ internal sealed class FakeDaemon : IControlHandler
     }
 
     public Task<StateFile> StateAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(StateFile.Of(ClusterState.Empty, StateMachine.Forecasts.RunTimes.None, "2.0.0", DateTimeOffset.UnixEpoch));
+        Task.FromResult(StateFile.Of(ClusterState.Empty, RunTimes.None, "2.0.0", DateTimeOffset.UnixEpoch));
 
     /// <summary>What the fake daemon reports about a database that can begin.</summary>
     public PostgresPlan Postgres { get; set; } = new("n1", "postgres:shop", [], 0, [], "", []);
@@ -105,7 +109,7 @@ internal sealed class FakeDaemon : IControlHandler
         Task.FromResult<(KeyProgress?, string)>((null, "no leader is known"));
 
     public Task<CommandAnswer> TestAlertsAsync(string? row, CancellationToken cancellationToken) =>
-        Task.FromResult(new CommandAnswer(StateMachine.Nodes.CommandOutcome.Refused, 0, [$"no row is called {row}"]));
+        Task.FromResult(new CommandAnswer(CommandOutcome.Refused, 0, [$"no row is called {row}"]));
 
     public Task<(ImmutableArray<Explanation> Answers, string WhyNot)> WhyAsync(string name, DateTimeOffset? at, CancellationToken cancellationToken) =>
         name == "interrupted" ? throw new IOException("the log is closed") : Task.FromResult<(ImmutableArray<Explanation>, string)>(

@@ -1,8 +1,7 @@
 using Drcm.Consensus.Transport;
-using Drcm.Node.Control;
+using Drcm.Node.Service.Control;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.Explanations;
+using Drcm.StateMachine.Views.Explanations;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;

@@ -1,4 +1,4 @@
-using Drcm.Cli.Output;
+using Drcm.Cli.Shell.Output;
 using Spectre.Console;
 using Xunit;
 

@@ -1,5 +1,9 @@
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
@@ -50,7 +54,7 @@ public sealed class PostgresInitTests
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Postgres = Possible with { WhyNot = ["n2 cannot copy the data: it lacks postgis"] };
-        served.Source.Answer = CommandAnswer.Refused(StateMachine.Decisions.RefusalCode.NotYet, "n2 cannot copy the data: it lacks postgis");
+        served.Source.Answer = CommandAnswer.Refused(RefusalCode.NotYet, "n2 cannot copy the data: it lacks postgis");
 
         var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["postgres", "init", "shop", "--socket", served.Path], Token);
 
@@ -96,7 +100,7 @@ public sealed class PostgresInitTests
     {
         Databases =
         [
-            new DatabaseLine("postgres:shop", "n1", StateMachine.Configuration.SyncMode.Available, 1, 1, true, [], null, null, null,
+            new DatabaseLine("postgres:shop", "n1", SyncMode.Available, 1, 1, true, [], null, null, null,
             [
                 Copy("n1", false, null), Copy("n2", copied is null, copied), Copy("n3", false, null),
             ]),
@@ -104,5 +108,5 @@ public sealed class PostgresInitTests
     };
 
     private static CopyLine Copy(string node, bool isAwaited, int? copied) =>
-        new(node, node, StateMachine.Databases.CopyRole.Standby, isAwaited, "", null, 0, null, copied, "");
+        new(node, node, CopyRole.Standby, isAwaited, "", null, 0, null, copied, "");
 }

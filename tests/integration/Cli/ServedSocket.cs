@@ -1,6 +1,6 @@
 using System.Net.Sockets;
-using Drcm.Cli.Connection;
-using Drcm.Node.Control;
+using Drcm.Cli.Shell.Connection;
+using Drcm.Node.Service.Control;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

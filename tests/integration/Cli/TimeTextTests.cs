@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Views.Text;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;

@@ -1,9 +1,10 @@
-using Drcm.Cli.Operations;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.Forecasts;
+using Drcm.Cli.Shell.Acting;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;

@@ -2,7 +2,7 @@ using Drcm.Consensus;
 using Drcm.Consensus.Storage;
 using Drcm.Fuzz.Targets;
 using Drcm.Node;
-using Drcm.Node.Storage;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine.Events;
 using Xunit;
 

@@ -1,8 +1,9 @@
-using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.Node.Checks;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
+using Drcm.Node.Resources.Checks;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -1,9 +1,10 @@
 using System.Diagnostics;
-using Drcm.Cli.Connection;
+using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
 

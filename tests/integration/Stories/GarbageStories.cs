@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Views.Status;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;

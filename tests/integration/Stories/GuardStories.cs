@@ -1,6 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.Node.Netlink;
-using Drcm.TestHosts;
+using Drcm.Node.Host.Network;
 using Microsoft.Data.Sqlite;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.Integration.Tests.Stories.Postgres;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.State;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -1,7 +1,8 @@
-using Drcm.Cli.Connection;
+using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -1,7 +1,10 @@
-using Drcm.Integration.Tests.Mounts;
+using Drcm.Integration.Tests.Node.Resources.Mounts;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -34,7 +37,7 @@ public sealed class MountStories
 
         // During a planned move, no node reports that somebody else has mounted the disk.
         var moved = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Node: "node2", Resource: "filesystem:disk1@node1"), Test);
-        Assert.Equal(StateMachine.Nodes.CommandOutcome.Committed, moved.Outcome);
+        Assert.Equal(CommandOutcome.Committed, moved.Outcome);
         await cluster.UntilAllAsync("the other node has it", s => Disk(s) is { Phase: SlotPhase.Started, Owner: "node2" }, Test);
         var events = await ClusterOfHosts.EventsAsync(cluster.Daemons[0], Test);
         Assert.Single(events, e => e.Event == "slot.occupied");

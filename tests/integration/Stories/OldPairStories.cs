@@ -1,7 +1,7 @@
-using Drcm.Integration.Tests.Original;
+using Drcm.Integration.Tests.Cli.Original;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Drcm.Integration.Tests.Cli;
-using Drcm.Integration.Tests.Original;
+using Drcm.Integration.Tests.Cli.Original;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.TestHosts;
 using Xunit;

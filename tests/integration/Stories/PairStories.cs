@@ -1,7 +1,7 @@
 using Drcm.Chaos.Pairs;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Control;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
 using Drcm.TestHosts;
 using Xunit;
 

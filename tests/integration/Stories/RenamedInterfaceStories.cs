@@ -1,5 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.Node.Netlink;
+using Drcm.Node.Host.Network;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -1,5 +1,4 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Cluster;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.History;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -1,8 +1,10 @@
-using Drcm.Integration.Tests.Cases;
-using Drcm.Integration.Tests.Scripts;
+using Drcm.Integration.Tests.Cli.Cases;
+using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -77,7 +79,7 @@ public sealed class SlowStopStories
     private static async Task CommandAsync(ClusterOfHosts cluster, string command)
     {
         var result = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, command, Node: "node1"), Test);
-        Assert.Equal(StateMachine.Nodes.CommandOutcome.Committed, result.Outcome);
+        Assert.Equal(CommandOutcome.Committed, result.Outcome);
     }
 
     private static bool IsOn(ClusterStatus status, string slot, string node) => status.Slots.Any(s => s.Slot == slot && s.Phase == SlotPhase.Started && s.Owner == node);

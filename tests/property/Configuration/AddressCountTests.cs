@@ -1,5 +1,6 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Syntax;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;

@@ -1,4 +1,7 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;

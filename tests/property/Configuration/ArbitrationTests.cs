@@ -1,4 +1,5 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;

@@ -1,5 +1,7 @@
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Keys;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Property.Tests.Configuration;
 

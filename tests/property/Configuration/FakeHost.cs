@@ -1,6 +1,7 @@
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Fencing;
-using Drcm.StateMachine.Configuration.Ocf;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Fencing;
+using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.Property.Tests.Configuration;
 

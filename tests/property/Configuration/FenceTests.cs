@@ -1,6 +1,9 @@
-using Drcm.Property.Tests.Fencing;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Fencing;
+using Drcm.Property.Tests.Configuration.Fencing;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Model.Fencing;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;

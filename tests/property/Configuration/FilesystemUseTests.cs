@@ -1,7 +1,8 @@
 using Drcm.Cli.Configuration;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Model.Uses;
+using Drcm.StateMachine.Configuration.Reading;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;

@@ -1,7 +1,9 @@
 using System.Reflection;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Keys;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Xunit;
 

@@ -1,5 +1,3 @@
-using Drcm.StateMachine;
-
 namespace Drcm.Property.Tests.Configuration;
 
 /// <summary>The sample files with random edits, like those of a careless person who knows the grammar.</summary>

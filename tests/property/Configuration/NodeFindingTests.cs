@@ -1,6 +1,7 @@
-using Xunit;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Syntax;
+using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;
 

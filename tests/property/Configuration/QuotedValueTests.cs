@@ -1,8 +1,11 @@
 using Drcm.Property.Tests.Decisions;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Lines;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Decisions;
 using Xunit;
 

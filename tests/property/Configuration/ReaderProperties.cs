@@ -1,7 +1,11 @@
-using Xunit;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
 using FsCheck;
 using FsCheck.Fluent;
+using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;
 

@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Xunit;
 

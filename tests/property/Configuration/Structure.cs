@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Reflection;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Property.Tests.Configuration;
 

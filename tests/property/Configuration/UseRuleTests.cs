@@ -1,8 +1,10 @@
 using Drcm.Cli.Configuration;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Uses;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Configuration.Syntax;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;

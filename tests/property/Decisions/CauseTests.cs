@@ -1,5 +1,5 @@
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.Property.Tests.Events;
-using Drcm.Property.Tests.Scenarios;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;

@@ -1,8 +1,9 @@
-using Drcm.Property.Tests.Forecasts;
+using Drcm.Property.Tests.Views.Forecasts;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Decisions;

@@ -1,10 +1,10 @@
-using Drcm.Property.Tests.Alerts;
-using Drcm.Property.Tests.Scenarios;
+using Drcm.Property.Tests.Decisions.Scenarios;
+using Drcm.Property.Tests.Views.Alerts;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Alerts;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.Forecasts;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
+using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.Status.Findings;
 using Xunit;
 
 namespace Drcm.Property.Tests.Decisions;

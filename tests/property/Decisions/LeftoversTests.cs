@@ -1,9 +1,12 @@
-using Drcm.Property.Tests.Scenarios;
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 using Xunit;
 
 namespace Drcm.Property.Tests.Decisions;

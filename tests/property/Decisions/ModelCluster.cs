@@ -1,9 +1,11 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Property.Tests.Decisions;
 
@@ -118,7 +120,7 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     /// <summary>An operator continues the cluster on one node, without the lost ones.</summary>
     public void Recover(NodeId node, ImmutableArray<NodeId> lost)
     {
-        var order = new StateMachine.Recovery.RecoveryOrder([.. lost], "operator ann", Now);
+        var order = new RecoveryOrder([.. lost], "operator ann", Now);
         State = Recovering.Begin(State, new Generation(1, node, new Incarnation(Host(node).Incarnation)), order);
         (Leader, LogMembers) = (node, [node]);
     }

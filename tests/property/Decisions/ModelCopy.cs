@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.Decisions;
 

@@ -1,9 +1,10 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.Decisions;
 

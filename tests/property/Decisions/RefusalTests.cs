@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
-using Drcm.Property.Tests.Scenarios;
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
 using Xunit;
 

@@ -1,9 +1,9 @@
-using Drcm.Property.Tests.Forecasts;
+using Drcm.Property.Tests.Views.Forecasts;
 using Drcm.Simulation.Cluster;
-using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Forecasts;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Forecasts;
 using Xunit;
 
 namespace Drcm.Property.Tests.Decisions;

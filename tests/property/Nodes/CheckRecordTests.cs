@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Nodes;
 using Xunit;
 

@@ -1,7 +1,5 @@
 using Drcm.Simulation.Broken;
 using Drcm.Simulation.Cluster;
-using Drcm.StateMachine;
-using Drcm.StateMachine.KeepAlive;
 using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;

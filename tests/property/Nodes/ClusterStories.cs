@@ -1,10 +1,11 @@
 using Drcm.Simulation.Cluster;
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Explanations;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Explanations;
 using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;

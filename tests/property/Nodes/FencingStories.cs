@@ -1,12 +1,14 @@
 using Drcm.Simulation.Cluster;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Fencing;
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Requests;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Explanations;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+using Drcm.StateMachine.Views.Explanations;
+using Drcm.StateMachine.Views.Status;
 using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;

@@ -1,8 +1,8 @@
 using Drcm.Simulation.Cluster;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 using FsCheck.Xunit;
 using Xunit;
 

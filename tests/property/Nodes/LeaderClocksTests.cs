@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;

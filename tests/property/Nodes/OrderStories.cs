@@ -1,8 +1,8 @@
 using Drcm.Simulation.Cluster;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Guarding;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Leases.Guarding;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;

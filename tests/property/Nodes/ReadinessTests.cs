@@ -1,10 +1,11 @@
-using Drcm.Node.Checks;
-using Drcm.Property.Tests.Scenarios;
+using Drcm.Node.Resources.Checks;
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+using Drcm.StateMachine.Views.Status.Findings;
 using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;

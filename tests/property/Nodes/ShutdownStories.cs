@@ -1,7 +1,7 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 using Xunit;
 using static Drcm.Property.Tests.Nodes.ClusterStories;
 

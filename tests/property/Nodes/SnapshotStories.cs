@@ -1,6 +1,6 @@
 using Drcm.Simulation.Cluster;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;

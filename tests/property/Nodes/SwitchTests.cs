@@ -1,9 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Drcm.Simulation.Broken;
-using Drcm.StateMachine.Guarding;
-using Drcm.StateMachine.KeepAlive;
-using Drcm.StateMachine.Reconciliation;
 using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;

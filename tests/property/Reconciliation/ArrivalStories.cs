@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;

@@ -1,9 +1,10 @@
 using System.Reflection;
 using Drcm.Property.Tests.Configuration;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Keys;
-using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading;
 using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;

@@ -1,6 +1,5 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.KeepAlive;
-using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;

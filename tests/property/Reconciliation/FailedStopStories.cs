@@ -1,4 +1,5 @@
 using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Reconciliation;
 using Xunit;
 
@@ -27,7 +28,7 @@ public sealed class FailedStopStories
     public void Help_WithNewRow_IsStoppedByTheRowInForce()
     {
         var node = new PretendedNode("[CM_APPLICATIONS]\ntick, root:root, tick, pkil tick");
-        node.Answer = a => a is { Kind: ActionKind.Stop, Resource: StateMachine.Configuration.ApplicationDefinition { StopProgram: "pkil tick" } } ? ActionOutcome.Failed : null;
+        node.Answer = a => a is { Kind: ActionKind.Stop, Resource: ApplicationDefinition { StopProgram: "pkil tick" } } ? ActionOutcome.Failed : null;
         node.Apply("[CM_APPLICATIONS]\ntick, root:root, tick, pkill tick");
         node.Run();
         Assert.Equal(["start tick"], node.Done);

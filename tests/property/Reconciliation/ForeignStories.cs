@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
@@ -80,7 +81,7 @@ public sealed class ForeignStories
     {
         var node = Elsewhere(Stopped);
         node.Running.Add("postgresql");
-        node.Answer = asked => asked.Kind == StateMachine.Reconciliation.ActionKind.Stop ? StateMachine.Reconciliation.ActionOutcome.Failed : null;
+        node.Answer = asked => asked.Kind == ActionKind.Stop ? ActionOutcome.Failed : null;
         Pass(node);
         Assert.Equal([Database], node.Foreign);
         Assert.Equal(Database, node.Unstopped.Resource);
@@ -139,7 +140,7 @@ public sealed class ForeignStories
     public void RowIsRenamed_ServiceStillStops_IsNotForeign()
     {
         var node = new PretendedNode(Reported);
-        node.Answer = asked => asked.Kind == StateMachine.Reconciliation.ActionKind.Stop ? StateMachine.Reconciliation.ActionOutcome.Failed : null;
+        node.Answer = asked => asked.Kind == ActionKind.Stop ? ActionOutcome.Failed : null;
         node.Apply(Reported.Replace("db", "main", StringComparison.Ordinal));
         Pass(node);
         Assert.Equal(["postgresql"], node.Running);

@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
 using Xunit;
 

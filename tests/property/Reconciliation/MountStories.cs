@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
@@ -53,10 +54,10 @@ public sealed class MountStories
         var occupied = new SlotState { Id = slot, Phase = SlotPhase.Unknown, Owner = PretendedNode.Self, Token = new LogIndex(7), HeldIdentity = "filesystem:/dev/sdb1 /srv/disk" };
         node.State = node.State with { Version = new LogIndex(7), Slots = node.State.Slots.SetItem(slot, occupied) };
         node.Run();
-        Assert.NotEqual(StateMachine.KeepAlive.RunPhase.Stopped, node.Reports.Single(r => r.Slot == slot).Phase);
+        Assert.NotEqual(RunPhase.Stopped, node.Reports.Single(r => r.Slot == slot).Phase);
         node.Mounted = [];
         node.Run();
-        Assert.Equal(StateMachine.KeepAlive.RunPhase.Stopped, node.Reports.Single(r => r.Slot == slot).Phase);
+        Assert.Equal(RunPhase.Stopped, node.Reports.Single(r => r.Slot == slot).Phase);
         Assert.DoesNotContain("stop /srv/disk", node.Done);
     }
 

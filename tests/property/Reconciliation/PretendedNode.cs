@@ -1,7 +1,10 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
@@ -81,7 +84,7 @@ internal sealed class PretendedNode : IReconcilerEffects
     /// <summary>Number of times that the run table was written.</summary>
     public int TableWrites { get; private set; }
 
-    public ImmutableArray<StateMachine.KeepAlive.SlotReport> Reports => _reconciler.Reports;
+    public ImmutableArray<SlotReport> Reports => _reconciler.Reports;
 
     /// <summary>Services that run here without drcm, as the keep-alives report them.</summary>
     public ImmutableArray<ResourceId> Foreign => _reconciler.Foreign;
@@ -89,7 +92,7 @@ internal sealed class PretendedNode : IReconcilerEffects
     public bool IsForeignOpen => _reconciler.IsForeignOpen;
 
     /// <summary>What other programs and hosts do to the addresses of this node.</summary>
-    public ImmutableArray<StateMachine.KeepAlive.AddressReport> Disturbed => _reconciler.Notices.Reports;
+    public ImmutableArray<AddressReport> Disturbed => _reconciler.Notices.Reports;
 
     /// <summary>Interfaces that do not exist.</summary>
     public ImmutableArray<string> MissingLinks { get; set; } = [];

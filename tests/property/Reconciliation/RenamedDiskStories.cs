@@ -1,6 +1,5 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;

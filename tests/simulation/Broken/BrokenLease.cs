@@ -1,8 +1,7 @@
-using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Broken;
 

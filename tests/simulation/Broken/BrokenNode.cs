@@ -1,10 +1,10 @@
 using Drcm.Simulation.Cluster;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Broken;
 

@@ -1,6 +1,6 @@
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.Solo;
 using Drcm.StateMachine.Nodes;
-using Drcm.StateMachine.Solo;
 
 namespace Drcm.Simulation.Broken;
 

@@ -1,8 +1,8 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Broken;
 

@@ -1,7 +1,8 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Broken;
 

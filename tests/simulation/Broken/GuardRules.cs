@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Guarding;
+using Drcm.StateMachine.Leases.Guarding;
 
 namespace Drcm.Simulation.Broken;
 

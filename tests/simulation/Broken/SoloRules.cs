@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Solo;
+using Drcm.StateMachine.Leases.Solo;
 
 namespace Drcm.Simulation.Broken;
 

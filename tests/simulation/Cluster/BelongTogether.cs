@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.Simulation.Cluster;
 

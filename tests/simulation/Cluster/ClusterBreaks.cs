@@ -1,8 +1,7 @@
 using Drcm.Simulation.Broken;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 

@@ -1,7 +1,8 @@
 using Drcm.Simulation.Cluster.Drbd;
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Simulation.Cluster;
 

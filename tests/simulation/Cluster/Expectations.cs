@@ -1,5 +1,6 @@
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Simulation.Cluster;
 

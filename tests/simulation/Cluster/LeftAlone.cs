@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 

@@ -1,5 +1,6 @@
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Recovery;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 

@@ -1,10 +1,9 @@
 using Drcm.Simulation.Broken;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 

@@ -1,7 +1,7 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 

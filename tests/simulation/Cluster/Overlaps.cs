@@ -1,4 +1,5 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.Simulation.Cluster.Hosts;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Simulation.Cluster;
 

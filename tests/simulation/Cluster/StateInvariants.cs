@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Simulation.Cluster;
 

@@ -1,9 +1,13 @@
 using Drcm.Simulation.Cluster.Drbd;
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
@@ -235,7 +239,7 @@ internal sealed class World
     private bool Can(ClusterDefinition definition, SlotState slot, NodeId node) =>
         Truth.Nodes.TryGetValue(node, out var known)
         && known.Status != NodeStatus.Down
-        && known.Standby == StateMachine.Events.StandbyKind.None
+        && known.Standby == StandbyKind.None
         && slot.Failures.GetValueOrDefault(node) < Topology.Of(definition).Resources[slot.Id.Resource].MigrationThreshold;
 
     private void StepOnce()

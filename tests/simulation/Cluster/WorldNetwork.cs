@@ -1,5 +1,5 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Simulation.Cluster;
 

@@ -1,8 +1,7 @@
 using Drcm.Simulation.Broken;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 

@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using Drcm.Simulation.Broken;
-using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Uses;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Simulation.Cluster;
 

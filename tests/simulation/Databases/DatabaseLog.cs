@@ -1,7 +1,8 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Databases;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Simulation.Databases;
 

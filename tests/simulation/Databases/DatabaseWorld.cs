@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Databases;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Databases;
 

@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres;
 
 namespace Drcm.Simulation.Databases;
 

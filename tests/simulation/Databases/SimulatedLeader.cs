@@ -1,7 +1,7 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Databases;
-using Drcm.StateMachine.Takeovers;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres.Takeovers;
 
 namespace Drcm.Simulation.Databases;
 

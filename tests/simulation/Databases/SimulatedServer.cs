@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Databases;
 

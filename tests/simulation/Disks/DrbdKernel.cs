@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Drbd;
+using Drcm.StateMachine.Replicas.Drbd;
 
 namespace Drcm.Simulation.Disks;
 

@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Disks;
 
@@ -55,7 +56,7 @@ internal sealed class PairedDisks
         foreach (var host in _hosts)
         {
             (host.Log, host.Generation, host.IsAlone, host.HasWatched) = (newest.Log, newest.Generation, false, true);
-            if (host.Log.State.Nodes[host.Node].Status != StateMachine.Cluster.NodeStatus.Up) host.Log.Boot(host.Node, ++host.Run);
+            if (host.Log.State.Nodes[host.Node].Status != NodeStatus.Up) host.Log.Boot(host.Node, ++host.Run);
         }
         foreach (var host in _hosts)
         {

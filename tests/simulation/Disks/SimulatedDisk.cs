@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Disks;
 
@@ -73,7 +74,7 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
         Kernel.IsPrimary = false;
         world.Tell($"{Node} is secondary");
         var slot = DiskLog.SlotIn(State);
-        if (slot.Owner == Node) world.Log.Append(new StateMachine.Events.ResourceStopped(slot.Id, slot.Token, State.Nodes[Node].Incarnation));
+        if (slot.Owner == Node) world.Log.Append(new ResourceStopped(slot.Id, slot.Token, State.Nodes[Node].Incarnation));
     }
 
     public void Write()
@@ -143,7 +144,7 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     {
         if (!Kernel.IsUp || Kernel.IsPrimary || world.Log.State.Nodes[Node].Status == NodeStatus.Up) return;
         CatchUp();
-        world.Log.Append(new StateMachine.Events.NodeUp(Node, new Incarnation(_run)));
+        world.Log.Append(new NodeUp(Node, new Incarnation(_run)));
     }
 
     /// <summary>DRBD freezes writes without the peer, which the log has to know before it frees the file system.</summary>

@@ -1,5 +1,3 @@
-using Drcm.Consensus;
-
 namespace Drcm.Simulation.Linear;
 
 /// <summary>Checks, for the known order of the appends, that each operation can have taken effect between its start and its end. Each append gets its earliest

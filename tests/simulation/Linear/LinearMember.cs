@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net.Sockets;
 using Drcm.Consensus;
 using Drcm.Consensus.Engines.DotNext;
+using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
 using Drcm.Simulation.Log;
 
@@ -14,7 +15,7 @@ internal static class LinearMember
     public const string Verb = "linear-member";
 
     /// <summary>Small sizes, so that new segments, more zeroed space and snapshots are needed within seconds.</summary>
-    private static readonly Consensus.Storage.StoreOptions Storage = new()
+    private static readonly StoreOptions Storage = new()
     {
         Directory = "", SegmentBytes = 1024 * 1024, ZeroedBytes = 16 * 1024, TailBytes = 256 * 1024, KeptEntries = 200,
     };

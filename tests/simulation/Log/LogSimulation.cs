@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Drcm.Consensus;
 
 namespace Drcm.Simulation.Log;
 

@@ -1,7 +1,7 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Engines.DotNext;
-using Drcm.Consensus.Membership;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Simulation.Log;

@@ -1,5 +1,6 @@
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Engines.DotNext;
 

@@ -1,6 +1,7 @@
 using DotNext.Net.Cluster.Consensus.Raft;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Engines.DotNext;
 

@@ -2,6 +2,7 @@ using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
+using Drcm.Consensus.Transport.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Consensus.Engines.DotNext;

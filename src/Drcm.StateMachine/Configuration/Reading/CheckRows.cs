@@ -1,6 +1,5 @@
-using Drcm.StateMachine.Configuration.Keys;
-using Drcm.StateMachine.Configuration.Lines;
-using Drcm.StateMachine.Configuration.Ocf;
+using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 

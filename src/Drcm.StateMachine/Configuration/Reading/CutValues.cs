@@ -1,5 +1,3 @@
-using Drcm.StateMachine.Configuration.Lines;
-
 namespace Drcm.StateMachine.Configuration.Reading;
 
 /// <summary>Finds a value that was split at its own comma, as in <c>start --ports 80,443</c>, and shows how to quote it.</summary>

@@ -1,5 +1,3 @@
-using Drcm.StateMachine.Configuration.Lines;
-
 namespace Drcm.StateMachine.Configuration.Reading;
 
 /// <summary><c>[CM_GROUPS]</c>: rows <c>nickname, kind:nickname, …</c>. A row with an error is left out as a whole, because a group without one of its

@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 

@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Configuration.Keys;
+using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 

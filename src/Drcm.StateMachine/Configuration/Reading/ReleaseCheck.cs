@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Configuration.Fencing;
+using Drcm.StateMachine.Configuration.Model.Fencing;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 

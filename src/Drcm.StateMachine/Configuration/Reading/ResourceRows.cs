@@ -1,5 +1,4 @@
-using Drcm.StateMachine.Configuration.Lines;
-using Drcm.StateMachine.Configuration.Ocf;
+using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 

@@ -1,5 +1,4 @@
-using Drcm.StateMachine.Configuration.Keys;
-using Drcm.StateMachine.Configuration.Lines;
+using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Stored;
 

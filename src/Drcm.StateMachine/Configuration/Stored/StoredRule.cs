@@ -1,6 +1,5 @@
-using Drcm.StateMachine.Configuration.Keys;
-using Drcm.StateMachine.Configuration.Lines;
-using Drcm.StateMachine.Configuration.Uses;
+using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Stored;
 

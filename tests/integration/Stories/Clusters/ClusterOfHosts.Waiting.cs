@@ -1,4 +1,5 @@
-using Drcm.StateMachine.Control;
+using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;

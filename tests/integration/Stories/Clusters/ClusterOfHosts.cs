@@ -1,8 +1,11 @@
 using System.Security.Cryptography;
-using Drcm.Cli.Connection;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Control;
+using Drcm.Cli.Shell.Connection;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
@@ -119,7 +122,7 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
     public static bool IsAtHome(ClusterStatus status) =>
         status.Cluster.HasQuorum
         && !status.Slots.IsEmpty
-        && status.Nodes.All(n => n.Status == NodeStatus.Up && n.Standby == StateMachine.Events.StandbyKind.None)
+        && status.Nodes.All(n => n.Status == NodeStatus.Up && n.Standby == StandbyKind.None)
         && status.Slots.All(s => s.Phase == SlotPhase.Started && s.Owner == s.Home);
 
     /// <summary>All resources run, none of them on that node.</summary>

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Drcm.Cli.Connection;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Control;
+using Drcm.Cli.Shell.Connection;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Views.Protocol;
 using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;

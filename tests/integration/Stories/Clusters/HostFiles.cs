@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;

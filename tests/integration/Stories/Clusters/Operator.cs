@@ -1,7 +1,8 @@
-using Drcm.Cli.Connection;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Control;
+using Drcm.Cli.Shell.Connection;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
 

@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Configuration.Ocf;
+using Drcm.StateMachine.Configuration.Model.Ocf;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Ocf;

@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Ocf;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Ocf;
+using Drcm.StateMachine.Configuration.Reading;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Ocf;

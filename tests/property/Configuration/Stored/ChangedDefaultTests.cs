@@ -1,7 +1,10 @@
 using System.Reflection;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Keys;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Stored;

@@ -1,7 +1,8 @@
-using Drcm.Property.Tests.Replay;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Configuration.Lines;
+using Drcm.Property.Tests.State.Replay;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events;
 using Drcm.Tests.Stored;
 using FsCheck.Fluent;

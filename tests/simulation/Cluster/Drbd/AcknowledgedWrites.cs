@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Events;
 
 namespace Drcm.Simulation.Cluster.Drbd;

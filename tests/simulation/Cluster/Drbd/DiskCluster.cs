@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 

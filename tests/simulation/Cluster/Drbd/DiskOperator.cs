@@ -1,6 +1,8 @@
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Disks;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Replicas.Drbd;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 
@@ -35,7 +37,7 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
         var lost = drbd.Copies.OrderBy(c => c.Kernel is { Lacks: 0, IsStray: false }).ThenBy(c => c.Host.Id == owner).First();
         world.Say($"the operator keeps the copy of {lost.Peer.Host.Id}");
         if (lost.Kernel.IsPrimary) lost.Host.PowerOff(lost.Host.RestartDelay());
-        if (lost.Kernel.IsStray) (lost.Kernel.IsStray, lost.Kernel.Mark) = (false, StateMachine.Drbd.DrbdState.Inconsistent);
+        if (lost.Kernel.IsStray) (lost.Kernel.IsStray, lost.Kernel.Mark) = (false, DrbdState.Inconsistent);
         lost.Kernel.IsStandAlone = lost.Kernel.Peer.IsStandAlone = false;
     }
 

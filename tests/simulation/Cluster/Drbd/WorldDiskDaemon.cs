@@ -1,9 +1,10 @@
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Drbd;
-using Drcm.StateMachine.KeepAlive;
+using Drcm.Simulation.Cluster.Hosts;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Replicas.Drbd;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 

@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;

@@ -1,6 +1,7 @@
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Disks;
-using Drcm.StateMachine.Drbd;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Replicas.Drbd;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 

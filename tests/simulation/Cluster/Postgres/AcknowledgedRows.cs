@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 

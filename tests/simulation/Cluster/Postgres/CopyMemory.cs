@@ -1,5 +1,5 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 

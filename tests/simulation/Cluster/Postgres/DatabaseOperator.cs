@@ -1,9 +1,11 @@
+using Drcm.Simulation.Cluster.Drbd;
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Cluster;
-using Drcm.StateMachine.Configuration;
-using Drcm.StateMachine.Databases;
-using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Takeovers;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
@@ -100,7 +102,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
         if (database.Rows.Unnamed is { } node) return $"the log to name {node}, which has acknowledged rows after it was given up";
         if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: WalReceipt.Streaming })) return "all standbys to receive";
         if (outlook.State!.Successors.Copies.Count != outlook.Nodes.Length - 1) return "all standbys to be successors";
-        return world.Truth.Slots.Values.Where(s => !Drbd.DiskCluster.Has(s.Id)).All(s => s.Phase == SlotPhase.Started && s.Owner == primary) ? null : $"the group to run on {primary}";
+        return world.Truth.Slots.Values.Where(s => !DiskCluster.Has(s.Id)).All(s => s.Phase == SlotPhase.Started && s.Owner == primary) ? null : $"the group to run on {primary}";
     }
 
     private string Describe(NodeId node) => world.Hosts[node].Copy is { Report: { } report } copy

@@ -1,4 +1,5 @@
 using Drcm.Simulation.Broken;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 

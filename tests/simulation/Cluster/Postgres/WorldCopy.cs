@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
-using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
@@ -57,7 +58,7 @@ internal sealed class WorldCopy(World world, WorldDatabase database, WorldData d
     private void Take(CopyOrder order)
     {
         var isSame = !IsAnotherHistory && _work.Order?.Entry == order.Entry && _work.Order.GetType() == order.GetType();
-        var isUndone = _work.IsDone && order is StateMachine.Databases.Follow or FallSilent && data.Server.Role != CopyRole.Standby;
+        var isUndone = _work.IsDone && order is StateMachine.Events.Databases.Follow or FallSilent && data.Server.Role != CopyRole.Standby;
         IsAnotherHistory = false;
         if (!isSame || isUndone) _work.Begin(order);
     }

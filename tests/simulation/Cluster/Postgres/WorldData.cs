@@ -1,5 +1,6 @@
+using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Databases;
-using Drcm.StateMachine.Databases;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 

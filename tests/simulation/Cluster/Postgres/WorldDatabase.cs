@@ -1,7 +1,7 @@
 using Drcm.Simulation.Databases;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Databases;
-using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 

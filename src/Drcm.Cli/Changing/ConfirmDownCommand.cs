@@ -1,0 +1,46 @@
+using Drcm.Cli.Shell.Acting;
+
+namespace Drcm.Cli.Changing;
+
+/// <summary><c>drcm node confirm-down</c>: an operator confirms that a host is off. A wrong confirmation lets resources run twice, so the command asks.</summary>
+internal static class ConfirmDownCommand
+{
+    private const string Explanation =
+        "confirm that a node which is down is switched off, so that other nodes may start the resources it may still run (state unknown); or that a host no longer runs the DataReel Cluster Manager. "
+        + "Check it first: if the host still runs, its resources run twice. Refused while the node is up or reachable";
+
+    public static Command Create()
+    {
+        var node = NodeCommand.Name();
+        var reason = new Option<string?>("--reason")
+        {
+            Description = $"why you are sure, for the log; at most {ControlProtocol.ReasonCharsMax} characters",
+            HelpName = "TEXT",
+        };
+        var yes = new Option<bool>("--yes") { Description = "do not ask" };
+        return new Command("confirm-down", Explanation) { node, reason, yes }.Changing(async (parsed, client, cancellationToken) =>
+        {
+            var name = parsed.GetRequiredValue(node);
+            if (!parsed.GetValue(yes)) Ask(name, await client.StatusAsync(cancellationToken));
+            return new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfirmDown, Node: name, Reason: parsed.GetValue(reason));
+        });
+    }
+
+    /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
+    private static void Ask(string node, ClusterStatus status)
+    {
+        if (status.Nodes.Any(line => line.Name == node && line.RunsOriginal))
+        {
+            var left = status.Slots.Where(slot => slot.LeftTo == node).Select(slot => slot.Slot).ToList();
+            Confirmation.Ask(
+                "confirm-down",
+                $"{node} ran the DataReel Cluster Manager. Other nodes will start its resources at once: {(left.Count == 0 ? "none now" : string.Join(", ", left))}.\n"
+                + $"If that program or one of its resources still runs on {node}, they run twice.",
+                node, "that both are stopped", "give --yes when you have seen that they are stopped");
+            return;
+        }
+        var held = status.Slots.Where(slot => slot.Owner == node).Select(slot => slot.Slot).ToList();
+        var follows = held.Count == 0 ? $"{node} owns nothing according to the log." : $"Other nodes will start the resources of {node} at once: {string.Join(", ", held)}.";
+        Confirmation.Ask("confirm-down", $"{follows}\nIf that host still runs, its resources run twice.", node, "that it is switched off", "give --yes when you have seen that the host is off");
+    }
+}

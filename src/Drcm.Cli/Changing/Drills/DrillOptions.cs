@@ -1,0 +1,20 @@
+namespace Drcm.Cli.Changing.Drills;
+
+/// <summary>What the operator wants of a drill.</summary>
+/// <param name="Probes">Shell commands that succeed while clients are served.</param>
+/// <param name="Hold">How long the resources stay on their backup nodes.</param>
+/// <param name="Grace">How long a probe may fail after all resources have started.</param>
+/// <param name="Timeout">When the cluster ends the standby by itself. The way back may take as long again.</param>
+/// <param name="IsForced">True: warnings do not prevent the drill.</param>
+internal sealed record DrillOptions(
+    string Node, ImmutableArray<string> Probes, TimeSpan Hold, TimeSpan Grace, TimeSpan Timeout, bool IsForced)
+{
+    /// <summary>The same request with an end, so that it does not outlast a drill that is killed.</summary>
+    public ControlRequest Ending(ControlRequest request)
+    {
+        var now = DateTimeOffset.Now;
+        return request with { Command = ControlProtocol.WithEnd(request.Command), At = now, Until = now + Timeout };
+    }
+
+    public ControlRequest OfNode(string command) => new(ControlProtocol.Version, command, Node: Node);
+}

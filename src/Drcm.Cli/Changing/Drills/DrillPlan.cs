@@ -1,0 +1,94 @@
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Cli.Changing.Drills;
+
+/// <summary>What a drill would move, and what speaks against it.</summary>
+/// <param name="Before">The cluster as the drill has to leave it.</param>
+/// <param name="Forecast">Of the standby; null: the node cannot stand by.</param>
+/// <param name="Obstacles">Why there can be no drill.</param>
+/// <param name="Warnings">Why there should be none; <c>--force</c> overrules them.</param>
+internal sealed record DrillPlan(
+    ClusterStatus Before, ForecastAnswer? Forecast, ImmutableArray<string> Obstacles, ImmutableArray<string> Warnings)
+{
+    /// <summary>The running slots that the standby stops, with their owners before and afterwards.</summary>
+    public ImmutableArray<ForecastOwnerLine> Moving { get; } = Forecast is null ? [] : Stopped(Forecast);
+
+    /// <exception cref="ControlException">The daemon cannot be asked, or there is no such node.</exception>
+    public static async Task<DrillPlan> MakeAsync(
+        ControlClient client, DrillOptions options, CancellationToken cancellationToken) => await MakeAsync(
+            await client.StatusAsync(cancellationToken), options, r => client.ForecastAsync(r, cancellationToken));
+
+    public static async Task<DrillPlan> MakeAsync(
+        ClusterStatus status, DrillOptions options, Func<ControlRequest, Task<ForecastAnswer>> foretell)
+    {
+        var health = Health.Of(status);
+        if (health.Level == HealthLevel.Critical) return new DrillPlan(status, null, [.. health.Sentences], []);
+        if (WhyNot(status, options.Node) is { } whyNot) return new DrillPlan(status, null, [whyNot], []);
+        var standby = options.OfNode(ControlProtocol.NodeStandby);
+        var ending = await foretell(options.Ending(standby));
+        if (!ending.Refused.IsEmpty)
+            return new DrillPlan(status, null, [.. ending.Refused.Select(Obstacle)], []);
+        var forecast = await foretell(standby);
+        var findings = health.Level == HealthLevel.Good ? [] : health.Sentences;
+        return new DrillPlan(
+            status, forecast, [.. ObstaclesIn(forecast, options)],
+            [.. findings, .. WithoutBackup(status, forecast, options.Node)]);
+    }
+
+    /// <summary>Why the drill is refused; empty: it is not.</summary>
+    public ImmutableArray<string> Refusals(bool isForced) => isForced ? Obstacles : [.. Obstacles, .. Warnings];
+
+    private static string Obstacle(string refusal) => GapRefusal.Is(refusal)
+        ? $"The standby is refused: {GapRefusal.BeforeDrill(refusal)}"
+        : $"A drill needs a standby that ends: {refusal}.";
+
+    private static ImmutableArray<ForecastOwnerLine> Stopped(ForecastAnswer forecast)
+    {
+        var stepped = forecast.Steps.Where(s => !s.InPlace).Select(s => s.Slot).ToHashSet(StringComparer.Ordinal);
+        return [.. forecast.Owners.Where(o => o.Before is not null
+            && (o.Before != o.After || stepped.Contains(o.Slot)))];
+    }
+
+    private static string? WhyNot(ClusterStatus status, string name)
+    {
+        var node = status.Nodes.FirstOrDefault(n => n.Name == name) ?? throw new ControlException(
+            $"there is no node {name}", Nearest.Remedy(name, [.. status.Nodes.Select(n => n.Name)]), ExitCodes.Usage);
+        return node switch
+        {
+            { Status: not NodeStatus.Up } => $"{name} is not up; drcm status shows what to do.",
+            { Standby: not StandbyKind.None } => $"{name} is on standby already; drcm status shows what ends that.",
+            _ when status.Slots.All(s => s.Owner != name) => $"{name} runs no resource; name a node that does.",
+            _ when status.Cluster.InMaintenance => "Maintenance is on, so nothing moves; drcm maintenance off ends it.",
+            _ when status.Slots.FirstOrDefault(s => s.Phase is SlotPhase.Assigned or SlotPhase.Revoked) is { } slot =>
+                $"{slot.Slot} is starting or stopping; try again when that is over.",
+            _ => null,
+        };
+    }
+
+    private static IEnumerable<string> ObstaclesIn(ForecastAnswer forecast, DrillOptions options)
+    {
+        if (!forecast.Owners.Any(o => o.Before == options.Node && o.After is { } after && after != options.Node))
+            yield return $"No resource of {options.Node} would move to another node, so there is nothing to rehearse.";
+        if (!forecast.IsSettled) yield return "Resources would move again and again; see drcm node standby --dry-run.";
+        var needed = TimeSpan.FromMilliseconds(forecast.LastsMs) + options.Hold;
+        if (needed >= options.Timeout)
+            yield return $"The moves and --hold would take {Words.Span(needed)}; give a longer --timeout.";
+    }
+
+    /// <summary>A resource that goes on running on another node too needs no backup.</summary>
+    private static IEnumerable<string> WithoutBackup(ClusterStatus status, ForecastAnswer forecast, string node)
+    {
+        var owners = forecast.Owners.ToDictionary(o => o.Slot, StringComparer.Ordinal);
+        var served = status.Slots.Where(s => owners.GetValueOrDefault(s.Slot)?.After is { } after && after != node)
+            .Select(s => (s.Kind, s.Nickname)).ToHashSet();
+        return status.Slots
+            .Where(s => owners.GetValueOrDefault(s.Slot)?.Before is not null && !served.Contains((s.Kind, s.Nickname)))
+            .DistinctBy(s => s.Group ?? s.Slot, StringComparer.Ordinal)
+            .Select(s => (Name: s.Group ?? s.Slot, s.Backups, Stays: owners[s.Slot].After is not null))
+            .Select(s => $"{s.Name} would {(s.Stays ? $"stay on {node}" : "stop")}: " + (s.Backups.IsEmpty
+                ? "it has no backup node. List one in cm.cfg."
+                : $"no other node can take it now. See drcm why {ShellWords.Quoted(s.Name)}."));
+    }
+}

@@ -1,0 +1,54 @@
+using Drcm.Cli.Shell.Acting;
+
+namespace Drcm.Cli.Changing;
+
+/// <summary><c>drcm maintenance</c>: the cluster, or a part of it, is left as it is. Leases still apply: if a node's lease ends, its exclusive resources are
+/// released.</summary>
+internal static class MaintenanceCommand
+{
+    /// <summary>Distinguishes a node from a resource with the same name.</summary>
+    private const string Node = "node:";
+
+    public static Command Create()
+    {
+        var off = Names("the maintenance of the whole cluster");
+        return CommandAction.Family(
+            "maintenance", "keep the cluster, or parts of it, from being started, moved and stopped; a node that loses its lease still releases exclusive resources",
+            On(),
+            new Command("off", "end maintenance: drcm adopts what runs, and starts what does not") { off }
+                .Moving((parsed, client, stop) => RequestAsync(client, parsed.GetValue(off), ControlProtocol.MaintenanceOff, ControlProtocol.PartMaintenanceOff, stop)));
+    }
+
+    private static Command On()
+    {
+        var (on, end) = (Names("the whole cluster"), new EndOptions());
+        var command = new Command("on", "begin maintenance. It includes what moves together with a named part") { on };
+        end.AddTo(command);
+        return command.Moving(async (parsed, client, stop) => end.Limit(
+            parsed, await RequestAsync(client, parsed.GetValue(on), ControlProtocol.MaintenanceOn, ControlProtocol.PartMaintenanceOn, stop)));
+    }
+
+    private static Argument<string[]> Names(string otherwise) => new("NAME")
+    {
+        Description = $"a node, a resource as in drcm resource, or group:nickname; default: {otherwise}",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private static async Task<ControlRequest> RequestAsync(ControlClient client, string[]? names, string whole, string part, CancellationToken cancellationToken)
+    {
+        if (names is not { Length: > 0 }) return new ControlRequest(ControlProtocol.Version, whole);
+        var status = await client.StatusAsync(cancellationToken);
+        var words = ImmutableArray.CreateBuilder<string>();
+        foreach (var name in names.Distinct(StringComparer.Ordinal))
+        {
+            var node = status.Nodes.FirstOrDefault(n => n.Name == name || $"{Node}{n.Name}" == name)?.Name;
+            if (node == name && status.Slots.FirstOrDefault(s => s.Nickname == name) is { } slot)
+            {
+                throw ControlException.Invalid(
+                    $"{name} is a node and a resource", $"write {Node}{name} or {slot.Kind}:{name}", ExitCodes.Usage);
+            }
+            words.Add(node ?? await ResourceCommand.SlotOrGroupAsync(client, name, cancellationToken));
+        }
+        return new ControlRequest(ControlProtocol.Version, part, Words: words.ToImmutable());
+    }
+}

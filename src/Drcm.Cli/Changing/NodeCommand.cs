@@ -1,0 +1,33 @@
+using Drcm.Cli.Shell.Acting;
+
+namespace Drcm.Cli.Changing;
+
+/// <summary><c>drcm node</c>: commands of an operator for one node.</summary>
+internal static class NodeCommand
+{
+    public static Command Create() => CommandAction.Family(
+        "node", "put a node on standby or activate it; confirm that a dead one is switched off",
+        Standby(),
+        Activate(),
+        ConfirmDownCommand.Create());
+
+    public static Argument<string> Name() => new("NODE") { Description = "its nodename in cm.cfg" };
+
+    private static Command Standby()
+    {
+        var (node, end, gap) = (Name(), new EndOptions(), OperatorAction.AcceptGap());
+        var command = new Command("standby", "move the node's resources to other nodes and start none there until it is activated; it still votes") { node, gap };
+        end.AddTo(command);
+        return command.Moving(parsed => end.Limit(
+            parsed, Of(ControlProtocol.NodeStandby, parsed.GetRequiredValue(node)) with { AcceptsGap = parsed.GetValue(gap) }));
+    }
+
+    private static Command Activate()
+    {
+        var node = Name();
+        return new Command("activate", "end a standby, or the wait for failback after repeated deaths") { node }
+            .Moving(parsed => Of(ControlProtocol.NodeActivate, parsed.GetRequiredValue(node)));
+    }
+
+    private static ControlRequest Of(string command, string node) => new(ControlProtocol.Version, command, Node: node);
+}

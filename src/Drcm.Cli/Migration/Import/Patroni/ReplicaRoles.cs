@@ -1,0 +1,79 @@
+using Drcm.Cli.Migration.Import.Common;
+
+namespace Drcm.Cli.Migration.Import.Patroni;
+
+/// <summary>Converts which nodes of a database may become its primary, and what commits wait for.</summary>
+internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster cluster, ReplicaSettings[] nodes)
+{
+    private const string Shared = "bootstrap.dcs";
+
+    /// <summary>The nodes that may become the primary, the best one first. Also sorts the nodes of the cluster, because backups take over in that order.</summary>
+    public string[] Candidates()
+    {
+        var ranked = nodes.Select(n => (n.Node, Priority: Priority(n), Never: WhyNever(n))).OrderByDescending(n => n.Priority).ToArray();
+        ImportedNode[] sorted = [.. ranked.Select(r => cluster.Nodes.Single(n => n.Name == r.Node))];
+        cluster.Nodes.Clear();
+        cluster.Nodes.AddRange(sorted);
+        if (ranked.DistinctBy(n => n.Priority).Skip(1).Any())
+            cluster.Carry($"priorities as the order of the nodes: {string.Join(", ", ranked.Select(n => $"{n.Node} ({n.Priority})"))}");
+        var hasCandidate = Array.Exists(ranked, n => n.Never is null);
+        foreach (var (node, _, never) in ranked.Where(n => n.Never is not null))
+        {
+            cluster.Leave(hasCandidate
+                ? $"{node} has {never}, and drcm may promote each of its standbys, so {node} is no backup node. Keep its standby by hand: let its primary_conninfo name the address of the database"
+                : $"{node} has {never}, and so has every node; drcm may promote it now, and delays no replay");
+        }
+        return [.. ranked.Where(n => n.Never is null || !hasCandidate).Select(n => n.Node)];
+    }
+
+    /// <summary>The options of the database.</summary>
+    /// <param name="standbys">How many it has.</param>
+    public ImmutableArray<string> Commits(int standbys)
+    {
+        if (manager == ReplicaManager.AutoFailover) return [];
+        if (!IsOn("synchronous_mode"))
+        {
+            cluster.Carry("commits: from now on they wait for one standby, so that a takeover loses no acknowledged row");
+            return [];
+        }
+        var wanted = nodes.Max(n => n.Number($"{Shared}.synchronous_node_count")) ?? 1;
+        var copies = Math.Min(wanted, Math.Max(1, standbys));
+        if (copies < wanted) cluster.Leave($"synchronous_node_count is {wanted}, and the database has fewer standbys; add nodes, then write sync_copies={wanted} into [CM_OPTIONS]");
+        var options = ImmutableArray<string>.Empty;
+        if (IsOn("synchronous_mode_strict")) options = options.Add("sync=always");
+        if (standbys == 0 && !options.IsEmpty)
+            cluster.Leave("synchronous_mode_strict is on, and no standby may take over: every commit would wait; give the database a backup node, or remove sync=always");
+        if (copies > 1) options = options.Add($"sync_copies={copies}");
+        cluster.Carry($"commits: they wait for {(copies > 1 ? $"{copies} standbys" : "one standby")}{(options.Contains("sync=always") ? ", also if too few are left" : "")}");
+        return options;
+    }
+
+    /// <exception cref="FormatException">The nodes are only a part of a database, or are of several.</exception>
+    public void RefuseParts()
+    {
+        foreach (var (node, keys) in nodes.SelectMany(n => n.Unused.Select(s => (n.Node, s.Key.Split('.')))))
+        {
+            if (keys.Contains("standby_cluster"))
+                throw new FormatException($"{node} has standby_cluster: it follows a primary elsewhere, and drcm would promote it to a second one. Only the cluster of the primary can be imported");
+        }
+        if (nodes.Where(n => n.Look("scope") is not null).DistinctBy(n => n.Look("scope")).ToArray() is [var one, var other, ..])
+            throw new FormatException($"{one.Node} and {other.Node} differ in scope, so they are of two databases. Import the files of one scope at a time");
+        if (Array.Find(nodes, n => n.Take("pg_autoctl.role") == "monitor") is { } monitor)
+            throw new FormatException($"{monitor.Node} is the monitor, which has no copy of the database. Leave its file out");
+    }
+
+    private bool IsOn(string name) => nodes.Max(n => n.Switch($"{Shared}.{name}")) == true;
+
+    private int Priority(ReplicaSettings node) => manager == ReplicaManager.Repmgr ? node.Number("priority") ?? 100 : node.Number("tags.failover_priority") ?? 1;
+
+    /// <summary>The settings that keep a node from being promoted; null: it has none.</summary>
+    private string? WhyNever(ReplicaSettings node)
+    {
+        var reasons = new List<string>();
+        if (node.Switch("tags.nofailover") == true) reasons.Add("nofailover");
+        if (Priority(node) <= 0) reasons.Add($"priority {Priority(node)}");
+        var delay = node.Take("postgresql.recovery_conf.recovery_min_apply_delay", "postgresql.parameters.recovery_min_apply_delay", "recovery_min_apply_delay");
+        if (delay is not null && delay.AsSpan().ContainsAnyInRange('1', '9')) reasons.Add($"recovery_min_apply_delay {delay}");
+        return reasons.Count > 0 ? string.Join(" and ", reasons) : null;
+    }
+}

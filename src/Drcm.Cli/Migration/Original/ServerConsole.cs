@@ -1,0 +1,71 @@
+using Drcm.Cli.Shell.Output;
+
+namespace Drcm.Cli.Migration.Original;
+
+/// <summary>The console of <c>drcm_server --client</c>: a prompt and a history on a terminal, one command a line from a pipe.</summary>
+internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
+{
+    private readonly LineBuffer _line = new();
+
+    /// <returns>The exit code of the last command.</returns>
+    public async Task<int> RunAsync(CancellationToken cancellationToken)
+    {
+        var code = ExitCodes.Success;
+        while (Read() is { } line)
+        {
+            var command = line.Trim();
+            if (command is "exit" or "quit") break;
+            if (command.Length == 0) continue;
+            code = await RunAsync(command, cancellationToken);
+            await output.FlushAsync(cancellationToken);
+        }
+        return code;
+    }
+
+    private async Task<int> RunAsync(string command, CancellationToken cancellationToken)
+    {
+        if (command == "help")
+        {
+            await output.WriteAsync(ServerTexts.ConsoleHelp);
+            return ExitCodes.Success;
+        }
+        try
+        {
+            return await commands.RunAsync(command, cancellationToken);
+        }
+        catch (ControlException e)
+        {
+            await Console.Error.WriteLineAsync($"{ServerProgram.Name}: {e.Text}");
+            return e.Code;
+        }
+    }
+
+    /// <returns>Null: the input has ended.</returns>
+    private string? Read()
+    {
+        if (Console.IsInputRedirected || !Terminal.IsPerson) return Console.In.ReadLine();
+        Draw();
+        while (true)
+        {
+            var key = Console.ReadKey(intercept: true);
+            if (key is { Key: ConsoleKey.D, Modifiers: ConsoleModifiers.Control } && _line.Text.Length == 0)
+            {
+                output.Write('\n');
+                return null;
+            }
+            if (_line.Press(key) is { } line)
+            {
+                output.Write('\n');
+                return line;
+            }
+            Draw();
+        }
+    }
+
+    private void Draw()
+    {
+        var back = _line.Text.Length - _line.Cursor;
+        output.Write($"\r\u001b[K{ServerTexts.Prompt}{_line.Text}{(back > 0 ? $"\u001b[{back}D" : "")}");
+        output.Flush();
+    }
+}

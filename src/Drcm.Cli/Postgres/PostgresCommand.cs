@@ -1,9 +1,0 @@
-namespace Drcm.Cli.Postgres;
-
-/// <summary><c>drcm postgres</c>: replicated databases.</summary>
-internal static class PostgresCommand
-{
-    public static Command Create() => CommandAction.Family(
-        "postgres", "PostgreSQL with streaming standbys ([CM_POSTGRES]): its copies, and what a takeover would lose",
-        PostgresInitCommand.Create(), PostgresRestartCommand.Create(), PostgresStatusCommand.Create(), PostgresAcceptLossCommand.Create());
-}

@@ -1,0 +1,46 @@
+namespace Drcm.Cli.Replicas.Directories;
+
+/// <summary><c>drcm sync begin</c> and <c>end</c>: a script of <c>file_system_sync</c> asks whether it may push, and reports that its push is complete. Answers are lines
+/// <c>key=value</c>.</summary>
+internal static class ListCommands
+{
+    public static Command Begin() => Asking("begin", "for scripts: whether this node may push a list to the other node", null, ControlProtocol.SyncBegin);
+
+    public static Command End()
+    {
+        var token = new Option<long>("--token") { Description = "from begin", Required = true };
+        return Asking("end", "for scripts: the push of a list is complete", token, ControlProtocol.SyncEnd);
+    }
+
+    private static Command Asking(string name, string description, Option<long>? token, string what)
+    {
+        var list = new Argument<string>("LIST") { Description = "as in LIST_sync_list.sh" };
+        var primary = new Argument<string>("PRIMARY") { Description = "keep_alive_ip, hostname or nodename of the primary node" };
+        var backup = new Argument<string>("BACKUP") { Description = "of the backup node" };
+        var overwrite = new Option<bool>("--overwrite") { Description = "push over a copy with changes that this node lacks; they are lost" };
+        var command = new Command(name, description) { list, primary, backup, overwrite };
+        if (token is not null) command.Options.Add(token);
+        return command.Asking(async (parsed, client, cancellationToken) =>
+        {
+            var request = new SyncRequest(
+                parsed.GetRequiredValue(list), Overwrite: parsed.GetValue(overwrite), Primary: parsed.GetRequiredValue(primary), Backup: parsed.GetRequiredValue(backup),
+                Token: token is null ? 0 : parsed.GetValue(token));
+            await foreach (var answer in client.SyncAsync(what, request, cancellationToken))
+            {
+                if (answer.Grant is { } grant) Print(grant);
+            }
+            return ExitCodes.Success;
+        });
+    }
+
+    private static void Print(SyncGrant grant)
+    {
+        Console.Out.WriteLine($"side={grant.Side}");
+        Console.Out.WriteLine($"active={grant.Active}");
+        Console.Out.WriteLine($"may_push={(grant.MayPush ? "yes" : "no")}");
+        Console.Out.WriteLine($"why_not={grant.WhyNot}");
+        Console.Out.WriteLine($"token={grant.Token.ToString(CultureInfo.InvariantCulture)}");
+        Console.Out.WriteLine($"peer_lock={grant.PeerLock}");
+        Console.Out.WriteLine($"own_lock={grant.OwnLock}");
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Views.Text;
+
+namespace Drcm.Cli.Replicas.Directories;
+
+/// <summary><c>drcm sync</c>: replicated directories, and permission to push for the scripts in <c>file_system_sync</c>.</summary>
+internal static class SyncCommand
+{
+    public static Command Create() => CommandAction.Family("sync", "replicated directories ([CM_REPLICATION]): status, or push one now", Status(), Run(), ListCommands.Begin(), ListCommands.End());
+
+    private static Command Status()
+    {
+        var command = new Command("status", "the directories that this node pushes, their targets and results; use it on the owner");
+        var json = CommonOptions.Json();
+        return Asking(command, json, _ => new SyncRequest(), ControlProtocol.SyncStatus);
+    }
+
+    private static Command Run()
+    {
+        var name = new Argument<string>("NAME") { Description = "first value of its row" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "only show what would be done" };
+        var overwrite = new Option<bool>("--overwrite")
+        {
+            Description = "push over copies with changes that this node lacks; they are lost, so compare the copies first",
+        };
+        var command = new Command("run", "push a directory now and wait for the end; use it on the owner") { name, dryRun, overwrite };
+        return Asking(
+            command, CommonOptions.Json(), parsed => new SyncRequest(parsed.GetRequiredValue(name), parsed.GetValue(dryRun), parsed.GetValue(overwrite)), ControlProtocol.SyncRun);
+    }
+
+    private static Command Asking(Command command, Option<bool> json, Func<ParseResult, SyncRequest> request, string what)
+    {
+        command.Options.Add(json);
+        return command.Asking(async (parsed, client, cancellationToken) =>
+        {
+            var lines = new List<SyncLine>();
+            await foreach (var answer in client.SyncAsync(what, request(parsed), cancellationToken))
+            {
+                if (answer.Sync is { } line) lines.Add(line);
+            }
+            if (parsed.GetValue(json)) foreach (var line in lines) Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SyncLine));
+            else if (lines.Count == 0) Console.Out.WriteLine("There are no rows in [CM_REPLICATION].");
+            else Console.Out.Write(PlainTable.Render(Table(lines)));
+            return lines.Any(l => l.Result is "failed" or "refused" or "ended") ? ExitCodes.Failed : ExitCodes.Success;
+        });
+    }
+
+    private static TableModel Table(IReadOnlyList<SyncLine> lines) => new(
+        ["NAME", "DIRECTORY", "MODE", "OWNER", "TO", "RESULT", "WHEN", "DETAIL"],
+        [
+            .. lines.Select(l => (IReadOnlyList<Cell>)
+            [
+                l.Name, l.Directory, l.Mode, l.Owner ?? "-", l.To ?? "-", l.Result, l.At is { } at ? TimeText.Short(at, DateTimeOffset.UtcNow) : "-", l.Detail,
+            ]),
+        ]);
+}

@@ -1,0 +1,100 @@
+using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Configuration.HostChecks.Drbd;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Cli.Replicas.Drbd;
+
+/// <summary>One run of <c>drcm drbd init</c>: the daemons of both nodes do their parts, in this order.</summary>
+internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter output)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
+    private readonly string _run = Guid.NewGuid().ToString("N");
+
+    /// <summary>Looks at both hosts, and changes nothing.</summary>
+    /// <returns>What the command would do, also for people.</returns>
+    /// <exception cref="ControlException">It is impossible.</exception>
+    public async Task<(DrbdSetup Setup, ImmutableArray<string> Lines)> PlanAsync(CancellationToken cancellationToken)
+    {
+        var hosts = await Task.WhenAll(asked.Hosts.Select(h => AskAsync(h.Node, DiskStep.Look, asked, cancellationToken)));
+        string[] problems = [.. hosts.Where(h => h.Problem.Length > 0).Select(h => $"{h.Node}: {h.Problem}")];
+        if (problems.Length == 0 && hosts[0].Version != hosts[1].Version)
+            problems = [$"{hosts[0].Node} has DRBD {hosts[0].Version}, and {hosts[1].Node} has DRBD {hosts[1].Version}; install the same version"];
+        if (problems.Length > 0) throw new ControlException($"refused: {string.Join("\ndrcm: refused: ", problems)}", "", ExitCodes.Failed);
+        var (minor, port) = DrbdSetup.Free(hosts.SelectMany(h => h.Minors), hosts.SelectMany(h => h.Ports));
+        var setup = asked with
+        {
+            Version = hosts[0].Version, Minor = minor, Port = port, Hosts = [.. asked.Hosts.Zip(hosts, (a, h) => a with { Hostname = h.Hostname, Address = h.Address })],
+        };
+        return (setup, [.. Lines(setup, hosts)]);
+    }
+
+    /// <exception cref="ControlException">It failed. If nothing was written to the disk yet, both hosts are as before.</exception>
+    public async Task RunAsync(DrbdSetup setup, CancellationToken cancellationToken)
+    {
+        var (first, second) = (setup.Hosts[0].Node, setup.Hosts[1].Node);
+        output.WriteLine($"{first} and {second} create {setup.Name}.");
+        await UndoneIfFailedAsync(() => Task.WhenAll(setup.Hosts.Select(h => DoAsync(h.Node, DiskStep.Create, setup, cancellationToken))), setup);
+        output.WriteLine($"{first} makes an {setup.Type} file system on it.");
+        await UndoneIfFailedAsync(() => DoAsync(first, DiskStep.Begin, setup, cancellationToken), setup);
+        output.WriteLine($"DRBD copies the disk to {second}. Ctrl+C ends only this display.");
+        await ShowProgressAsync(second, setup, cancellationToken);
+        output.WriteLine($"{setup.Name} is the same on {first} and {second}.");
+        if ((await client.StatusAsync(cancellationToken)).Disks.All(d => d.Disk != setup.Name)) output.WriteLine(Row(setup));
+    }
+
+    private static IEnumerable<string> Lines(DrbdSetup setup, DiskHost[] hosts)
+    {
+        var (one, other) = (setup.Hosts[0], setup.Hosts[1]);
+        yield return $"{setup.Name} keeps {DatabaseFindings.Size(hosts.Min(h => h.Bytes))} the same on {one.Disk} of {one.Node} and {other.Disk} of {other.Node}. Both disks are empty.";
+        yield return $"{one.Node} gets an {setup.Type} file system on it, and DRBD copies the whole disk to {other.Node}.";
+        yield return $"DRBD uses TCP port {setup.Port} between {one.Address} and {other.Address}; a firewall has to let it pass.";
+        yield return $"Both hosts start DRBD at boot, and get {setup.File}:";
+        yield return setup.Text.TrimEnd();
+    }
+
+    private static string Row(DrbdSetup setup) => $"""
+        To use it, write into cm.cfg, and run drcm config apply:
+          [CM_FILESYSTEMS]
+          data, {DrbdSource.NameOf(setup.Name)}, /srv/data, /etc/drcm/resources/nfs.sh --type {setup.Type}
+        with node_filesystems = data for {setup.Hosts[0].Node}, and node_backup_filesystems = {setup.Hosts[0].Node}:data for {setup.Hosts[1].Node}.
+        """;
+
+    /// <summary>A host undoes only what nobody has written to yet.</summary>
+    private async Task UndoneIfFailedAsync(Func<Task> work, DrbdSetup setup)
+    {
+        try
+        {
+            await work();
+        }
+        catch (ControlException)
+        {
+            foreach (var host in setup.Hosts) await DoAsync(host.Node, DiskStep.Undo, setup, CancellationToken.None);
+            throw;
+        }
+    }
+
+    private async Task DoAsync(string node, DiskStep step, DrbdSetup setup, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var answer = await AskAsync(node, step, setup, cancellationToken);
+            if (answer.Problem.Length > 0) throw new ControlException($"{node}: {answer.Problem}", "", ExitCodes.Failed);
+            if (answer.IsDone) return;
+            await Task.Delay(Pause, cancellationToken);
+        }
+    }
+
+    private async Task ShowProgressAsync(string node, DrbdSetup setup, CancellationToken cancellationToken)
+    {
+        while (await AskAsync(node, DiskStep.Progress, setup, cancellationToken) is { IsDone: false } answer)
+        {
+            if (!Console.IsOutputRedirected) output.Write($"\r\e[K{node} {ProgressBar.Of(answer.Synchronised)}");
+            await Task.Delay(Pause, cancellationToken);
+        }
+        if (!Console.IsOutputRedirected) output.Write("\r\e[K");
+    }
+
+    private Task<DiskHost> AskAsync(string node, DiskStep step, DrbdSetup setup, CancellationToken cancellationToken) =>
+        client.InitDiskAsync(node, new DiskOrder(_run, step, setup), cancellationToken);
+}

@@ -1,0 +1,39 @@
+using Drcm.Cli.Shell.Acting;
+
+namespace Drcm.Cli.Replicas.Postgres;
+
+/// <summary><c>drcm postgres accept-loss</c>: a node continues although only a lost host has the newest rows. Shows what is lost, and
+/// asks.</summary>
+internal static class PostgresAcceptLossCommand
+{
+    /// <summary>The word that confirms the command.</summary>
+    private const string Word = "lost";
+
+    private const string Explanation =
+        "let a standby take over although only the last primary has the newest rows, because that host is lost for good and switched off. "
+        + "The rows that the standby lacks are lost, and all other nodes copy its data";
+
+    public static Command Create()
+    {
+        var nickname = new Argument<string>("NICKNAME") { Description = "first value of its row in [CM_POSTGRES]" };
+        var node = new Argument<string>("NODE") { Description = "the node that continues with its copy" };
+        var yes = new Option<bool>("--yes") { Description = "do not ask" };
+        return new Command("accept-loss", Explanation) { nickname, node, yes }.Moving(async (parsed, client, cancellationToken) =>
+        {
+            var request = new ControlRequest(
+                ControlProtocol.Version, ControlProtocol.PostgresAcceptLoss, Name: parsed.GetRequiredValue(nickname), Node: parsed.GetRequiredValue(node));
+            if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run")) Ask(await client.ForecastAsync(request, cancellationToken));
+            return request;
+        });
+    }
+
+    /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
+    private static void Ask(ForecastAnswer answer)
+    {
+        if (!answer.Refused.IsEmpty) return;
+        Confirmation.Ask(
+            "postgres accept-loss",
+            $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the last primary still runs, it can still acknowledge rows, and they are lost, too.",
+            Word, "that its host is switched off and lost for good", "see it with --dry-run, then give --yes");
+    }
+}

@@ -1,0 +1,57 @@
+using Drcm.Cli.Shell.Output;
+using Drcm.Cli.Watching.Status;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Cli.Replicas.Postgres;
+
+/// <summary>What <c>drcm postgres status</c> prints.</summary>
+internal static class PostgresPage
+{
+    public static string Of(ImmutableArray<DatabaseLine> databases) => databases.IsEmpty
+        ? "There are no rows in [CM_POSTGRES], or an operator has stopped them.\n"
+        : string.Join('\n', databases.Select(Of));
+
+    /// <summary>The others may have another primary by now, so nothing is said about roles and takeovers.</summary>
+    public static string WithoutQuorum(string node, ImmutableArray<DatabaseLine> databases) =>
+        $"NO QUORUM: {node} does not know which node is the primary. Ask another node, or see drcm status.\n"
+        + string.Concat(
+            from line in databases
+            from copy in line.Copies
+            where copy.Position.Length > 0
+            select $"{line.Database}: {copy.Node} has last reported WAL up to {copy.Position}.\n");
+
+    private static string Of(DatabaseLine line) =>
+        $"{Heading(line)}\n{Promises(line)}\n{PlainTable.Render(Copies(line))}";
+
+    private static string Heading(DatabaseLine line) => line switch
+    {
+        { Primary: { } primary, WhyCommitsWait: { } why } => $"{line.Database}: {primary} is the primary, but {why}.",
+        { Primary: { } primary, MovesTo: { } next } => $"{line.Database}: {primary} is the primary, and prepares the handover to {next}.",
+        { Primary: { } primary } => $"{line.Database}: {primary} is the primary.",
+        { WhyNoPrimary: { } why } => $"{line.Database} has NO PRIMARY: {why}.",
+        _ => $"{line.Database} has no primary at this moment; it is about to get one.",
+    };
+
+    private static string Promises(DatabaseLine line)
+    {
+        if (line.Primary is null) return "";
+        var awaited = line.Copies.Where(c => c.IsAwaited).Select(c => c.Node).ToArray();
+        var whom = line.Needed == 0 ? "no standby" : awaited.Length == 0 ? "a standby that is missing"
+            : line.Needed == awaited.Length ? string.Join(" and ", awaited) : $"{line.Needed} of {string.Join(", ", awaited)}";
+        return $"Commits wait for {whom}{(line.IsListInForce ? "" : ", as soon as PostgreSQL has that setting")} ({Choice(line)}).\n"
+            + $"{DatabaseFindings.Takeover(line)}\n";
+    }
+
+    private static string Choice(DatabaseLine line) =>
+        $"sync = {(line.Sync == SyncMode.Always ? "always" : "available")}{(line.SyncCopies > 1 ? $", sync_copies = {line.SyncCopies}" : "")}";
+
+    private static TableModel Copies(DatabaseLine line) => new(
+        ["NODE", "COPY", "ROLE", "WAL UP TO", "BEHIND", "TO REPLAY", "DATA FROM", "TAKES OVER", "WHY NOT"],
+        [
+            .. line.Copies.Select(copy => (Cell[])
+            [
+                copy.Node, copy.Copy ?? "-", DatabaseTable.Role(line, copy), copy.Position.Length > 0 ? copy.Position : "-", DatabaseTable.Behind(copy),
+                copy.Unreplayed > 0 ? DatabaseFindings.Size(copy.Unreplayed) : "-", DatabaseTable.Age(copy), DatabaseTable.TakesOver(line, copy), copy.Note,
+            ]),
+        ]);
+}

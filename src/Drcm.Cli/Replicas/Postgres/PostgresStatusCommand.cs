@@ -1,0 +1,45 @@
+using System.Text.Json;
+
+namespace Drcm.Cli.Replicas.Postgres;
+
+/// <summary><c>drcm postgres status</c>: every copy of each database in detail.</summary>
+internal static class PostgresStatusCommand
+{
+    private const string Kind = "postgres:";
+
+    public static Command Create()
+    {
+        var nickname = new Argument<string?>("NICKNAME") { Description = "first value of its row; default: all", Arity = ArgumentArity.ZeroOrOne };
+        var json = CommonOptions.Json();
+        var command = new Command("status", "the copies of each database, how far they are behind, and what a takeover would lose now")
+        {
+            nickname, json,
+        };
+        return command.Asking(async (parsed, client, cancellationToken) =>
+        {
+            var status = await client.StatusAsync(cancellationToken);
+            var databases = Chosen(status, parsed.GetValue(nickname));
+            var isKnown = status.Cluster.HasQuorum || databases.IsEmpty;
+            if (parsed.GetValue(json))
+                foreach (var line in databases) Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
+            else if (isKnown) Console.Out.Write(PostgresPage.Of(databases));
+            else Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
+            if (databases.Any(d => d.WhyNoPrimary is not null)) return ExitCodes.Failed;
+            return isKnown ? ExitCodes.Success : ExitCodes.Unavailable;
+        });
+    }
+
+    private static ImmutableArray<DatabaseLine> Chosen(ClusterStatus status, string? nickname)
+    {
+        if (nickname is null) return status.Databases;
+        var name = nickname.StartsWith(Kind, StringComparison.Ordinal) ? nickname : Kind + nickname;
+        if (status.Databases.FirstOrDefault(d => d.Database == name) is { } found) return [found];
+        if (status.Slots.Any(s => $"{s.Kind}:{s.Nickname}" == name))
+        {
+            throw new ControlException(
+                $"{name} is stopped by an operator", $"to start it, run drcm resource start {ShellWords.Quoted(name)}", ExitCodes.Failed);
+        }
+        var all = status.Databases.IsEmpty ? "it has none" : $"it has {string.Join(", ", status.Databases.Select(d => d.Database))}";
+        throw ControlException.NotFound($"{name} is not a database of this cluster", all);
+    }
+}

@@ -1,0 +1,65 @@
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Forecasts;
+
+namespace Drcm.Cli.Shell.Acting;
+
+/// <summary>Where a slot has to be when a command has taken effect.</summary>
+/// <param name="Node">The node that has to run it; null: none may.</param>
+/// <param name="Former">Token of the start that has to be over; 0: the present one may go on.</param>
+internal sealed record Goal(string Slot, string? Node, long Former)
+{
+    /// <summary>The goals of all slots that the command stops, starts or moves, or that it names.</summary>
+    public static ImmutableArray<Goal> Of(ControlRequest request, ForecastAnswer forecast, ClusterStatus before)
+    {
+        var tokens = before.Slots.ToDictionary(s => s.Slot, s => s.Token);
+        var named = before.Slots.Where(s => IsNamed(request, s)).ToArray();
+        // What ends by itself later is no part of the effect. What cannot start anywhere does not count either, unless
+        // the command is about it.
+        var goals = forecast.Steps.Where(s => !(s.AtMs >= forecast.EndsMs)).GroupBy(s => s.Slot)
+            .ToDictionary(s => s.Key, s => new Goal(
+                s.Key,
+                s.Last() is { Action: StepKind.Start } last && (!last.Fails || named.Any(n => n.Slot == s.Key))
+                    ? last.Node
+                    : null,
+                s.Any(step => step is { Action: StepKind.Start, InPlace: false }) ? tokens.GetValueOrDefault(s.Key) : 0));
+        foreach (var slot in named)
+        {
+            // The forecast may already know that the command cannot do what it says.
+            if (Wanted(request, slot) is { } node) goals[slot.Slot] = new Goal(slot.Slot, node, 0);
+        }
+        return [.. goals.Values];
+    }
+
+    public bool IsReached(SlotLine? now) => Node is null
+        ? now is null or { Owner: null }
+        : now is { IsRunning: true } && now.Owner == Node && now.Token > Former;
+
+    /// <summary>A node starts or stops the slot, or may still have to release it.</summary>
+    public static bool IsUnderWay(SlotLine? now) =>
+        now is { IsFailing: false, WaitsFor: null, Phase: SlotPhase.Assigned or SlotPhase.Revoked or SlotPhase.Releasing };
+
+    /// <summary>Changes whenever something happens to the slot.</summary>
+    public static string Trace(SlotLine? now) => now is null ? ""
+        : $"{now.Slot} {now.Phase} {now.Owner} {now.Token} {now.IsFailing} {now.Failures.Sum(f => f.Count)}";
+
+    public string WhyMissed(SlotLine? now)
+    {
+        if (now is { IsRunning: true } && now.Owner == Node)
+            return $"{Slot} was not restarted and goes on running; drcm why {ShellWords.Quoted(Slot)} says why";
+        var wanted = Node is null ? "is not stopped" : $"does not run on {Node}";
+        var why = now switch
+        {
+            null => "it has left the configuration",
+            { IsFailing: true } or { Phase: SlotPhase.Unknown } => now.LastFailure,
+            _ when now.Failures.Any(f => f.Node == Node) => now.LastFailure,
+            _ => now.Reason,
+        };
+        return $"{Slot} {wanted}: {why}; drcm why {ShellWords.Quoted(Slot)} says more";
+    }
+
+    private static bool IsNamed(ControlRequest request, SlotLine slot) =>
+        request.Resource is { } name && (name == slot.Slot || name == $"{slot.Kind}:{slot.Nickname}" || name == slot.Group);
+
+    private static string? Wanted(ControlRequest request, SlotLine slot) =>
+        request.Command is ControlProtocol.ResourceMove or ControlProtocol.ResourceMoveUntil ? request.Node : null;
+}

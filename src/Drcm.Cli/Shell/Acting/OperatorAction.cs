@@ -1,0 +1,93 @@
+using System.Text.Json;
+using Drcm.Cli.Shell.Forecasts;
+using Drcm.StateMachine.Nodes;
+
+namespace Drcm.Cli.Shell.Acting;
+
+/// <summary>Common code of all commands that change something: sends one request, and prints the result as the leader reports it.</summary>
+internal static class OperatorAction
+{
+    /// <param name="request">Creates the request from the arguments; may ask the daemon first.</param>
+    public static Command Changing(this Command command, Func<ParseResult, ControlClient, CancellationToken, Task<ControlRequest>> request)
+    {
+        var json = CommonOptions.Json();
+        command.Options.Add(json);
+        return command.Asking(async (parsed, client, cancellationToken) =>
+        {
+            var asked = await request(parsed, client, cancellationToken);
+            return Report(await client.CommandAsync(asked, cancellationToken), parsed.GetValue(json), asked.Until);
+        });
+    }
+
+    public static Command Changing(this Command command, Func<ParseResult, ControlRequest> request) =>
+        command.Changing((parsed, _, _) => Task.FromResult(request(parsed)));
+
+    /// <summary>For a command that may stop, start or move resources. With <c>--dry-run</c>, it only shows what would happen.</summary>
+    /// <param name="request">As for <see cref="Changing(Command, Func{ParseResult, ControlClient, CancellationToken, Task{ControlRequest}})"/>.</param>
+    public static Command Moving(this Command command, Func<ParseResult, ControlClient, CancellationToken, Task<ControlRequest>> request)
+    {
+        var (json, dryRun, wait) = (CommonOptions.Json(), DryRun(), Waiting.Option());
+        command.Options.Add(dryRun);
+        command.Options.Add(wait);
+        command.Options.Add(json);
+        return command.Asking(async (parsed, client, cancellationToken) =>
+        {
+            var (asked, isJson) = (await request(parsed, client, cancellationToken), parsed.GetValue(json));
+            if (parsed.GetValue(dryRun)) return Foretell(await client.ForecastAsync(asked, cancellationToken), isJson);
+            var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;
+            var answer = await client.CommandAsync(asked, cancellationToken);
+            return waiting is null
+                ? Report(answer, isJson, asked.Until)
+                : await waiting.EndAsync(answer, isJson, a => Report(a, isJson, asked.Until), cancellationToken);
+        });
+    }
+
+    public static Command Moving(this Command command, Func<ParseResult, ControlRequest> request) =>
+        command.Moving((parsed, _, _) => Task.FromResult(request(parsed)));
+
+    public static Option<bool> DryRun() => new("--dry-run") { Description = "change nothing; show every stop and start that would follow, and how long resources are away" };
+
+    public static Option<bool> AcceptGap() => new("--accept-gap") { Description = "also if that may leave a gap in the WAL archive of a PostgreSQL" };
+
+    /// <returns>The exit code: as if the command had been given.</returns>
+    public static int Foretell(ForecastAnswer answer, bool isJson)
+    {
+        if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
+        else if (answer.Refused.IsEmpty)
+        {
+            Console.Out.WriteLine("Nothing has changed. This would happen:");
+            ForecastPage.Print(answer, Console.Out);
+        }
+        foreach (var line in answer.Refused) Console.Error.WriteLine($"drcm: would be refused: {line}");
+        return answer.Refused.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    /// <param name="until">When the effect of the command ends by itself; null: it does not.</param>
+    /// <returns>The exit code.</returns>
+    public static int Report(CommandAnswer answer, bool isJson, DateTimeOffset? until = null) => Report(answer, isJson, "whether it is in the log", "repeat the command", () =>
+    {
+        foreach (var line in answer.Lines) Console.Out.WriteLine(line);
+        EndOptions.PrintLocal(until);
+        if (answer.Index > 0) Console.Out.WriteLine($"In the log at index {answer.Index}; drcm status shows what follows.");
+    });
+
+    /// <param name="question">What the user cannot know if the result of the command is unknown.</param>
+    /// <param name="repetition">What the user can safely do then.</param>
+    /// <param name="printCommitted">Prints a committed command for people.</param>
+    /// <returns>The exit code.</returns>
+    public static int Report(CommandAnswer answer, bool isJson, string question, string repetition, Action printCommitted)
+    {
+        if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+        else if (answer.Outcome == CommandOutcome.Committed) printCommitted();
+        else if (answer.Outcome == CommandOutcome.Unknown)
+        {
+            Console.Error.WriteLine($"drcm: unknown {question}: {string.Join("; ", answer.Lines)}");
+            Console.Error.WriteLine($"drcm: check with drcm events tail -n 5; it is safe to {repetition}");
+        }
+        else
+        {
+            foreach (var line in answer.Lines) Console.Error.WriteLine($"drcm: refused: {line}");
+        }
+        return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
+    }
+}

@@ -1,0 +1,88 @@
+using System.Text.Json;
+using Drcm.StateMachine.Nodes;
+
+namespace Drcm.Cli.Shell.Acting;
+
+/// <summary><c>--wait</c>: the command returns when it has taken effect, or when it is clear that it cannot. What has to
+/// happen comes from the forecast of the command.</summary>
+internal sealed class Waiting
+{
+    /// <summary>Nothing changes any more after this time, so nothing will: longer than the pause after a failed
+    /// start.</summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
+
+    /// <summary>A primary first writes a checkpoint, and waits until its successor has replayed nearly all.</summary>
+    private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    private readonly ControlClient _client;
+    private readonly ImmutableArray<Goal> _goals;
+    private readonly TimeProvider _clock;
+    private readonly long _began;
+
+    private Waiting(ControlClient client, ImmutableArray<Goal> goals, TimeProvider clock) =>
+        (_client, _goals, _clock, _began) = (client, goals, clock, clock.GetTimestamp());
+
+    public static Option<bool> Option() =>
+        new("--wait") { Description = "return when it has taken effect, with the time that it took; exit code 1 if it cannot" };
+
+    /// <summary>Works out what the command has to reach. To be called before the command is given.</summary>
+    public static async Task<Waiting> BeginAsync(
+        ControlClient client, ControlRequest request, CancellationToken cancellationToken, TimeProvider? clock = null)
+    {
+        var forecast = await client.ForecastAsync(request, cancellationToken);
+        var before = await client.StatusAsync(cancellationToken);
+        return new Waiting(client, Goal.Of(request, forecast, before), clock ?? TimeProvider.System);
+    }
+
+    /// <summary>Waits, unless the command was refused, and prints the result.</summary>
+    /// <returns>The exit code.</returns>
+    public async Task<int> EndAsync(
+        CommandAnswer answer, bool isJson, Func<CommandAnswer, int> report, CancellationToken cancellationToken)
+    {
+        if (answer.Outcome != CommandOutcome.Committed) return report(answer);
+        var missed = await MissedAsync(answer.Index, cancellationToken);
+        var took = _clock.GetElapsedTime(_began);
+        if (isJson)
+        {
+            var waited = new WaitedAnswer(answer.Outcome, answer.Index, answer.Lines, Math.Round(took.TotalMilliseconds), missed);
+            Console.Out.WriteLine(JsonSerializer.Serialize(waited, ControlJson.Default.WaitedAnswer));
+        }
+        else
+        {
+            report(answer);
+            if (missed.IsEmpty)
+                Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"In effect after {took.TotalSeconds:0.0} s."));
+            foreach (var line in missed) Console.Error.WriteLine($"drcm: {line}");
+        }
+        return missed.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    /// <returns>Why the goals that are still missed cannot be reached; empty: all are reached.</returns>
+    internal async Task<ImmutableArray<string>> MissedAsync(long index, CancellationToken cancellationToken)
+    {
+        var (seen, since) = ("", _clock.GetTimestamp());
+        while (true)
+        {
+            var status = await _client.StatusAsync(cancellationToken);
+            var open = _goals.Select(g => (Goal: g, Now: status.Slots.FirstOrDefault(s => s.Slot == g.Slot)))
+                .Where(g => !g.Goal.IsReached(g.Now)).ToArray();
+            if (open.Length == 0 && IsKnown(status, index)) return [];
+            string[] handovers =
+            [
+                .. status.Databases.Where(d => d.MovesTo is { } next && open.Any(o => o.Goal.Node == next))
+                    .Select(d => $"{d.Database} still prepares its handover to {d.MovesTo}, and moves when that is done; drcm postgres status shows it"),
+            ];
+            var now = string.Join('\n', open.Select(o => Goal.Trace(o.Now)).Concat(handovers));
+            if (now != seen || open.Any(o => Goal.IsUnderWay(o.Now))) (seen, since) = (now, _clock.GetTimestamp());
+            if (handovers is [] && _clock.GetElapsedTime(since) > Quiet) return [.. open.Select(o => o.Goal.WhyMissed(o.Now))];
+            if (_clock.GetElapsedTime(since) > HandoverPatience) return [.. handovers];
+            await Task.Delay(Pause, _clock, cancellationToken);
+        }
+    }
+
+    /// <summary>Before a node has read the command, it reports that everything runs, also what it will restart.</summary>
+    private bool IsKnown(ClusterStatus status, long index) => status.Cluster.Applied >= index
+        && status.Nodes.Where(n => _goals.Any(g => g.Node == n.Name)).All(n => n.Applied >= index);
+}

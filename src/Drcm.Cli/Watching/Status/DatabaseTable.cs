@@ -1,0 +1,53 @@
+using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Cli.Watching.Status;
+
+/// <summary>The copies of replicated databases in <c>drcm status</c>: who is primary, and who could take over.</summary>
+internal static class DatabaseTable
+{
+    public static TableModel Of(ClusterStatus status) => new(
+        ["DATABASE", "NODE", "ROLE", "BEHIND", "DATA FROM", "TAKES OVER", "WHY NOT"],
+        [
+            .. status.Databases.SelectMany(line => line.Copies.Select((copy, index) => (Cell[])
+            [
+                index == 0 ? line.Database : "", copy.Node, Role(line, copy), Behind(copy), Age(copy), TakesOver(line, copy), copy.Note,
+            ])),
+        ]);
+
+    public static Cell Role(DatabaseLine line, CopyLine copy) => copy switch
+    {
+        { Copied: { } part } => new Cell($"copying, {part} %", Tone.Warn),
+        { Role: null } => new Cell("-", Tone.Bad),
+        { Role: CopyRole.Primary } when copy.Node == line.Primary => new Cell("primary", Tone.Good),
+        { Role: CopyRole.Primary } => new Cell("former primary", Tone.Bad),
+        { Role: CopyRole.Promoting } => new Cell("becomes primary", Tone.Warn),
+        { Role: CopyRole.Standby } => new Cell("standby", copy.Note.Length == 0 ? Tone.Good : Tone.Warn),
+        { Role: CopyRole.Down } => new Cell("stopped", Tone.Bad),
+        { Role: var role } => new Cell($"{role}", Tone.Warn),
+    };
+
+    public static Cell Behind(CopyLine copy) => copy.Behind is { } bytes ? DatabaseFindings.Size(bytes) : "-";
+
+    /// <summary>How old the data are that queries on a standby see.</summary>
+    public static Cell Age(CopyLine copy) => copy.DelayMs switch
+    {
+        null => "-",
+        < 1000 => "now",
+        { } delay => Ago(TimeSpan.FromMilliseconds(delay)),
+    };
+
+    public static Cell TakesOver(DatabaseLine line, CopyLine copy) =>
+        copy.Node == line.Primary ? "-"
+        : !line.Successors.Contains(copy.Node) ? new Cell("no", Tone.Bad)
+        : copy.Note.Length > 0 ? new Cell("yes, but", Tone.Warn)
+        : new Cell("yes", Tone.Good);
+
+    private static string Ago(TimeSpan time) => time switch
+    {
+        { TotalMinutes: < 2 } => $"{(int)time.TotalSeconds} s ago",
+        { TotalHours: < 2 } => $"{(int)time.TotalMinutes} min ago",
+        _ => $"{(int)time.TotalHours} h ago",
+    };
+}

@@ -1,0 +1,77 @@
+using System.Text.Json;
+using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Cli.Watching.Status;
+
+/// <summary><c>drcm status</c>: shows the owner of each resource, since when it runs there, and why.</summary>
+internal static class StatusCommand
+{
+    /// <summary>Interval of <c>--watch</c> if the output is a pipe.</summary>
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(500);
+
+    public static Command Create()
+    {
+        var watch = new Option<bool>("--watch") { Description = "redraw until q or Ctrl-C" };
+        var json = new Option<bool>("--json") { Description = "one JSON object (with --watch: one per line)" };
+        var check = new Option<bool>("--check") { Description = "one line and a Nagios plugin's exit code: 0 good, 1 degraded, 2 critical, 3 unreachable" };
+        var state = new Option<bool>("--state") { Description = "the state of the cluster for drcm simulate, with the rows of its resources" };
+        return new Command("status", "where each resource runs and why, what is wrong, and what to do") { watch, json, check, state }.Asking(async (parsed, client, cancellationToken) =>
+        {
+            if (parsed.GetValue(state))
+            {
+                Console.Out.WriteLine(JsonSerializer.Serialize(await client.StateAsync(cancellationToken), ControlJson.Default.StateFile));
+                return ExitCodes.Success;
+            }
+            if (parsed.GetValue(check)) return await CheckAsync(client, cancellationToken);
+            if (parsed.GetValue(watch)) return await OutputReader.WhileThereAsync(reading => WatchAsync(client, parsed.GetValue(json), reading), cancellationToken);
+            var status = await client.StatusAsync(cancellationToken);
+            Show(status, parsed.GetValue(json));
+            return status.Cluster.HasQuorum ? ExitCodes.Success : ExitCodes.Unavailable;
+        });
+    }
+
+    private static void Show(ClusterStatus status, bool json)
+    {
+        if (json) Console.Out.WriteLine(JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus));
+        else if (Terminal.IsPerson) Terminal.Draw().Write(StatusPage.Drawn(status, Console.WindowWidth));
+        else Console.Out.Write(StatusPage.Plain(status));
+    }
+
+    private static async Task<int> CheckAsync(ControlClient client, CancellationToken cancellationToken)
+    {
+        ClusterStatus status;
+        try
+        {
+            status = await client.StatusAsync(cancellationToken);
+        }
+        catch (ControlException e)
+        {
+            // Monitoring systems read only standard output.
+            Console.Out.WriteLine($"DRCM UNKNOWN: {e.Message}; {e.Remedy}");
+            return ExitCodes.Unavailable;
+        }
+        var health = Health.Of(status);
+        var word = health.Level switch
+        {
+            HealthLevel.Good => "OK",
+            HealthLevel.Degraded => "WARNING",
+            HealthLevel.Critical => "CRITICAL",
+        };
+        Console.Out.WriteLine($"DRCM {word}: {string.Join(" ", health.Sentences)}");
+        return (int)health.Level;
+    }
+
+    private static async Task<int> WatchAsync(ControlClient client, bool json, CancellationToken cancellationToken)
+    {
+        if (!json && Terminal.IsPerson) return await StatusWatch.RunAsync(client, cancellationToken);
+        using var timer = new PeriodicTimer(WatchInterval);
+        do
+        {
+            Show(await client.StatusAsync(cancellationToken), json);
+            if (!json) Console.Out.WriteLine();
+        }
+        while (await timer.WaitForNextTickAsync(cancellationToken));
+        return ExitCodes.Success;
+    }
+}

@@ -1,0 +1,196 @@
+using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status.Findings;
+using Drcm.StateMachine.Views.Text;
+
+namespace Drcm.Cli.Watching.Status;
+
+/// <summary>The lines and tables of <c>drcm status</c>.</summary>
+internal static class StatusTables
+{
+    public static string Heading(ClusterStatus status)
+    {
+        var cluster = status.Cluster;
+        var leader = cluster.Leader is null ? "no leader" : $"leader {cluster.Leader} (term {cluster.Term})";
+        var lease = cluster.LeaseRemainingMs > 0
+            ? string.Create(CultureInfo.InvariantCulture, $"lease for {cluster.LeaseRemainingMs:0} ms")
+            : status.IsOfWitness ? "needs no lease" : "no lease";
+        return $"Seen from {cluster.Node} at {TimeText.Short(status.At, status.At)}: {leader}, "
+            + $"{(cluster.HasQuorum ? "quorum" : "NO QUORUM")}, {lease}, log index {cluster.Applied}"
+            + (status.HistoryBeginsAfter > 0 ? $", events up to {status.HistoryBeginsAfter} in the snapshot" : "");
+    }
+
+    /// <summary>The protections of the answering node; empty if it did not report any.</summary>
+    public static string Protection(ClusterStatus status)
+    {
+        var here = Words(status, ProtectionState.InForce);
+        var missing = Words(status, ProtectionState.Missing);
+        return (here, missing) switch
+        {
+            ("", "") => "",
+            (_, "") => $"{status.Cluster.Node} is protected by its {here}",
+            ("", _) => $"{status.Cluster.Node} is NOT protected by a {missing}",
+            _ => $"{status.Cluster.Node} is protected by its {here}, NOT by a {missing}",
+        };
+    }
+
+    /// <summary>How many voters may fail before exclusive resources stop; empty if there are no voters.</summary>
+    public static string Margin(ClusterStatus status)
+    {
+        var voters = status.Nodes.Where(node => node.IsVoter).ToList();
+        if (voters.Count == 0) return "";
+        var up = voters.Count(node => node.Status == NodeStatus.Up);
+        var spare = up - ((voters.Count / 2) + 1);
+        var most = $"{up} of {voters.Count} voters are up";
+        if (status.Cluster.Pair is { WhyNotAlone: not null } && status.Cluster.LeaseRemainingMs <= 0) return $"{most} according to the log, but {status.Cluster.Node} may not start anything now";
+        if (status.Cluster.Pair is { } pair && Margin(pair) is { Length: > 0 } words) return $"{most}: {words}";
+        if (!status.Cluster.HasQuorum && spare >= 0) return $"{most} according to the log, but {status.Cluster.Node} reaches no majority of them, so it starts nothing";
+        return spare switch
+        {
+            < 0 => $"{most}: too few, so nothing is started or moved",
+            0 when voters.Count == 2 && !status.Nodes.Any(node => node.IsWitness) => $"{most}: neither may fail; a small third machine with witness = 1 changes that",
+            0 => $"{most}: no other one may fail now",
+            _ => $"{most}: {spare} of them may fail now",
+        };
+    }
+
+    /// <summary>The one change that helps most; empty if there is none, or if there is a problem to solve first.</summary>
+    public static string Advice(ClusterStatus status) => status.Survival is { HelpsMost.Length: > 0 } survival && Health.Of(status).Level == HealthLevel.Good
+        ? $"What helps most: {survival.HelpsMost}; drcm config check lists what this cluster survives and what it does not"
+        : "";
+
+    private static string Margin(PairLine pair) => (pair.IsAlone, pair.MayGoAlone) switch
+    {
+        (true, _) when pair.Arbitrators.Length == 0 => $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the other node is back",
+        (_, true) when pair.Arbitrators.Length == 0 => "one node may fail: the surviving node switches it off with its fence agent and continues alone",
+        (true, _) => $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; it must not fail before the other node is back",
+        (_, true) => $"one host may fail: the surviving node continues alone while it reaches {pair.Arbitrators}",
+        _ => "",
+    };
+
+    /// <summary>One sentence for each dead path to a node that is reachable over another path.</summary>
+    public static IEnumerable<string> DeadPaths(ClusterStatus status) => status.Nodes
+        .Where(node => node.Paths.Any(path => path.IsAlive))
+        .SelectMany(node => node.Paths.Where(path => !path.IsAlive).Select(path =>
+            $"The path {path.From} - {path.To} to {node.Name} is DEAD: nothing was received over it{(path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "")}; {node.Name} is reachable over another path"));
+
+    public static TableModel Nodes(ClusterStatus status) => new(
+        ["NODE", "HOSTNAME", "ADDRESS", "STATUS", "ROLE", "HEARD", "VERSION", "SINCE", "WHY"],
+        [.. status.Nodes.Select(node => NodeRow(node, status))]);
+
+    public static TableModel Resources(ClusterStatus status) => new(
+        ["RESOURCE", "HOME", "OWNER", "STATUS", "SINCE", "WHAT", "WHY"],
+        [.. status.Slots.Where(slot => slot.GroupPlace < 2).GroupBy(CopyTable.NameOf).SelectMany(slots => slots.ToArray() switch
+        {
+            [{ Group: { } group }] => GroupTable.Rows(group, status),
+            [var slot] => [SlotRow(slot, status)],
+            var copies => CopyTable.Rows(copies, status),
+        })]);
+
+    public static Cell NodeWord(NodeLine node) => node switch
+    {
+        { RunsOriginal: true } => new Cell("not upgraded", Tone.Warn),
+        { IsActive: false } => new Cell("inactive", Tone.Faint),
+        { Status: NodeStatus.Pending } => new Cell("not yet up", Tone.Warn),
+        { Status: NodeStatus.Down } => new Cell("down", Tone.Bad),
+        { Standby: StandbyKind.Operator } => new Cell("standby", Tone.Warn),
+        { Standby: StandbyKind.Trouble } => new Cell("in trouble", Tone.Bad),
+        { Standby: StandbyKind.Shutdown } => new Cell("leaving", Tone.Warn),
+        _ => new Cell("up", Tone.Good),
+    };
+
+    public static Cell SlotWord(SlotLine slot)
+    {
+        var cell = slot.Phase switch
+        {
+            SlotPhase.Free when slot.LeftTo is { } original => new Cell($"left to {original}", Tone.Warn),
+            SlotPhase.Free when slot.StoppedWith is not null => new Cell("stopped by operator", Tone.Faint),
+            SlotPhase.Free => new Cell(slot.IsRetired ? "removed" : "stopped", slot.IsRetired ? Tone.Faint : Tone.Bad),
+            SlotPhase.Assigned or SlotPhase.Started when slot.IsFailing => new Cell("not running", Tone.Bad),
+            SlotPhase.Assigned or SlotPhase.Started when slot.Halted is { Cause: var cause } => HaltWord(cause),
+            SlotPhase.Assigned when slot.WaitsFor is { } first => new Cell($"waits for {first}", Tone.Warn),
+            SlotPhase.Assigned => new Cell("starting", Tone.Warn),
+            SlotPhase.Started when slot.Degraded is not null => new Cell("degraded", Tone.Warn),
+            SlotPhase.Started when slot.Owner == slot.Home => new Cell("running", Tone.Good),
+            SlotPhase.Started => new Cell("on backup", slot.StaysAway || slot.ApartFrom is not null ? Tone.Good : Tone.Warn),
+            SlotPhase.Revoked => new Cell("stopping", Tone.Warn),
+            SlotPhase.Releasing => new Cell("releasing", Tone.Bad),
+            SlotPhase.Unknown => new Cell("unknown", Tone.Bad),
+        };
+        if (slot.MaintainedWith is not null) cell = cell with { Text = $"{cell.Text}, maintenance" };
+        var failures = slot.Failures.Sum(failure => failure.Count);
+        return failures == 0 ? cell : cell with { Text = $"{cell.Text}, {failures} failed" };
+    }
+
+    private static Cell HaltWord(HaltCause cause) => cause switch
+    {
+        HaltCause.ByHand => new Cell("stopped by hand", Tone.Warn),
+        HaltCause.Ended => new Cell("ended", Tone.Faint),
+        HaltCause.Failed => new Cell("ended, failed", Tone.Bad),
+    };
+
+    public static Tone ToneOf(HealthLevel level) => level switch
+    {
+        HealthLevel.Good => Tone.Good,
+        HealthLevel.Degraded => Tone.Warn,
+        HealthLevel.Critical => Tone.Bad,
+    };
+
+    private static string Words(ClusterStatus status, ProtectionState state) => string.Join(", ", status.Protection.Where(p => p.State == state).Select(p => p.By switch
+    {
+        Protector.Guard => "guard",
+        Protector.Gate => "kernel gate",
+        Protector.CronGuard => "guarded crontabs",
+        Protector.SelfFence => "self_fence",
+    }));
+
+    private static Cell[] NodeRow(NodeLine node, ClusterStatus status) =>
+    [
+        node.Name,
+        node.Hostname,
+        node.Address,
+        NodeWord(node),
+        Role(node, status.Cluster.Leader),
+        node.Name == status.Cluster.Node ? new Cell("itself", Tone.Faint) : Ago(node.HeardMs),
+        Version(node),
+        TimeText.Short(node.Since, status.At),
+        node.Reason,
+    ];
+
+    /// <summary>The version without its commit, for which the table has no room.</summary>
+    private static Cell Version(NodeLine node) => new(node.Version?.Split('+')[0] ?? "-", node.IsTooOld ? Tone.Bad : Tone.Plain);
+
+    private static string Role(NodeLine node, string? leader)
+    {
+        var kind = node switch
+        {
+            { IsWitness: true, IsVoter: false, ShallVote: true } => "witness, no vote yet",
+            { IsWitness: true } => "witness",
+            { IsVoter: true, ShallVote: false } => "voter, going",
+            { IsVoter: true } => "voter",
+            { ShallVote: true } => "no vote yet",
+            _ => "no vote",
+        };
+        return node.Name == leader ? $"{kind}, leader" : kind;
+    }
+
+    private static Cell Ago(double? milliseconds) => milliseconds switch
+    {
+        null => new Cell("never", Tone.Faint),
+        < 10_000 => string.Create(CultureInfo.InvariantCulture, $"{milliseconds,4:0} ms ago"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0} s ago"),
+    };
+
+    public static Cell[] SlotRow(SlotLine slot, ClusterStatus status) =>
+    [
+        $"{slot.Kind}:{slot.Nickname}",
+        slot.Home,
+        slot.Owner ?? "-",
+        Health.IsLeft(status, slot) ? new Cell("left running", Tone.Warn) : SlotWord(slot),
+        TimeText.Short(slot.Since, status.At),
+        slot.Description,
+        slot.LastFailure.Length > 0 ? $"{slot.Reason} (last failure: {slot.LastFailure})" : slot.Reason,
+    ];
+}

@@ -1,0 +1,33 @@
+using System.Text.Json;
+using Drcm.StateMachine.Views.Explanations;
+using Drcm.StateMachine.Views.Text;
+
+namespace Drcm.Cli.Watching;
+
+/// <summary><c>drcm why</c>: explains why a resource is on its node and not elsewhere, or why a node is in its state, and what would change that.</summary>
+internal static class WhyCommand
+{
+    public static Command Create()
+    {
+        var name = new Argument<string>("NAME") { Description = "a resource (kind:nickname@home, kind:nickname or nickname) or a node" };
+        var at = new Option<string>("--at") { Description = $"explain the state at an earlier time: {TimeText.Help}", HelpName = "TIME" };
+        var json = new Option<bool>("--json") { Description = "one JSON object per line" };
+        var command = new Command("why", "explain why a resource runs where it does, or why a node is in its state, and what would change that") { name, at, json };
+        return command.Asking(async (parsed, client, cancellationToken) =>
+        {
+            var isFirst = true;
+            await foreach (var answer in client.WhyAsync(parsed.GetValue(name)!, TimeArgument.Of("--at", parsed.GetValue(at)), cancellationToken))
+            {
+                if (parsed.GetValue(json))
+                {
+                    Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.Explanation));
+                    continue;
+                }
+                if (!isFirst) Console.Out.WriteLine();
+                isFirst = false;
+                foreach (var line in WhyText.Lines(answer, t => $"{TimeText.Exact(t)}  ", t => TimeText.Short(t, DateTimeOffset.Now))) Console.Out.WriteLine(line);
+            }
+            return ExitCodes.Success;
+        });
+    }
+}

@@ -1,0 +1,66 @@
+using Drcm.Node.History.LogTool;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Protocol;
+
+namespace Drcm.Node.History.AuditTool;
+
+/// <summary>The slots and events that a report is about.</summary>
+internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until, string? Resource, string? Node)
+{
+    /// <exception cref="UsageException">The history knows no such resource or node.</exception>
+    public static AuditQuestion Of(AuditArguments arguments, AuditQueries history)
+    {
+        if (arguments is { Resource: { } group, Members.IsEmpty: true } && ClientNeeds.IsGroup(group))
+            arguments = arguments with { Members = MembersOf(group, history) };
+        if (arguments is { Resource: { } resource, Members.IsEmpty: true })
+        {
+            var slots = history.Slots();
+            if (!slots.Any(s => IsResource(s, resource)))
+            {
+                var names = slots.SelectMany(s => (string[])[ResourceOf(s), s, NicknameOf(s)]).Distinct(StringComparer.Ordinal).ToArray();
+                throw new UsageException($"the history knows no resource {resource}; {Remedy(resource, names, slots.Select(ResourceOf))}");
+            }
+        }
+        if (arguments.Node is { } node && history.Nodes() is var nodes && !nodes.Contains(node))
+            throw new UsageException($"the history knows no node {node}; {Nearest.Remedy(node, nodes)}");
+        return new AuditQuestion(arguments.Since, arguments.Until ?? arguments.Now, arguments.Resource, arguments.Node) { Members = arguments.Members };
+    }
+
+    /// <summary>Members of the requested group, as in <see cref="AuditArguments"/>.</summary>
+    public ImmutableArray<string> Members { get; init; } = [];
+
+    /// <summary>End of the time that counts for outages and availability: the future does not count.</summary>
+    public DateTimeOffset EndAt(DateTimeOffset now) => Until < now ? Until : now;
+
+    public EventFilter Filter => new(null, Node, Resource) { Members = Members };
+
+    /// <summary>The question names this group.</summary>
+    public bool IsGroup(string group) =>
+        !Members.IsEmpty && (group == Resource || group.StartsWith($"{Resource}@", StringComparison.Ordinal));
+
+    public bool IsAbout(string slot) => (Resource is null || IsAsked(slot)) && (Node is null || slot.EndsWith($"@{Node}", StringComparison.Ordinal));
+
+    public bool IsAbout(OwnershipRow row) => (Resource is null || IsAsked(row.Slot)) && (Node is null || row.Owner == Node || IsAbout(row.Slot));
+
+    /// <summary>For a group that this host's cm.cfg does not have: a former one, or one of another cluster.</summary>
+    private static ImmutableArray<string> MembersOf(string group, AuditQueries history)
+    {
+        var all = new AuditSpan(0, long.MaxValue, long.MaxValue, DateTimeOffset.MinValue, DateTimeOffset.MaxValue);
+        var groups = history.Needs(all).Where(n => ClientNeeds.IsGroup(n.Subject))
+            .ToLookup(n => n.Subject.Split('@')[0], n => ResourceOf(n.Slot), StringComparer.Ordinal);
+        return groups.Contains(group) ? [.. groups[group].Distinct(StringComparer.Ordinal)] : throw new UsageException(
+            $"neither cm.cfg nor the history has {group}; {Nearest.Remedy(group, [.. groups.Select(g => g.Key)])}");
+    }
+
+    private bool IsAsked(string slot) => Members.Contains(ResourceOf(slot)) || IsResource(slot, Resource!);
+
+    private static string Remedy(string name, string[] names, IEnumerable<string> resources) =>
+        Nearest.To(name, names) is { } near ? $"did you mean {near}?" : Nearest.Remedy(name, [.. resources.Distinct(StringComparer.Ordinal)]);
+
+    private static bool IsResource(string slot, string asked) => slot == asked || ResourceOf(slot) == asked || NicknameOf(slot) == asked;
+
+    private static string ResourceOf(string slot) => slot[..slot.LastIndexOf('@')];
+
+    private static string NicknameOf(string slot) => ResourceOf(slot)[(slot.IndexOf(':') + 1)..];
+}

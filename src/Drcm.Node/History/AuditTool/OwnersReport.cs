@@ -1,0 +1,34 @@
+using Drcm.StateMachine.Views.Text;
+
+namespace Drcm.Node.History.AuditTool;
+
+/// <summary><c>drcm audit --owners</c>: the owners of each resource, and from when to when.</summary>
+internal static class OwnersReport
+{
+    /// <summary>Most rows in one answer, the newest ones. They cover weeks of a large cluster, and a page can still draw them.</summary>
+    private const int RowsMax = 10_000;
+
+    public static void Print(AuditQueries history, AuditQuestion question, AuditArguments arguments, TextWriter output)
+    {
+        var owners = history.Slots().SelectMany(s => history.Owners(s, question.Since, question.Until)).Where(question.IsAbout).OrderByDescending(o => o.Token).ThenBy(o => o.Slot, StringComparer.Ordinal)
+            .Take(RowsMax).ToArray();
+        if (MachineText.TryWriteReport(
+            arguments.Format, output, new AuditJsonOwners(question.Since, question.Until, history.Applied, [.. owners]), AuditJson.Default.AuditJsonOwners, ["slot", "token", "owner", "kind", "cause", "why", "from", "started", "until", "until_cause"],
+            owners.Select(o => new object?[] { o.Slot, o.Token, o.Owner, o.Kind, o.Cause, o.Why, o.From, o.Started, o.Until, o.UntilCause })))
+            return;
+        output.Write($"Owners from {TimelineReport.Stamp(question.Since)} to {TimelineReport.Stamp(question.Until)}\n\n");
+        if (owners.Length == 0) output.Write("Nobody owned anything.\n");
+        else
+        {
+            output.Write(TextColumns.Render(
+            [
+                ["RESOURCE", "OWNER", "STARTED", "UNTIL", "WHAT", "CAUSE", "WHY"],
+                .. owners.Select(o => new[]
+                {
+                    o.Slot, o.Owner, o.Started is { } started ? TimelineReport.Stamp(started) : "never", o.Until is { } until ? TimelineReport.Stamp(until) : "(now)", o.Kind, o.Cause.Replace('_', ' '), o.Why,
+                }),
+            ], alignsNumbers: true));
+        }
+        foreach (var hole in TimelineReport.Holes(history, question)) output.Write($"\n{hole}\n");
+    }
+}

@@ -1,0 +1,151 @@
+using System.Text.Json;
+using Drcm.Consensus;
+using Drcm.Consensus.Transport;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
+
+namespace Drcm.Node.Loop;
+
+/// <summary>Sends an operator's command to the leader, whichever node that is, and returns the result. If the result is unknown, looks for the command in the log.</summary>
+internal sealed class CommandForwarder
+{
+    /// <summary>Kind of request for <see cref="IPeerRequests"/>: a command on its way to the leader.</summary>
+    public const byte RequestKind = 16;
+
+    /// <summary>Pause before the leader is asked again, if it was just elected or is about to lose its role.</summary>
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
+    private readonly string _self;
+    private readonly IReplicatedLog _log;
+    private readonly IPeerRequests _peers;
+    private readonly NodeLoop _loop;
+
+    public CommandForwarder(string self, IReplicatedLog log, IPeerRequests peers, NodeLoop loop)
+    {
+        (_self, _log, _peers, _loop) = (self, log, peers, loop);
+        peers.Serve(RequestKind, AnswerAsync);
+    }
+
+    /// <summary>Answers within <see cref="ControlProtocol.CommandPatience"/>, or slightly later.</summary>
+    /// <param name="actor">Who asked: <c>operator:NAME</c>.</param>
+    /// <returns>Null: there is no leader.</returns>
+    public async Task<CommandAnswer?> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    {
+        if (request is { Command: ControlProtocol.ConfigApply, Node: null }) request = request with { Node = _self };
+        var (command, whyNot) = OperatorCommands.Read(actor, request);
+        if (command is null) return CommandAnswer.Refused(RefusalCode.Invalid, whyNot);
+        // An older leader would only say that it does not know the command.
+        if (command is WishCommand { End: { } end } && end.Refused(_loop.State) is { } refusal)
+            return CommandAnswer.Refused(refusal.Code, refusal.Sentence);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(ControlProtocol.CommandPatience);
+        var wasSent = false;
+        try
+        {
+            while (true)
+            {
+                if (_log.Leadership.Leader is { } leader)
+                {
+                    // A node of a pair that continues alone leads its own log. There, the confirmation frees the slots of the other node,
+                    // and also replaces an arbitrator that does not answer (T4).
+                    if (leader == _self && command is ConfirmFenced word) _ = await VouchedAsync(word, patience.Token);
+                    if (leader != _self && await WhyNotReadByAsync(leader, command, patience.Token) is { IsEmpty: false } reasons)
+                        return CommandAnswer.Refused(RefusalCode.NeedsUpgrade, reasons);
+                    wasSent = true;
+                    var answer = await SendAsync(leader, actor, request, command, patience.Token);
+                    if (answer.Outcome == CommandOutcome.Unknown) return await FindOutAsync(command, answer, cancellationToken);
+                    if (answer.Outcome != CommandOutcome.NotLeading) return answer;
+                    wasSent = false;
+                }
+                // The confirmation is refused until the other node has been silent for D, so it is repeated.
+                if (command is ConfirmFenced fenced && await VouchedAsync(fenced, patience.Token)) return Vouched(fenced);
+                await Task.Delay(RetryPause, patience.Token);
+            }
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return wasSent ? await FindOutAsync(command, Unknown("the leader did not answer in time"), cancellationToken) : null;
+        }
+    }
+
+    private async Task<ImmutableArray<string>> WhyNotReadByAsync(string leader, Command command, CancellationToken cancellationToken) =>
+        await _loop.AskAsync((core, now) => Upgrade.WhyNotReadBy(new NodeId(leader), core.State, command, core.Seen(now).Reports)).WaitAsync(cancellationToken);
+
+    /// <summary>Whether this node accepts the confirmation itself, as a node of a pair can (T4).</summary>
+    private async Task<bool> VouchedAsync(ConfirmFenced command, CancellationToken cancellationToken) =>
+        await _loop.AskAsync((core, now) => core.ConfirmPeerDown(now, command.Node, command.By).Length == 0).WaitAsync(cancellationToken);
+
+    private static CommandAnswer Vouched(ConfirmFenced command) => new(
+        CommandOutcome.Committed, 0,
+        [$"{command.Node} counts as switched off, confirmed by {command.By}. This node continues alone, also without an arbitrator, as soon as {command.Node} counts as dead; drcm status shows it"]);
+
+    private async Task<CommandAnswer> SendAsync(
+        string leader, string actor, ControlRequest request, Command command, CancellationToken cancellationToken)
+    {
+        if (leader == _self) return await _loop.SubmitAsync(actor, command, cancellationToken);
+        var body = JsonSerializer.SerializeToUtf8Bytes(new ForwardedCommand(actor, request), ControlJson.Default.ForwardedCommand);
+        try
+        {
+            var answer = await _peers.AskAsync(leader, RequestKind, body, cancellationToken);
+            return JsonSerializer.Deserialize(answer.Span, ControlJson.Default.CommandAnswer) ?? Unknown($"{leader} gave an empty answer");
+        }
+        catch (PeerUnreachableException e) when (!e.MayHaveArrived)
+        {
+            return new CommandAnswer(CommandOutcome.NotLeading, 0, [e.Message]);
+        }
+        catch (PeerUnreachableException e)
+        {
+            return Unknown(e.Message);
+        }
+        catch (JsonException)
+        {
+            return Unknown($"{leader} gave an answer that this release cannot read");
+        }
+    }
+
+    /// <summary>Answers another node that asks this one as the leader.</summary>
+    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
+    {
+        CommandAnswer answer;
+        try
+        {
+            var forwarded = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.ForwardedCommand);
+            var (command, whyNot) = forwarded is null ? (null, ["an empty command"]) : OperatorCommands.Read(forwarded.Actor, forwarded.Request);
+            answer = command is null
+                ? CommandAnswer.Refused(RefusalCode.Invalid, whyNot)
+                : await _loop.SubmitAsync(forwarded!.Actor, command, cancellationToken);
+        }
+        catch (JsonException e)
+        {
+            answer = CommandAnswer.Refused(
+                RefusalCode.Invalid, $"{asked.From} sent a command that this release cannot read: {e.Message}");
+        }
+        return JsonSerializer.SerializeToUtf8Bytes(answer, ControlJson.Default.CommandAnswer);
+    }
+
+    /// <summary>Reads everything that is committed now, and checks whether the command is in it. If not, it may still be committed later, so the result stays unknown.</summary>
+    private async Task<CommandAnswer> FindOutAsync(Command command, CommandAnswer unknown, CancellationToken cancellationToken)
+    {
+        if (command is not Configure configure) return unknown;
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(ControlProtocol.CommandPatience / 2);
+        try
+        {
+            await _log.ReadBarrierAsync(patience.Token);
+            var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(patience.Token);
+            if (CanonicalText.AreOfSameFile(state.DefinitionText, configure.Definition) && state.ConfigurationFile == configure.File)
+                return new CommandAnswer(CommandOutcome.Committed, state.ConfiguredAt.Value, [$"found in the log ({unknown.Lines[0]})"]);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return unknown;
+        }
+        return unknown;
+    }
+
+    private static CommandAnswer Unknown(string why) => new(CommandOutcome.Unknown, 0, [why]);
+}

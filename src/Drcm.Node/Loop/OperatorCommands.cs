@@ -1,0 +1,148 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+
+namespace Drcm.Node.Loop;
+
+/// <summary>Converts requests of the control protocol that change something into commands of the state machine.</summary>
+internal static class OperatorCommands
+{
+    /// <summary>Most findings in one answer.</summary>
+    private const int LinesMax = 50;
+
+    public static bool IsOne(string command) => command is ControlProtocol.ConfigApply or ControlProtocol.ConfirmDown
+        or ControlProtocol.NodeStandby or ControlProtocol.NodeActivate or ControlProtocol.ResourceMove or ControlProtocol.ResourceClear
+        or ControlProtocol.ResourceStop or ControlProtocol.ResourceStart or ControlProtocol.ResourceRestart
+        or ControlProtocol.PostgresBegin or ControlProtocol.PostgresAcceptLoss or ControlProtocol.DiskAcceptLoss or ControlProtocol.MaintenanceOn or ControlProtocol.MaintenanceOff
+        or ControlProtocol.PartMaintenanceOn or ControlProtocol.PartMaintenanceOff or ControlProtocol.AlertsSilence
+        || ControlProtocol.WithoutEnd(command) is not null;
+
+    /// <summary>The command, or why the request is not a valid one.</summary>
+    /// <param name="actor">Who asks: <c>operator:NAME</c>.</param>
+    public static (Command? Command, ImmutableArray<string> WhyNot) Read(string actor, ControlRequest request) => request.Command switch
+    {
+        ControlProtocol.ConfigApply => ReadConfiguration(request.File, request.Node),
+        ControlProtocol.ConfirmDown => OfNode(request, node => new ConfirmFenced(node, By(actor, request.Reason))),
+        ControlProtocol.NodeStandby => OfNode(request, node => new SetStandby(node) { AcceptsGap = request.AcceptsGap }),
+        ControlProtocol.NodeActivate => OfNode(request, node => new Activate(node)),
+        ControlProtocol.ResourceMove => OfSlot(
+            request, slot => new RequestMove(slot, request.Node is { } node ? new NodeId(node) : null) { AcceptsGap = request.AcceptsGap }),
+        ControlProtocol.ResourceClear => OfSlotOrGroup(request, (slot, group) => new ClearFailures(slot) { Group = group }),
+        ControlProtocol.ResourceStop => OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, SwitchKind.Stop) { Group = group }),
+        ControlProtocol.ResourceStart => OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, SwitchKind.Start) { Group = group }),
+        ControlProtocol.ResourceRestart when Everywhere(request.Resource) is { } resource =>
+            (new SwitchSlot(default, SwitchKind.Restart) { Resource = resource }, []),
+        ControlProtocol.ResourceRestart => OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, SwitchKind.Restart) { Group = group }),
+        ControlProtocol.MaintenanceOn => (new EnterMaintenance(), []),
+        ControlProtocol.MaintenanceOff => (new LeaveMaintenance(), []),
+        ControlProtocol.PartMaintenanceOn => ReadParts(request, isOn: true),
+        ControlProtocol.PartMaintenanceOff => ReadParts(request, isOn: false),
+        ControlProtocol.DiskReport => DiskReports.Read(request) is { } report ? (report, []) : (null, ["there is no disk in the report"]),
+        ControlProtocol.DiskAcceptLoss => OfNode(request, node => new AcceptLoss(request.Name ?? "", node)),
+        ControlProtocol.PostgresBegin => ReadBegin(request),
+        ControlProtocol.PostgresDeleted => OfNode(request, node => new ReportDeletion(request.Name ?? "", node, request.Words?.FirstOrDefault() ?? "")),
+        ControlProtocol.PostgresSetAside => OfNode(
+            request, node => new ReportStrayCopy(request.Name ?? "", node, request.Words?.FirstOrDefault() ?? "")),
+        ControlProtocol.PostgresAcceptLoss => OfNode(request, node => new AcceptRowLoss(request.Name ?? "", node)),
+        ControlProtocol.SyncReport => ReadPush(request.Push),
+        ControlProtocol.AlertsSilence => ReadSilence(actor, request),
+        ControlProtocol.AlertsDelivered => ReadDelivery(actor, request),
+        _ when ControlProtocol.WithoutEnd(request.Command) is { } command => ReadWithEnd(actor, request, command),
+        _ => (null, [$"this daemon knows no command '{request.Command}'; use a drcm of the same release"]),
+    };
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadWithEnd(
+        string actor, ControlRequest request, string command)
+    {
+        if (request.Until is not { } until) return (null, ["there is no end in the request; give --for or --until"]);
+        var (read, whyNot) = Read(actor, request with { Command = command });
+        if (read is RequestMove { Target: null })
+            return (null, ["no node is named; name the one that has to run it until then"]);
+        return read is WishCommand wish
+            ? (wish with { End = new WishEnd(until, until - request.At) }, [])
+            : (null, whyNot);
+    }
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) OfNode(ControlRequest request, Func<NodeId, Command> command) =>
+        string.IsNullOrEmpty(request.Node) ? (null, ["there is no node in the request; name one of drcm status"])
+        : WhyNot(request.Reason) is { } whyNot ? (null, [whyNot])
+        : (command(new NodeId(request.Node)), []);
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) OfSlot(ControlRequest request, Func<SlotId, Command> command) =>
+        SlotId.TryParse(request.Resource ?? "", out var slot)
+            ? (command(slot), [])
+            : (null, [$"'{request.Resource}' is not a slot; name one as kind:nickname@home, as drcm status does"]);
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) OfSlotOrGroup(ControlRequest request, Func<SlotId, string, Command> command) =>
+        GroupDefinition.NicknameIn(request.Resource ?? "") is { } group ? (command(default, group), []) : OfSlot(request, slot => command(slot, ""));
+
+    /// <summary>The resource, if the name is <c>kind:nickname</c> without a home node: on all nodes that run it.</summary>
+    private static ResourceId? Everywhere(string? name) =>
+        name is not null && !SlotId.TryParse(name, out _) && ResourceId.TryParse(name, out var resource) ? resource : null;
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadParts(ControlRequest request, bool isOn) =>
+        request.Words is { IsDefaultOrEmpty: false } names && !names.Any(string.IsNullOrWhiteSpace)
+            ? (new SwitchPartMaintenance(names, isOn), [])
+            : (null, ["there is no name in the request; name a node, kind:nickname@home or group:nickname"]);
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadBegin(ControlRequest request) =>
+        request is { Name: { } database, Node: { } node, Words: [var copy, var timeline] } && int.TryParse(timeline, out var number)
+            ? (new BeginDatabase(database, new NodeId(node), copy, number), [])
+            : (null, ["there is no database with its copy in the request"]);
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadPush(PushedReport? push) =>
+        push is not null && SlotId.TryParse(push.Slot, out var slot)
+            ? (new ReportPush(push.Name, slot, new LogIndex(push.Token), new NodeId(push.From), new NodeId(push.To), push.IsComplete, push.Detail), [])
+            : (null, ["there is no push in the report"]);
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadSilence(string actor, ControlRequest request) =>
+        string.IsNullOrEmpty(request.Name) ? (null, ["there is no name in the request; name a node, a resource, or all"])
+        : WhyNot(request.Reason) is { } whyNot ? (null, [whyNot])
+        : (new SilenceAlerts(request.Name, request.Until ?? DateTimeOffset.MinValue, By(actor, request.Reason)), []);
+
+    /// <summary>Only nodes may send this request. <see cref="IsOne"/> refuses it from operators.</summary>
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadDelivery(string actor, ControlRequest request)
+    {
+        DeliveryOutcome? outcome = request.Type switch
+        {
+            "sent" => DeliveryOutcome.Sent,
+            "failing" => DeliveryOutcome.Failing,
+            "given_up" => DeliveryOutcome.GivenUp,
+            "disabled" => DeliveryOutcome.Disabled,
+            _ => null,
+        };
+        return outcome is { } known && actor == $"node:{request.Node}" && request.Name is { } row
+            ? (new ReportDelivery(new NodeId(request.Node!), row, new LogIndex(request.After), known, request.Reason ?? ""), [])
+            : (null, ["this is not a report of a delivery; use nodes of the same release"]);
+    }
+
+    public static string By(string actor, string? reason)
+    {
+        var name = actor.Replace(':', ' ');
+        return string.IsNullOrWhiteSpace(reason) ? name : $"{name}: {reason.Trim()}";
+    }
+
+    /// <summary>Why a reason cannot be stored in the log; null: it can.</summary>
+    public static string? WhyNot(string? reason) => reason switch
+    {
+        { Length: > ControlProtocol.ReasonCharsMax } => $"the reason has {reason.Length} characters; at most {ControlProtocol.ReasonCharsMax} fit into its event",
+        not null when reason.Any(char.IsControl) => "the reason has control characters; write it as one line",
+        _ => null,
+    };
+
+    /// <summary>Parses the file again with the leader's rules: the sender may run another release, or may not be drcm at all.</summary>
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadConfiguration(string? text, string? node)
+    {
+        if (string.IsNullOrEmpty(text)) return (null, ["there is no file in the request"]);
+        var read = CmConfigReader.Read(text);
+        var errors = read.Diagnostics.Where(d => d.Severity == Severity.Error).Select(d => d.Render("cm.cfg")).ToImmutableArray();
+        if (read.Definition is not { } definition || !errors.IsEmpty)
+            return (null, [.. errors.Take(LinesMax), "the file has errors: correct them as drcm config check says"]);
+        return (new Configure(CanonicalText.Render(definition), text) { On = node ?? "" }, []);
+    }
+}

@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using Drcm.Node.Host.Clock;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Leases.KeepAlive;
+
+namespace Drcm.Node.Peers.Datagrams;
+
+/// <summary>Finds out which paths between two nodes work. Each message is sent over every pair of their addresses. The first copy counts; the others only show that their path
+/// works. Any thread.</summary>
+internal sealed class PathMonitor
+{
+    /// <summary>Number of newest messages of a node that are remembered. The core rejects later copies as replays.</summary>
+    private const int RememberedMax = 32;
+
+    private readonly ConcurrentDictionary<NodeId, Recent> _recent = new();
+    private readonly ConcurrentDictionary<NetworkPath, long> _heardAt = new();
+
+    /// <summary>Records that a message with a valid signature arrived over a path of the cluster.</summary>
+    /// <returns>False: the message has already arrived over another path. Two copies over the same path are not noticed here; the core counts them as
+    /// replays.</returns>
+    public bool IsFirst(Message message, NetworkPath path)
+    {
+        _heardAt[path] = MonotonicClock.Now.Ticks;
+        var recent = _recent.GetOrAdd(message.From, _ => new Recent());
+        lock (recent) return recent.IsFirst((message.FromIncarnation, message.Sequence), path);
+    }
+
+    /// <summary>Time since something arrived over the path; null: nothing has.</summary>
+    public TimeSpan? HeardAgo(NetworkPath path) =>
+        _heardAt.TryGetValue(path, out var at) ? new TimeSpan(Math.Max(0, MonotonicClock.Now.Ticks - at)) : null;
+
+    private sealed class Recent
+    {
+        private readonly ((Incarnation, long) Message, NetworkPath Path)[] _newest = new ((Incarnation, long), NetworkPath)[RememberedMax];
+        private int _next;
+
+        public bool IsFirst((Incarnation, long) message, NetworkPath path)
+        {
+            foreach (var (known, from) in _newest)
+            {
+                if (known == message && from.Own is not null) return from == path;
+            }
+            _newest[_next] = (message, path);
+            _next = (_next + 1) % RememberedMax;
+            return true;
+        }
+    }
+}
+
+/// <summary>One way between two nodes: an address of this node and one of the other.</summary>
+/// <param name="IsByRouter">The message came by <see cref="RouterPath"/>.</param>
+internal readonly record struct NetworkPath(IPAddress Own, IPAddress Other, bool IsByRouter = false);

@@ -1,0 +1,98 @@
+using Drcm.Node.Host.Native;
+using Drcm.StateMachine.Leases.Guarding;
+
+namespace Drcm.Node.Protection.Guarding;
+
+/// <summary>Carries out the decisions of the guard's core on this host. Allocates no memory.</summary>
+internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, StopScripts scripts, HostFence fence, GuardLog log) : IGuardEffects
+{
+    private const int WorkingDirectory = -100;
+    private const int Exists = 0;
+    private const int NoFollow = 0x100;
+
+    private readonly AddressRemoval _addresses = new(table);
+    private bool _hasRemoved;
+    private bool _isKillSaid;
+    private bool _isEndSaid;
+
+    /// <summary>Time of this step, read once.</summary>
+    public TimeSpan Now
+    {
+        get;
+        set => (field, _hasRemoved) = (value, false);
+    }
+
+    /// <summary>The daemon has acknowledged and is running. It runs the stop scripts itself, and a second run of the same script at that time could do harm.</summary>
+    public bool LeavesScripts { get; set; }
+
+    /// <summary>Call for each new deadline. Ends running stop scripts, and lets processes that are killed at the new deadline be logged again.</summary>
+    public void Renew()
+    {
+        _isKillSaid = _isEndSaid = false;
+        scripts.KillAll();
+    }
+
+    public bool EndDaemon()
+    {
+        var id = (int)memory.Header->DaemonId;
+        var start = memory.Header->DaemonStart;
+        if (!GroupKiller.IsSame(id, start)) return true;
+        if (!_isKillSaid)
+        {
+            log.Begin("the lease is over and drcmd "u8).Add(id).Add(" has not acknowledged: killed"u8).End();
+            memory.Header->DaemonKills++;
+            _isKillSaid = true;
+        }
+        return GroupKiller.EndProcess(id, start);
+    }
+
+    public bool EndStarts(int entry)
+    {
+        ref var it = ref table[entry];
+        var areGone = true;
+        for (var i = 0; i < it.GroupCount; i++) areGone &= GroupKiller.EndIfLed(it.GroupId(i), it.GroupStart(i));
+        return areGone;
+    }
+
+    /// <summary>The guard's own steps come first, because they take no time. Processes that a start left running are killed after the stop script, as the daemon does it.</summary>
+    public bool Release(int entry)
+    {
+        ref var it = ref table[entry];
+        if (it.AddressLength > 0 && !_hasRemoved)
+        {
+            // The first address removes all of them. One by one, hundreds of addresses would take too long.
+            _addresses.Remove();
+            _hasRemoved = true;
+        }
+        var isGone = it.AddressLength == 0 || _addresses.IsGone(entry);
+        isGone &= RemoveFiles(ref it);
+        if (it.HasScript)
+        {
+            if (LeavesScripts || !scripts.Step(entry, ref it, Now, log, out var hasSucceeded)) return false;
+            // If the resource is visibly gone, the exit code of the script does not matter.
+            isGone &= hasSucceeded || it.AddressLength > 0 || it.FileCount > 0;
+        }
+        for (var i = 0; i < it.GroupCount; i++) isGone &= GroupKiller.EndGroup(it.GroupId(i), it.GroupStart(i));
+        return isGone;
+    }
+
+    public void EndHost(int entry)
+    {
+        if (!_isEndSaid) log.Begin(""u8).Add(table[entry].Resource).Add(" is still here after its release budget: this host is reset"u8).End();
+        _isEndSaid = true;
+        fence.End();
+    }
+
+    private static bool RemoveFiles(ref GuardTable.Entry entry)
+    {
+        var areGone = true;
+        var file = entry.Files;
+        for (var i = 0; i < entry.FileCount; i++)
+        {
+            _ = RawPosix.Unlink(file);
+            areGone &= RawPosix.Access(WorkingDirectory, file, Exists, NoFollow) != 0;
+            while (*file++ != 0) { }
+        }
+        return areGone;
+    }
+}

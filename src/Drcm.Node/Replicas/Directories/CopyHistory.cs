@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using Drcm.Node.Host.Files;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Replicas.Directories;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>Which owners' changes the copies of this node contain: one small file for each copy in <c>spool_dir/copies</c>, flushed before it counts. Thread-safe.</summary>
+internal sealed class CopyHistory(string spoolDir)
+{
+    public const string DirectoryName = "copies";
+
+    /// <summary>Prefix of the lists of the scripts; the files of rows have another one.</summary>
+    private const string ListPrefix = "list-";
+
+    private readonly string _directory = Path.Combine(spoolDir, DirectoryName);
+    private readonly ConcurrentDictionary<string, CopyLineage> _known = new(StringComparer.Ordinal);
+    private readonly Lock _lock = new();
+
+    public static string KeyOf(CopyName name) => name.IsList ? ListPrefix + name.Name : $"row-{name.Name}";
+
+    /// <exception cref="IOException">The file is damaged or cannot be read. Then no push to or from this copy is allowed.</exception>
+    /// <exception cref="UnauthorizedAccessException">As above.</exception>
+    public CopyLineage Of(CopyName name)
+    {
+        var key = KeyOf(name);
+        if (_known.TryGetValue(key, out var known)) return known;
+        var path = Path.Combine(_directory, key);
+        if (!File.Exists(path)) return CopyLineage.None;
+        var lineage = CopyLineage.Parse(File.ReadAllText(path)) ?? throw new IOException($"{path} is damaged; compare the copies, then remove it");
+        return _known.GetOrAdd(key, lineage);
+    }
+
+    /// <summary>Records that this node writes to the copy as the owner from now on.</summary>
+    /// <exception cref="IOException">The record is not on disk.</exception>
+    /// <exception cref="UnauthorizedAccessException">The record is not on disk.</exception>
+    public void Writing(CopyName name, LogIndex token)
+    {
+        lock (_lock)
+        {
+            var before = Of(name);
+            if (before.Writing(token) is var after && after != before) Store(name, after);
+        }
+    }
+
+    /// <summary>Records that the copy is complete and has the history of its source, or that an operator gave up the changes of other owners.</summary>
+    /// <exception cref="IOException">The record is not on disk.</exception>
+    /// <exception cref="UnauthorizedAccessException">The record is not on disk.</exception>
+    public void Became(CopyName name, CopyLineage lineage)
+    {
+        lock (_lock) Store(name, lineage);
+    }
+
+    private void Store(CopyName name, CopyLineage lineage)
+    {
+        if (!Directory.Exists(_directory))
+        {
+            Directory.CreateDirectory(_directory);
+            DurableFile.FlushDirectory(spoolDir);
+        }
+        var key = KeyOf(name);
+        DurableFile.Replace(Path.Combine(_directory, key), Encoding.ASCII.GetBytes(lineage + "\n"));
+        _known[key] = lineage;
+    }
+}
+
+/// <summary>Identifies replicated data: a row of <c>[CM_REPLICATION]</c>, or a list of the scripts (<c>testfs</c>).</summary>
+internal sealed record CopyName(string Name, bool IsList)
+{
+    /// <summary>The command with which an operator overwrites the changes that only the other node has.</summary>
+    public string Overwriting => IsList ? $"SYNC_OVERWRITE=yes sync_{Name}.sh" : $"drcm sync run {Name} --overwrite";
+}

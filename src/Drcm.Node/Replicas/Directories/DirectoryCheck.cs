@@ -1,0 +1,33 @@
+using Drcm.Node.Resources.Mounts;
+using Drcm.Node.Resources.Probes;
+using Drcm.StateMachine.Configuration.Model;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>Checks whether a directory can be the source or the target of a push. A missing mount looks like an empty directory, and pushing that would empty the other
+/// side.</summary>
+internal static class DirectoryCheck
+{
+    public static string? WhyNotSource(ReplicationDefinition row)
+    {
+        if (WhyNotTarget(row) is { } whyNot) return whyNot;
+        try
+        {
+            return Directory.EnumerateFileSystemEntries(row.Directory).Any()
+                ? null
+                : $"{row.Directory} is empty, and is not pushed because that could empty the other copies; mount it, or create a file in it";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"{row.Directory} cannot be read: {e.Message}";
+        }
+    }
+
+    public static string? WhyNotTarget(ReplicationDefinition row)
+    {
+        if (row.MustBeMounted && !IsMounted(row.Directory)) return $"nothing is mounted on {row.Directory} (mounted=yes)";
+        return Directory.Exists(row.Directory) ? null : $"the directory {row.Directory} does not exist; create or mount it";
+    }
+
+    private static bool IsMounted(string directory) => FilesystemProbe.Look(new FilesystemDefinition { Id = default, Source = "", Target = directory, Script = "" }).State != ProbeState.Absent;
+}

@@ -1,0 +1,34 @@
+using Drcm.Node.Host.Scripts;
+using Drcm.Node.Host.Scripts.Native;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>Runs the script of a list as cron does, as the user whose crontab contains it. The script belongs to a resource that moves, and ends with that resource
+/// (O17).</summary>
+internal sealed class ListScripts(NodeId self, string configurationDirectory, ScriptRunner runner, StartedGroups groups, ResourceLogs logs)
+{
+    /// <returns>Null: nothing has to be pushed, because the list has no script of its own.</returns>
+    public async Task<ScriptResult?> RunAsync(string list, uint user, ResourceId follows, LogIndex token, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var script = Path.Combine(configurationDirectory, "file_system_sync", $"sync_{list}.sh");
+        if (!File.Exists(script) || !Accounts.TryFindUser(user, out var account)) return null;
+        var call = new ScriptCall
+        {
+            Resource = follows,
+            Action = ScriptAction.Push,
+            Context = new ScriptContext(self, token, $"last push of {list} before {follows} moves"),
+            Words = [$"'{script.Replace("'", @"'\''", StringComparison.Ordinal)}'"],
+            RunAs = new RunAs(account.Name, ""),
+            Timeout = limit,
+            IsAcquirer = true,
+            OnStarted = group => groups.Remember(follows, group),
+        };
+        var result = await runner.RunAsync(call, cancellationToken);
+        logs.Append(call, result);
+        groups.Tidy(follows);
+        return result;
+    }
+}

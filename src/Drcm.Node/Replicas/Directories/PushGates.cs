@@ -1,0 +1,112 @@
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Native;
+using Drcm.Node.Host.Scripts.Native;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>Lock files by which all pushes can be found and ended. Each push keeps one open on both nodes, from its first process to its last, and holds flock(1) on it
+/// so that only one push runs at a time. A gate is opened for one token. When the gate is closed, processes that still have its file open are killed, and later
+/// processes do not find the file.</summary>
+internal sealed class PushGates(string runDir, string clusterGroup)
+{
+    /// <summary>Time that rsync has to store what has arrived. After it, rsync is killed.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A process that still exists after this time is stuck in the kernel.</summary>
+    private static readonly TimeSpan DeathLimit = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
+
+    private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute;
+
+    private const UnixFileMode Shared = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
+
+    private readonly string _directory = Path.Combine(runDir, "sync");
+    private readonly uint? _group = Accounts.TryFindGroup(clusterGroup, out var group) ? group : null;
+
+    public static string Receiving(CopyName name) => CopyHistory.KeyOf(name) + ".in";
+
+    public static string Pushing(CopyName name) => CopyHistory.KeyOf(name) + ".out";
+
+    /// <summary>Creates the lock file for this token, or returns the existing one.</summary>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    /// <exception cref="UnauthorizedAccessException">The file cannot be created.</exception>
+    public string Open(string gate, long token)
+    {
+        var directory = Path.Combine(_directory, gate, $"{token}");
+        foreach (var step in new[] { _directory, Path.Combine(_directory, gate), directory })
+        {
+            if (!Directory.Exists(step)) Mark(Directory.CreateDirectory(step).FullName, Passable);
+        }
+        var path = Path.Combine(directory, "lock");
+        if (File.Exists(path)) return path;
+        using (File.Create(path)) Mark(path, Shared);
+        return path;
+    }
+
+    /// <summary>Closes the gate. When it returns true, no push is running.</summary>
+    /// <param name="exceptToken">The file of this token stays; null: none does.</param>
+    public async Task<bool> CloseAsync(string gate, long? exceptToken, CancellationToken cancellationToken)
+    {
+        var directory = Path.Combine(_directory, gate);
+        if (!Directory.Exists(directory)) return true;
+        var closed = new List<Descriptor>();
+        try
+        {
+            foreach (var token in Directory.GetDirectories(directory).Where(d => Path.GetFileName(d) != $"{exceptToken}"))
+            {
+                var path = Path.Combine(token, "lock");
+                // Kept open here, so that /proc shows its name until all processes have ended. Not opened as a stream of the runtime, because that would need the lock.
+                if (Posix.Open(path, Posix.CloseOnExec, 0) is { IsInvalid: false } file) closed.Add(file);
+#pragma warning disable RS0030 // Lock files in run_dir.
+                Directory.Delete(token, recursive: true);
+#pragma warning restore RS0030
+            }
+            var since = MonotonicClock.Now;
+            for (var signal = Posix.SigTerm; EndAll(closed, signal); signal = MonotonicClock.Now - since < Grace ? 0 : Posix.SigKill)
+            {
+                if (MonotonicClock.Now - since > DeathLimit) return false;
+                await Task.Delay(LookInterval, cancellationToken);
+            }
+            return true;
+        }
+        finally
+        {
+            foreach (var file in closed) file.Dispose();
+        }
+    }
+
+    /// <summary>Signals the holders of all files, even after the first one was found in use.</summary>
+    private static bool EndAll(List<Descriptor> files, int signal)
+    {
+        var found = false;
+        foreach (var file in files) found |= EndHolders(file, signal);
+        return found;
+    }
+
+    /// <param name="signal">0: only checks.</param>
+    /// <returns>True: a process had the file open, and was sent the signal.</returns>
+    private static bool EndHolders(Descriptor file, int signal)
+    {
+        var name = new FileInfo(file.Path).LinkTarget;
+        if (name is null) return false;
+        var found = false;
+        foreach (var process in Directory.EnumerateDirectories("/proc"))
+        {
+            if (!int.TryParse(Path.GetFileName(process), out var pid) || pid == Environment.ProcessId || !Has(process, name)) continue;
+            found = true;
+            _ = Posix.Kill(pid, signal);
+        }
+        return found;
+    }
+
+    /// <summary>Whether a process has the lock file open. The kernel also shows names of deleted files, and each name contains a token that is never reused.</summary>
+    private static bool Has(string process, string name) =>
+        BestEffort.Read(() => Directory.EnumerateFileSystemEntries(Path.Combine(process, "fd")).Any(d => new FileInfo(d).LinkTarget == name), false);
+
+    private void Mark(string path, UnixFileMode mode)
+    {
+        if (_group is { } group) PeerCredentials.GiveTo(path, group);
+        File.SetUnixFileMode(path, mode);
+    }
+}

@@ -1,0 +1,36 @@
+using Drcm.StateMachine;
+
+namespace Drcm.Node.Replicas.Directories;
+
+internal enum PushOutcome
+{
+    /// <summary>The other node has a complete copy, and has recorded that.</summary>
+    Complete,
+
+    /// <summary>One of the two nodes refused the push. Nothing was changed on the other node.</summary>
+    Refused,
+
+    /// <summary>The push began, but did not complete.</summary>
+    Failed,
+
+    /// <summary>The right to push ended before the push did.</summary>
+    Ended,
+}
+
+/// <summary>Result of one push to one node.</summary>
+/// <param name="At">Wall clock time of its end, for people.</param>
+internal sealed record PushResult(NodeId To, LogIndex Token, PushOutcome Outcome, string Detail, DateTimeOffset At)
+{
+    /// <summary>Monotonic time of its end.</summary>
+    public TimeSpan EndedAt { get; init; }
+}
+
+/// <summary>Options of one push.</summary>
+/// <param name="Limit">A timeout shorter than that of the row; null: the row's.</param>
+/// <param name="IsDryRun">Nothing is changed.</param>
+/// <param name="IsOverwriting">Gives up changes that only the other node has.</param>
+/// <param name="IsHandover">This is the last push before an orderly handover.</param>
+internal sealed record PushOptions(TimeSpan? Limit = null, bool IsDryRun = false, bool IsOverwriting = false, bool IsHandover = false)
+{
+    public static PushOptions Scheduled { get; } = new();
+}

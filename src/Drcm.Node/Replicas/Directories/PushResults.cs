@@ -1,0 +1,42 @@
+using System.Collections.Concurrent;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>Results of this node's pushes: the newest to each node, counters for the metrics, and which results the log does not have yet. Thread-safe.</summary>
+internal sealed class PushResults
+{
+    private readonly ConcurrentDictionary<(string Name, NodeId To), PushResult> _newest = new();
+    private readonly ConcurrentDictionary<(string Name, NodeId To), (LogIndex Token, LogIndex Epoch, string Text)> _told = new();
+    private readonly ConcurrentDictionary<(string Name, PushOutcome Outcome), long> _counts = new();
+    private readonly ConcurrentDictionary<(string Name, NodeId To), TimeSpan> _completeAt = new();
+
+    public PushResult? Newest(string name, NodeId to) => _newest.GetValueOrDefault((name, to));
+
+    /// <summary>Monotonic time of the newest complete push; null: none since the daemon's start.</summary>
+    public TimeSpan? CompleteAt(string name, NodeId to) => _completeAt.TryGetValue((name, to), out var at) ? at : null;
+
+    public IEnumerable<(string Name, PushOutcome Outcome, long Count)> Counts() => _counts.Select(c => (c.Key.Name, c.Key.Outcome, c.Value));
+
+    public IEnumerable<(string Name, NodeId To, TimeSpan At)> Complete() => _completeAt.Select(c => (c.Key.Name, c.Key.To, c.Value));
+
+    /// <summary>The event could not be recorded, so the next result is reported again.</summary>
+    public void Untell(string name, NodeId to) => _told.TryRemove((name, to), out _);
+
+    /// <param name="epoch">Epoch of the receiving node.</param>
+    /// <returns>Whether the push is reported to the log: the first complete one under a token, after a failure, or since the other node came up; a failure
+    /// with a new reason; and the last one of a handover.</returns>
+    public bool Add(ReplicationDefinition row, PushResult result, PushOptions options, LogIndex epoch)
+    {
+        var key = (row.Name, result.To);
+        _newest[key] = result;
+        _counts.AddOrUpdate((row.Name, result.Outcome), 1, (_, count) => count + 1);
+        if (result.Outcome == PushOutcome.Ended) return false;
+        var text = result.Outcome == PushOutcome.Complete ? "" : result.Detail;
+        if (text.Length == 0) _completeAt[key] = result.EndedAt;
+        var isNews = options.IsHandover || !_told.TryGetValue(key, out var told) || told != (result.Token, epoch, text);
+        _told[key] = (result.Token, epoch, text);
+        return isNews;
+    }
+}

@@ -1,0 +1,83 @@
+using Drcm.Node.History.Observation;
+using Drcm.Node.Host.Clock;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Replicas.Directories;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <content>Answers to <c>drcm sync</c>.</content>
+internal sealed partial class Replicator
+{
+    private const int RefusedCode = 1;
+    private const int UsageCode = 2;
+
+    /// <param name="user">User that asks.</param>
+    public async Task<ImmutableArray<ControlAnswer>> AnswerAsync(string command, SyncRequest request, uint user, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return command switch
+            {
+                ControlProtocol.SyncStatus => [.. Status(await _look())],
+                ControlProtocol.SyncRun => await RunNowAsync(request, cancellationToken),
+                ControlProtocol.SyncBegin => await BeginListAsync(request, user, cancellationToken),
+                _ => await EndListAsync(request, cancellationToken),
+            };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return [ControlAnswer.Refused(e.Message, "look at the disk of this node", RefusedCode)];
+        }
+    }
+
+    private IEnumerable<ControlAnswer> Status(ClusterState state) =>
+        (state.Definition?.Replications ?? []).SelectMany(row => StatusOf(state, row)).Select(line => new ControlAnswer(Sync: line));
+
+    private IEnumerable<SyncLine> StatusOf(ClusterState state, ReplicationDefinition row)
+    {
+        var side = ActiveSide.OfResource(state, row.Follows);
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
+        {
+            yield return Line(row, side, null, "idle", whyNot, null);
+            yield break;
+        }
+        var targets = PushRule.Targets(state, row.Follows, _self);
+        if (targets.IsEmpty) yield return Line(row, side, null, "idle", "no other node that may own it is up", null);
+        foreach (var to in targets)
+        {
+            var newest = Results.Newest(row.Name, to) is { } result && result.Token == side.Token ? result : null;
+            yield return Line(row, side, to, newest is null ? "never" : StatusReport.Word(newest.Outcome), newest?.Detail ?? "", newest?.At);
+        }
+    }
+
+    private async Task<ImmutableArray<ControlAnswer>> RunNowAsync(SyncRequest request, CancellationToken cancellationToken)
+    {
+        var state = await _look();
+        var rows = (state.Definition?.Replications ?? []).Select(r => r.Name).ToList();
+        if (state.Definition?.Replications.FirstOrDefault(r => r.Name == request.Name) is not { } row)
+        {
+            var near = Nearest.To(request.Name, rows);
+            return [ControlAnswer.Refused(
+                $"there is no replication {request.Name}",
+                rows.Count == 0 ? "add a row to [CM_REPLICATION]" : near is null ? $"there are {string.Join(", ", rows)}" : $"did you mean {near}?",
+                UsageCode)];
+        }
+        var side = ActiveSide.OfResource(state, row.Follows);
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot) return [ControlAnswer.Refused($"{row.Name} is not pushed from here: {whyNot}", "ask there", RefusedCode)];
+        _copies.Writing(new CopyName(row.Name, IsList: false), side.Token);
+        var options = new PushOptions(IsDryRun: request.DryRun, IsOverwriting: request.Overwrite);
+        var results = await PushToAllAsync(state, row, side.Token, options, cancellationToken);
+        return results.Count == 0
+            ? [ControlAnswer.Refused($"no other node that may own {row.Follows} is up", "start one", RefusedCode)]
+            : [.. results.Select(r => new ControlAnswer(Sync: Line(row, side, r.To, StatusReport.Word(r.Outcome), r.Detail, r.At)))];
+    }
+
+    private SyncLine Line(ReplicationDefinition row, ActiveSide side, NodeId? to, string result, string detail, DateTimeOffset? at) => new(
+        row.Name, row.Follows.ToString(), row.Directory, row.Mode == ReplicationMode.Mirror ? "mirror" : "copy", side.Node?.Value, side.Token.Value, to?.Value, result, detail, at,
+        to is { } node && Results.CompleteAt(row.Name, node) is { } complete ? Math.Round((MonotonicClock.Now - complete).TotalMilliseconds) : null,
+        _copies.Of(new CopyName(row.Name, IsList: false)).Newest.Value);
+}

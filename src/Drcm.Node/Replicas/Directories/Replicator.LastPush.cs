@@ -1,0 +1,68 @@
+using Drcm.Node.History.Observation;
+using Drcm.Node.Host.Clock;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Replicas.Directories;
+using Drcm.StateMachine.State;
+using Microsoft.Extensions.Logging;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <content>When a pair moves a service in an orderly way, the scripts of its replication lists push once more, after the service has stopped here and before
+/// it starts there. Cron alone would push too late: the newest changes would stay on this node, and the other node could not push over them.</content>
+internal sealed partial class Replicator
+{
+    /// <summary>The service is stopped during this time. As long as the default <c>handover</c> of a row.</summary>
+    private static readonly TimeSpan LastPushMax = TimeSpan.FromSeconds(60);
+
+    /// <summary>Time for all resources that move to stop. A stop may first wait five seconds for later kinds. A resource that takes longer is pushed while it stops.</summary>
+    private static readonly TimeSpan StopsMax = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan StopsLookInterval = TimeSpan.FromMilliseconds(50);
+
+    private readonly Lock _lastPushesLock = new();
+    private readonly Dictionary<NodePair, LastPush> _lastPushes = [];
+
+    /// <summary>A failed push delays nothing: if pushes of the next owner would lose changes, they are refused.</summary>
+    private async Task HandOverListsAsync(ClusterState state, ResourceId stopped, CancellationToken cancellationToken)
+    {
+        foreach (var pair in _lists.Values.Select(l => l.Pair).Distinct())
+        {
+            var side = ActiveSide.OfPair(state, pair.Primary, pair.Backup);
+            if (PushRule.WhyNotPush(side, _self, LeaseLeft) is null && Moving(state, pair).Contains(stopped))
+                await JoinLastPushAsync(pair, side.Token, stopped, cancellationToken);
+        }
+    }
+
+    private Task JoinLastPushAsync(NodePair pair, LogIndex token, ResourceId stopped, CancellationToken cancellationToken)
+    {
+        lock (_lastPushesLock)
+        {
+            if (!_lastPushes.TryGetValue(pair, out var last) || last.Token != token) _lastPushes[pair] = last = new LastPush(token);
+            last.Stopped[stopped] = true;
+            return last.Running ??= Task.Run(() => PushListsAsync(pair, last, stopped, cancellationToken), CancellationToken.None);
+        }
+    }
+
+    private Task PushListsAsync(NodePair pair, LastPush last, ResourceId follows, CancellationToken cancellationToken)
+    {
+        var began = MonotonicClock.Now;
+        var to = (_self == pair.Primary ? pair.Backup : pair.Primary).Value;
+        return UnderLeaseAsync($"lists of {pair.Primary} and {pair.Backup}", last.Token, to, PushAllAsync, cancellationToken);
+
+        async Task PushAllAsync(CancellationToken ended)
+        {
+            while (MonotonicClock.Now - began < StopsMax && !Moving(await _look(), pair).All(last.Stopped.ContainsKey)) await Task.Delay(StopsLookInterval, ended);
+            await Task.WhenAll(_lists.Where(l => l.Value.Pair == pair).Select(l => PushListAsync(l.Key, l.Value.User, ended)));
+        }
+
+        async Task PushListAsync(string list, uint user, CancellationToken ended)
+        {
+            if (await _scripts!.RunAsync(list, user, follows, last.Token, LastPushMax, ended) is not { } result) return;
+            if (result.Succeeded) LogPushed($"list {list}", to, StatusReport.Word(PushOutcome.Complete), "last push before the move");
+            else LogNotHandedOver(list, result.Summary);
+        }
+    }
+
+    private static List<ResourceId> Moving(ClusterState state, NodePair pair) =>
+        [.. ActiveSide.SlotsOfPair(state, pair.Primary, pair.Backup).Where(s => s.Phase == SlotPhase.Revoked).Select(s => s.Id.Resource)];
+}

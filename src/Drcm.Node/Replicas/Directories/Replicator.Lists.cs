@@ -1,0 +1,108 @@
+using System.Collections.Concurrent;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Replicas.Directories;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <content>The lists of the scripts in <c>file_system_sync</c>. The scripts push by themselves, but only if this node allows it. The same rules as for rows apply. A list follows
+/// all exclusive resources whose home is the primary node and whose backup is the backup node.</content>
+internal sealed partial class Replicator
+{
+    /// <summary>Most lists that scripts may ask for; further ones are refused.</summary>
+    private const int ListsMax = 64;
+
+    private readonly ConcurrentDictionary<string, ListUse> _lists = new(StringComparer.Ordinal);
+
+    /// <summary>Updates the record of each list whose resources this node owns, and ends the pushes of all other lists.</summary>
+    private async Task LookAtListsAsync(ClusterState state, CancellationToken cancellationToken)
+    {
+        foreach (var (list, use) in _lists)
+        {
+            var name = new CopyName(list, IsList: true);
+            var side = ActiveSide.OfPair(state, use.Pair.Primary, use.Pair.Backup);
+            try
+            {
+                if (side.Node == _self)
+                {
+                    if (TryNote(name, side.Token)) await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken);
+                    await _gates.CloseAsync(PushGates.Pushing(name), LeaseLeft > TimeSpan.Zero ? side.Token.Value : null, cancellationToken);
+                }
+                else
+                {
+                    await _gates.CloseAsync(PushGates.Pushing(name), null, cancellationToken);
+                }
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                LogNotNoted(list, e.Message);
+            }
+        }
+    }
+
+    private async Task<ImmutableArray<ControlAnswer>> BeginListAsync(SyncRequest request, uint user, CancellationToken cancellationToken)
+    {
+        var state = await _look();
+        if (Pair(state, request, out var primary, out var backup) is { } refusal) return [refusal];
+        var name = new CopyName(request.Name, IsList: true);
+        if (!_lists.ContainsKey(request.Name) && _lists.Count >= ListsMax) return [ControlAnswer.Refused($"more than {ListsMax} lists", "put several directories into one", RefusedCode)];
+        _lists[request.Name] = new ListUse(new NodePair(primary, backup), user);
+        var side = ActiveSide.OfPair(state, primary, backup);
+        if (side.Node == _self) _copies.Writing(name, side.Token);
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot) return [Grant(whyNot)];
+        var other = _self == primary ? backup : primary;
+        if (state.Nodes.GetValueOrDefault(other)?.Status != NodeStatus.Up) return [Grant($"{other} is down")];
+        var leave = await _receiver!.AskAsync(other, Question(request, side.Token, primary, backup, isDone: false), cancellationToken);
+        if (leave.WhyNot.Length > 0) return [Grant(leave.WhyNot)];
+        var gate = PushGates.Pushing(name);
+        await _gates.CloseAsync(gate, side.Token.Value, cancellationToken);
+        return [new ControlAnswer(Grant: new SyncGrant(Side(), Active(), true, "", side.Token.Value, leave.Lock, _gates.Open(gate, side.Token.Value)))];
+
+        ControlAnswer Grant(string why) => new(Grant: new SyncGrant(Side(), Active(), false, why, side.Token.Value));
+        string Side() => _self == primary ? "primary" : "backup";
+        // Without a lease, a node only knows which node was active last.
+        string Active() => side.Node is not { } node || (node == _self && LeaseLeft <= TimeSpan.Zero) ? "none" : node == primary ? "primary" : "backup";
+    }
+
+    private async Task<ImmutableArray<ControlAnswer>> EndListAsync(SyncRequest request, CancellationToken cancellationToken)
+    {
+        var state = await _look();
+        if (Pair(state, request, out var primary, out var backup) is { } refusal) return [refusal];
+        var side = ActiveSide.OfPair(state, primary, backup);
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot) return [Refused(whyNot)];
+        if (side.Token.Value != request.Token) return [Refused($"the push was begun under token {request.Token}, it is {side.Token} by now")];
+        var noted = await _receiver!.AskAsync(
+            _self == primary ? backup : primary, Question(request, side.Token, primary, backup, isDone: true), cancellationToken);
+        return noted.WhyNot.Length > 0
+            ? [Refused(noted.WhyNot)]
+            : [new ControlAnswer(Grant: new SyncGrant(_self == primary ? "primary" : "backup", _self == primary ? "primary" : "backup", true, "", side.Token.Value))];
+
+        static ControlAnswer Refused(string why) => ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
+    }
+
+    private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup, bool isDone) =>
+        new(request.Name, token.Value, _copies.Of(new CopyName(request.Name, IsList: true)).ToString(), isDone, primary.Value, backup.Value, request.Overwrite);
+
+    private ControlAnswer? Pair(ClusterState state, SyncRequest request, out NodeId primary, out NodeId backup)
+    {
+        (primary, backup) = (default, default);
+        if (!ReplicationDefinition.IsName(request.Name)) return ControlAnswer.Refused($"'{request.Name}' is not the name of a list", "use letters, digits, . _ and -", UsageCode);
+        if (state.Definition is not { } definition) return ControlAnswer.Refused("the cluster is not configured yet", "wait until it is", RefusedCode);
+        if (Node(definition, request.Primary) is not { } first) return Unknown(request.Primary, "PRIMARY_FILESYSTEMS_IP");
+        if (Node(definition, request.Backup) is not { } second) return Unknown(request.Backup, "BACKUP_FILESYSTEMS_IP");
+        (primary, backup) = (first.Id, second.Id);
+        if (first == second) return ControlAnswer.Refused($"primary and backup are both {first.Id}", "correct my_cluster_info.sh", UsageCode);
+        return first.Id == _self || second.Id == _self
+            ? null
+            : ControlAnswer.Refused($"{_self} is neither {first.Id} nor {second.Id}", "run it on one of the two", UsageCode);
+
+        static ControlAnswer Unknown(string name, string variable) =>
+            ControlAnswer.Refused($"{variable} is '{name}', which is not a node of this cluster", $"set {variable[..^2]}KEEPALIVE_IP in my_cluster_info.sh to the keep_alive_ip, hostname or nodename of that node", UsageCode);
+    }
+
+    private static NodeDefinition? Node(ClusterDefinition definition, string name) =>
+        definition.Nodes.FirstOrDefault(n => n.Id.Value == name || n.Hostname == name || n.KeepAliveAddresses.Contains(name));
+}

@@ -1,0 +1,59 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Replicas.Directories;
+using Drcm.StateMachine.State;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <content>What happens before the followed resource starts here, and when it stops in an orderly way.</content>
+internal sealed partial class Replicator
+{
+    /// <summary>If this returns an empty string, no push to this node is running any more, and the disk has the new owner of the copy.</summary>
+    /// <returns>Why the resource may not start; empty: it may.</returns>
+    public async Task<string> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
+    {
+        if (!_followed.Contains(request.Resource.Id)) return "";
+        var state = await _look();
+        foreach (var row in Rows(state, request))
+        {
+            var name = new CopyName(row.Name, IsList: false);
+            try
+            {
+                if (!await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken)) return $"a push of {row.Name} to this node does not end";
+                if (request.Token != LogIndex.None) _copies.Writing(name, request.Token);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return $"this node cannot record that it writes to {row.Directory} from now on: {e.Message}";
+            }
+            catch (OperationCanceledException)
+            {
+                return "ended while it waited for a push to this node to end";
+            }
+        }
+        return "";
+    }
+
+    /// <summary>Pushes once more while the lease lasts. A failed push delays nothing: if pushes of the next owner would lose changes, they are refused.</summary>
+    public async Task HandOverAsync(ActionRequest request, CancellationToken cancellationToken)
+    {
+        // A stop with a limit is a release: there is no time for a push, and the right to push ends soon.
+        if (request.Limit is not null || (_lists.IsEmpty && !_followed.Contains(request.Resource.Id))) return;
+        var state = await _look();
+        foreach (var row in Rows(state, request).Where(r => r.Handover > TimeSpan.Zero))
+        {
+            var side = ActiveSide.OfResource(state, row.Follows);
+            if (side.Token != request.Token || !IsRevoked(state, row.Follows) || PushRule.WhyNotPush(side, _self, LeaseLeft) is not null) continue;
+            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            patience.CancelAfter(row.Handover);
+            await PushToAllAsync(state, row, side.Token, new PushOptions(Limit: row.Handover, IsHandover: true), patience.Token);
+        }
+        await HandOverListsAsync(state, request.Resource.Id, cancellationToken);
+    }
+
+    private static IEnumerable<ReplicationDefinition> Rows(ClusterState state, ActionRequest request) =>
+        (state.Definition?.Replications ?? []).Where(r => r.Follows == request.Resource.Id);
+
+    private static bool IsRevoked(ClusterState state, ResourceId resource) => state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Revoked);
+}

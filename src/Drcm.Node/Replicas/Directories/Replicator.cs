@@ -1,0 +1,202 @@
+using System.Collections.Concurrent;
+using Drcm.Consensus;
+using Drcm.Node.History.Observation;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Resources.Actions;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Replicas.Directories;
+using Drcm.StateMachine.State;
+using Microsoft.Extensions.Logging;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>Pushes replicated directories while this node owns the resources that they follow: on their schedule, at a handover, and when an operator asks. Only one push of a
+/// row runs at a time. Each push ends with the lease, to the millisecond, and with the ownership. Thread-safe.</summary>
+internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
+{
+    /// <summary>Interval of the checks for pushes that are due. The end of the lease and the stop of the resource end a push without waiting for a check.</summary>
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Interval of the checks while there is nothing to replicate.</summary>
+    private static readonly TimeSpan IdleLookInterval = TimeSpan.FromSeconds(2);
+
+    private readonly NodeId _self;
+    private readonly CopyHistory _copies;
+    private readonly PushGates _gates;
+    private readonly ILogger _logger;
+    private readonly ConcurrentDictionary<string, RowState> _rows = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<PushLease, bool> _pushes = new();
+    private readonly ITimer _leaseTimer;
+    private readonly PushMeter _meter;
+    private long _leaseEndTicks;
+    private volatile ImmutableSortedSet<ResourceId> _followed = ImmutableSortedSet<ResourceId>.Empty;
+    private Func<Task<ClusterState>> _look = () => Task.FromResult(ClusterState.Empty);
+    private Func<ReportPush, CancellationToken, Task<bool>> _tell = (_, _) => Task.FromResult(false);
+    private Pusher? _pusher;
+    private PushReceiver? _receiver;
+    private ListScripts? _scripts;
+
+    public Replicator(NodeId self, CopyHistory copies, PushGates gates, TimeProvider time, ILogger<Replicator> logger)
+    {
+        (_self, _copies, _gates, _logger) = (self, copies, gates, logger);
+        _meter = new PushMeter(Results);
+        _leaseTimer = time.CreateTimer(_ => LookAtLease(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    public PushResults Results { get; } = new();
+
+    private TimeSpan LeaseLeft => new TimeSpan(Interlocked.Read(ref _leaseEndTicks)) - MonotonicClock.Now;
+
+    /// <summary>Adds the parts that need the node loop, which is created together with this object.</summary>
+    /// <param name="look">Returns the present projection.</param>
+    /// <param name="tell">Sends the result of a push to the leader, for the log; false: it did not arrive.</param>
+    public void Connect(Func<Task<ClusterState>> look, Func<ReportPush, CancellationToken, Task<bool>> tell, PushReceiver receiver, Pusher pusher, ListScripts scripts) =>
+        (_look, _tell, _receiver, _pusher, _scripts) = (look, tell, receiver, pusher, scripts);
+
+    /// <summary>Sets the configuration in force; on the loop's thread.</summary>
+    public void Follow(ClusterDefinition definition) => _followed = [.. definition.Replications.Select(r => r.Follows)];
+
+    /// <summary>The end of the lease has moved, or the lease is gone; called on the loop's thread.</summary>
+    public void LeaseMoved(TimeSpan? leaseEnd)
+    {
+        Interlocked.Exchange(ref _leaseEndTicks, leaseEnd?.Ticks ?? 0);
+        if (!_pushes.IsEmpty) LookAtLease();
+    }
+
+    /// <summary>Runs until the daemon ends. That also ends a push under way.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        var due = new List<Task>();
+        try
+        {
+            while (true)
+            {
+                await CommonPause.EndAsync(IsIdle() ? IdleLookInterval : LookInterval, cancellationToken);
+                if (IsIdle()) continue;
+                var state = await _look().WaitAsync(cancellationToken);
+                // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all pushes.
+                var ended = due.FindAll(t => t.IsCompleted);
+                due.RemoveAll(ended.Contains);
+                await Task.WhenAll(ended);
+                foreach (var row in state.Definition?.Replications ?? []) Look(state, row, due, cancellationToken);
+                await LookAtListsAsync(state, cancellationToken);
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(due);
+        }
+
+        bool IsIdle() => _followed.IsEmpty && _lists.IsEmpty && due.Count == 0;
+    }
+
+    public void Dispose()
+    {
+        _leaseTimer.Dispose();
+        _meter.Dispose();
+    }
+
+    /// <summary>Records what this node owns, starts pushes that are due, and ends those that this node may no longer run.</summary>
+    private void Look(ClusterState state, ReplicationDefinition row, List<Task> due, CancellationToken cancellationToken)
+    {
+        var side = ActiveSide.OfResource(state, row.Follows);
+        if (side.Node == _self && !TryNote(new CopyName(row.Name, IsList: false), side.Token)) return;
+        foreach (var push in _pushes.Keys.Where(p => p.Row == row.Name && (side.Node != _self || side.Token != p.Token))) push.End();
+        var standing = _rows.GetOrAdd(row.Name, _ => new RowState());
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null || !IsStarted(state, row.Follows)) return;
+        if (standing.Busy.CurrentCount == 0) return;
+        var targets = PushRule.Targets(state, row.Follows, _self).Where(t => standing.IsDue(row, t, side.Token, state.Nodes[t].Epoch)).ToList();
+        if (targets.Count > 0) due.Add(PushAsync(state, row, side.Token, targets, PushOptions.Scheduled, cancellationToken));
+    }
+
+    private Task<IReadOnlyList<PushResult>> PushToAllAsync(ClusterState state, ReplicationDefinition row, LogIndex token, PushOptions options, CancellationToken cancellationToken) =>
+        PushAsync(state, row, token, PushRule.Targets(state, row.Follows, _self), options, cancellationToken);
+
+    /// <returns>One result for each target.</returns>
+    private async Task<IReadOnlyList<PushResult>> PushAsync(
+        ClusterState state, ReplicationDefinition row, LogIndex token, IEnumerable<NodeId> targets, PushOptions options, CancellationToken cancellationToken)
+    {
+        var standing = _rows.GetOrAdd(row.Name, _ => new RowState());
+        var results = new List<PushResult>();
+        await UnderLeaseAsync(row.Name, token, "", PushAllAsync, cancellationToken);
+        return results;
+
+        async Task PushAllAsync(CancellationToken ended)
+        {
+            await standing.Busy.WaitAsync(ended);
+            try
+            {
+                foreach (var target in targets)
+                {
+                    var (to, epoch) = (state.Definition!.Nodes.First(n => n.Id == target), state.Nodes[target].Epoch);
+                    if (!options.IsDryRun) standing.Begin(target, token, epoch);
+                    var result = await _pusher!.RunAsync(row, to, token, options, ended);
+                    results.Add(result);
+                    if (options.IsDryRun) continue;
+                    var isNews = Results.Add(row, result, options, epoch);
+                    if (isNews || result.Outcome != PushOutcome.Refused) LogPushed(row.Name, target.Value, StatusReport.Word(result.Outcome), result.Detail);
+                    var isTold = !isNews || await _tell(Report(state, row, result, options), cancellationToken);
+                    if (!isTold) Results.Untell(row.Name, target);
+                    if (!isTold || result.Outcome == PushOutcome.Refused) standing.SoonAgain(target);
+                }
+            }
+            finally
+            {
+                standing.Busy.Release();
+            }
+        }
+    }
+
+    /// <summary>Runs a push that is cancelled when the lease, or the ownership under the token, ends.</summary>
+    private async Task UnderLeaseAsync(string name, LogIndex token, string to, Func<CancellationToken, Task> push, CancellationToken cancellationToken)
+    {
+        using var lease = new PushLease(name, token, cancellationToken);
+        _pushes[lease] = true;
+        LookAtLease();
+        try
+        {
+            await push(lease.Ended);
+        }
+        catch (OperationCanceledException)
+        {
+            LogPushed(name, to, StatusReport.Word(PushOutcome.Ended), "before it began");
+        }
+        finally
+        {
+            _pushes.TryRemove(lease, out _);
+        }
+    }
+
+    private ReportPush Report(ClusterState state, ReplicationDefinition row, PushResult result, PushOptions options)
+    {
+        var slot = state.Slots.Keys.First(s => s.Resource == row.Follows);
+        var detail = options.IsHandover ? $"last push before the handover: {result.Detail}" : result.Detail;
+        return new ReportPush(row.Name, slot, result.Token, _self, result.To, result.Outcome == PushOutcome.Complete, detail);
+    }
+
+    private bool TryNote(CopyName name, LogIndex token) => BestEffort.Do(() => _copies.Writing(name, token), why => LogNotNoted(name.Name, why));
+
+    private void LookAtLease()
+    {
+        var left = LeaseLeft;
+        if (left > TimeSpan.Zero)
+        {
+            _leaseTimer.Change(left, Timeout.InfiniteTimeSpan);
+            return;
+        }
+        foreach (var push in _pushes.Keys) push.End();
+    }
+
+    private static bool IsStarted(ClusterState state, ResourceId resource) => state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Started);
+
+    [LoggerMessage(2802, LogLevel.Warning, "sync_{List}.sh failed before the move, so the other node lacks the newest changes: {Why}")]
+    private partial void LogNotHandedOver(string list, string why);
+
+    [LoggerMessage(2800, LogLevel.Information, "push of {Name} to {To}: {Outcome}: {Detail}")]
+    private partial void LogPushed(string name, string to, string outcome, string detail);
+
+    [LoggerMessage(2801, LogLevel.Error, "this node cannot record that it owns {Name}, so it is not pushed: {Why}")]
+    private partial void LogNotNoted(string name, string why);
+}

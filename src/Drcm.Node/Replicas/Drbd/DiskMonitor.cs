@@ -1,0 +1,119 @@
+using System.Collections.Concurrent;
+using Drcm.Consensus;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.Replicas.Drbd;
+using Drcm.StateMachine.State;
+
+namespace Drcm.Node.Replicas.Drbd;
+
+/// <summary>Watches the DRBD resources of this node's file systems: reports copies that nobody may use, and tells the leader what
+/// <see cref="DiskWatch"/> finds.</summary>
+internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
+{
+    /// <summary>Periodic looks from one reading of a guarded resource's options to the next. DRBD has no event for their change.</summary>
+    private const int GuardLooks = 10;
+
+    private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
+    /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
+    private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
+    private long _dueLooks;
+
+    /// <summary>Time between two looks without an event of DRBD. They repeat reports, follow the log, and find what the events have missed.</summary>
+    public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns the present projection.</summary>
+    public Func<ClusterState> State { get; set; } = () => ClusterState.Empty;
+
+    /// <summary>Whether this node leads the log. Any other leader hears the owner itself.</summary>
+    public Func<bool> IsLeading { get; set; } = () => false;
+
+    /// <summary>Sends a report to the leader. If it does not arrive, the next check repeats it.</summary>
+    public Func<ReportDisk, CancellationToken, Task> Tell { get; set; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>Receives all copies on this node, and those that nobody may use, after each change.</summary>
+    public Action<ImmutableArray<DiskReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
+
+    /// <summary>A command works on the resource. This node does not get its file system until <see cref="Release"/>.</summary>
+    /// <param name="why">A clause for the status.</param>
+    /// <returns>False: another command does.</returns>
+    public bool TryHold(string disk, string why) => _held.TryAdd(disk, why);
+
+    public void Release(string disk) => _held.TryRemove(disk, out _);
+
+    /// <summary>Whether a file system of this node is on the resource, or has been.</summary>
+    public bool Watches(string disk)
+    {
+        lock (_watches) return _watches.ContainsKey(disk);
+    }
+
+    /// <summary>Whether this host was primary at the last check, and not only for a command.</summary>
+    public bool WasPrimary(string disk)
+    {
+        lock (_watches) return !_held.ContainsKey(disk) && _watches.GetValueOrDefault(disk)?.Seen?.IsPrimary == true;
+    }
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        await using var events = new DrbdEvents(programs);
+        for (var due = Task.CompletedTask; ;)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var (isDue, next) = (due.IsCompleted, events.NextAsync());
+            await LookAsync(isDue, cancellationToken);
+            await events.FollowAsync(_told.Reports.IsDefault ? [] : [.. _told.Reports.Select(r => r.Disk)], mayRetry: isDue);
+            if (isDue) due = CommonPause.EndAsync(Interval, cancellationToken);
+            await Task.WhenAny(due, next);
+        }
+    }
+
+    /// <param name="isDue">False: an event has caused this look.</param>
+    private async Task LookAsync(bool isDue, CancellationToken cancellationToken)
+    {
+        if (State().Definition is not { } definition) return;
+        if (isDue) _dueLooks++;
+        var (reports, unfit) = (ImmutableArray.CreateBuilder<DiskReport>(), ImmutableArray.CreateBuilder<UnfitReport>());
+        foreach (var slot in Topology.Of(definition).InOrder)
+        {
+            if (slot.Resource is not FilesystemDefinition { Drbd: { } disk } || !slot.Lists(definition, self)) continue;
+            // The log first, then DRBD: what DRBD says must be newer than the entry that it ends.
+            var state = State();
+            var watch = WatchOf(disk);
+            var news = watch.See(state, slot.Id, await programs.StateAsync(disk, cancellationToken), IsLeading(), isDue);
+            var isOwner = state.Slots.GetValueOrDefault(slot.Id)?.IsPlacedOn(self) == true;
+            if ((_held.GetValueOrDefault(disk) ?? watch.Fault) is { } why) unfit.Add(new UnfitReport(DrbdSource.NameOf(disk), why));
+            if (watch.Seen is not { } seen) continue;
+            reports.Add(ReportOf(disk, seen));
+            if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
+            foreach (var report in news) await Tell(report, cancellationToken);
+            if (isOwner && isDue) await TellOfGuardAsync(state, state.Slots[slot.Id], disk, cancellationToken);
+        }
+        var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
+        if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit)) return;
+        _told = all;
+        Changed?.Invoke(all.Reports, all.Unfit);
+    }
+
+    private DiskReport ReportOf(string disk, DrbdState seen)
+    {
+        var former = _reports.GetValueOrDefault(disk);
+        return _reports[disk] = seen.ToReport(disk, former?.OutOfSync == seen.OutOfSync ? former.ChangedAt : TimeProvider.System.GetUtcNow());
+    }
+
+    private DiskWatch WatchOf(string disk)
+    {
+        lock (_watches) return _watches.TryGetValue(disk, out var watch) ? watch : _watches[disk] = new DiskWatch(self, disk);
+    }
+
+    private async Task TellOfGuardAsync(ClusterState state, SlotState slot, string disk, CancellationToken cancellationToken)
+    {
+        var wasGuarded = state.Disks.GetValueOrDefault(disk)?.GuardedFor == slot.Token;
+        if (wasGuarded && (state.Level < FeatureLevel.Fourth || _dueLooks % GuardLooks != 0)) return;
+        if (await programs.IsGuardedAsync(disk, cancellationToken) == !wasGuarded)
+            await Tell(new ReportDisk(wasGuarded ? DiskNews.Unguarded : DiskNews.Guarded, disk, self, slot.Id, slot.Token), cancellationToken);
+    }
+}

@@ -1,0 +1,41 @@
+using Drcm.Node.Host.Scripts.Native;
+
+namespace Drcm.Node.Replicas.Postgres.Access;
+
+/// <summary>Where a PostgreSQL cluster has its files on this node.</summary>
+/// <param name="Data">Its data directory.</param>
+/// <param name="Settings">The administrator's <c>postgresql.conf</c>, which drcm never changes.</param>
+/// <param name="Programs">Directory of <c>postgres</c>, <c>pg_ctl</c> and the others.</param>
+/// <param name="Version">Major version, 13 or newer.</param>
+/// <param name="Owner">Account that owns the data and runs the server.</param>
+/// <param name="Log">Receives the server's messages.</param>
+internal sealed record DatabaseFiles(
+    string Data, string Settings, string Programs, int Version, Account Owner, string Log)
+{
+    /// <summary>Read by PostgreSQL as its <c>config_file</c>.</summary>
+    public string OwnSettings => Path.Combine(Data, "drcm.conf");
+
+    /// <summary>The administrator's <c>pg_hba.conf</c>, which drcm never changes.</summary>
+    public string Access { get; init; } = "";
+
+    /// <summary>Port of the server.</summary>
+    public int Port { get; init; }
+
+    /// <summary>Read by PostgreSQL as its <c>hba_file</c>.</summary>
+    public string OwnAccess => Path.Combine(Data, "drcm_hba.conf");
+
+    /// <summary>Has the password with which a standby logs in at the primary.</summary>
+    public string OwnPassword => Path.Combine(Data, "drcm.pass");
+
+    /// <summary>With this file, PostgreSQL starts as a standby.</summary>
+    public string StandbySignal => Path.Combine(Data, "standby.signal");
+
+    /// <summary>With this file, the data is complete only after WAL from the primary. The first start removes
+    /// it.</summary>
+    public string BackupLabel => Path.Combine(Data, "backup_label");
+
+    /// <summary>With this file, drcm has created the cluster, and nobody has made settings for it.</summary>
+    public string Untouched => Path.Combine(Data, "drcm.untouched");
+
+    public string Wal => Path.Combine(Data, "pg_wal");
+}

@@ -1,0 +1,80 @@
+using Drcm.StateMachine.Configuration.Model;
+
+namespace Drcm.Node.Replicas.Postgres.Access;
+
+/// <summary>Finds a PostgreSQL cluster by its name in Debian's layout (<c>17/main</c>) or by its data
+/// directory.</summary>
+/// <param name="debian">Settings of the clusters of Debian.</param>
+internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
+{
+    public const string Debian = "/etc/postgresql";
+
+    /// <summary>Older versions restart to follow another primary.</summary>
+    private const int OldestVersion = 13;
+
+    /// <summary>PostgreSQL has a new one each year.</summary>
+    private const int VersionsMax = 50;
+
+    /// <param name="cluster">As the row of cm.cfg has it.</param>
+    /// <exception cref="DatabaseException">There is no such cluster, or this node cannot run it.</exception>
+    public async Task<DatabaseFiles> FindAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var files = Path.IsPathRooted(cluster)
+            ? OfDirectory(cluster.TrimEnd('/'), Path.Combine(FileFacts.RealPath(cluster), "postgresql.conf"), $"{cluster.TrimEnd('/')}.log")
+            : await OfDebianAsync(cluster, cancellationToken);
+        var port = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, "port", cancellationToken, files.Owner);
+        var access = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, "hba_file", cancellationToken, files.Owner);
+        return files with { Port = int.Parse(port, CultureInfo.InvariantCulture), Access = access };
+    }
+
+    private async Task<DatabaseFiles> OfDebianAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var settings = Path.Combine(debian, cluster, "postgresql.conf");
+        if (cluster.Split('/') is not [var version, { Length: > 0 } name] || !int.TryParse(version, out var major))
+            throw new DatabaseException($"{cluster} is no PostgreSQL cluster; write VERSION/NAME or a data directory");
+        if (!File.Exists(settings))
+            throw new DatabaseException(
+                $"there is no PostgreSQL cluster {cluster} here; pg_lsclusters lists those that exist");
+        var data =
+            await DatabasePrograms.ReadSettingAsync(ProgramsOf(major), settings, "data_directory", cancellationToken);
+        return OfDirectory(data, settings, $"/var/log/postgresql/postgresql-{version}-{name}.log");
+    }
+
+    private static DatabaseFiles OfDirectory(string data, string settings, string log)
+    {
+        var version = FileFacts.Of(Path.Combine(data, "PG_VERSION")) is null ? "" : FileOwner.Of(data).TextOf(Path.Combine(data, "PG_VERSION")).Trim();
+        if (!int.TryParse(version, out var major))
+        {
+            throw new DatabaseException(version.Length > 0
+                ? $"{data} belongs to PostgreSQL {version}; drcm needs {OldestVersion} or newer"
+                : $"{data} has no PostgreSQL database; mount its disk, create one, or correct the row in cm.cfg");
+        }
+        if (major < OldestVersion)
+            throw new DatabaseException($"{data} belongs to PostgreSQL {major}; drcm needs {OldestVersion} or newer");
+        if (!File.Exists(settings))
+            throw new DatabaseException(
+                $"{settings} does not exist; on Debian, write VERSION/NAME instead of the directory");
+        // A new copy belongs on the disk behind a link.
+        return new DatabaseFiles(FileFacts.RealPath(data), settings, ProgramsOf(major), major, FileOwner.Of(data), log);
+    }
+
+    /// <summary>The version for a data directory that is still empty: the one in its path, as in the packages of PostgreSQL, or the newest
+    /// one that is installed.</summary>
+    /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
+    public static async Task<int> VersionForAsync(string directory, CancellationToken cancellationToken)
+    {
+        if (directory.Split('/').Select(p => int.TryParse(p, out var v) ? v : 0).FirstOrDefault(v => v >= OldestVersion) is > 0 and var named) return named;
+        var installed = Enumerable.Range(OldestVersion, VersionsMax).LastOrDefault(v => PostgresCheck.ProgramPlaces($"{v}").SkipLast(1).Any(HasPrograms));
+        if (installed > 0) return installed;
+        // postgres (PostgreSQL) 15.18
+        var words = (await DatabasePrograms.RunHereAsync(["postgres", "-V"], TimeSpan.FromSeconds(10), cancellationToken)).Split(' ', '.');
+        return words.Select(w => int.TryParse(w, out var v) ? v : 0).FirstOrDefault(v => v > 0);
+    }
+
+    /// <exception cref="DatabaseException">That version is not installed.</exception>
+    public static string ProgramsOf(int version) =>
+        PostgresCheck.ProgramPlaces($"{version}").FirstOrDefault(HasPrograms)
+        ?? throw new DatabaseException($"the programs of PostgreSQL {version} are missing; install its server package");
+
+    private static bool HasPrograms(string place) => File.Exists(Path.Combine(place, "postgres"));
+}

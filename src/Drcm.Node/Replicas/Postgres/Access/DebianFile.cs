@@ -1,0 +1,65 @@
+using System.Text.RegularExpressions;
+
+namespace Drcm.Node.Replicas.Postgres.Access;
+
+/// <summary>A file that <c>pg_ctlcluster</c> reads beside <c>postgresql.conf</c>, with the syntax of <c>read_conf_file</c> in PgCommon.pm.</summary>
+internal sealed partial class DebianFile
+{
+    /// <summary>Has the file for clusters that lack it.</summary>
+    private const string Common = "/etc/postgresql-common";
+
+    /// <summary>PostgreSQL's limit for nested includes.</summary>
+    private const int DepthMax = 10;
+
+    private readonly DatabaseFiles _files;
+
+    /// <summary>Reads the file as the owner of the data.</summary>
+    public DebianFile(DatabaseFiles files, string name)
+    {
+        _files = files;
+        var directory = Path.GetDirectoryName(files.Settings)!;
+        if (directory == files.Data) return;
+        Place = Path.Combine(directory, name);
+        Read(File.Exists(Place) ? Place : Path.Combine(Common, name), 0);
+    }
+
+    /// <summary>Null: the cluster does not have the layout of Debian.</summary>
+    public string? Place { get; }
+
+    public Dictionary<string, string> Values { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Each as <c>FILE:LINE</c>.</summary>
+    public List<string> InvalidLines { get; } = [];
+
+    private void Read(string path, int depth)
+    {
+        if (depth > DepthMax) return;
+        foreach (var (index, line) in _files.Owner.TextOf(path).Split('\n').Index().Where(l => l.Item.Trim() is [not '#', ..]))
+        {
+            if (Setting().Match(line) is not { Success: true } match)
+            {
+                InvalidLines.Add($"{path}:{index + 1}");
+                continue;
+            }
+            var (name, value) = (match.Groups["name"].Value, Escape().Replace(match.Groups["value"].Value, "${sign}").Replace("''", "'", StringComparison.Ordinal));
+            if (Included(name, Path.Combine(Path.GetDirectoryName(path)!, value)) is not { } included) Values[name] = value;
+            else foreach (var file in included) Read(file, depth + 1);
+        }
+    }
+
+    /// <returns>Null: the line is no include.</returns>
+    private string[]? Included(string name, string path) => name.ToUpperInvariant() switch
+    {
+        "INCLUDE" or "INCLUDE_IF_EXISTS" => [path],
+        "INCLUDE_DIR" => [.. BestEffort.Read(() => _files.Owner.Read(() => Directory.GetFiles(path, "*.conf")), []).Where(f => Path.GetFileName(f)[0] != '.').Order(StringComparer.Ordinal)],
+        _ => null,
+    };
+
+    [GeneratedRegex(
+        @"^\s*(?<name>[a-zA-Z0-9_.-]+)\s*(=|\s)\s*('(?<value>([^']|''|(?<=\\)')*)'|(?<value>-?[a-zA-Z0-9][a-zA-Z0-9._:/+-]*))\s*(#.*)?$",
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Setting();
+
+    [GeneratedRegex(@"\\(?<sign>.)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Escape();
+}

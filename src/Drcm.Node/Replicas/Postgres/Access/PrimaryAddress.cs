@@ -1,0 +1,40 @@
+using Npgsql;
+
+namespace Drcm.Node.Replicas.Postgres.Access;
+
+/// <summary>How the other nodes reach a server, to copy its data and to receive its WAL.</summary>
+/// <param name="Host">Address, or the directory of a socket.</param>
+/// <param name="User">Role with the attribute REPLICATION.</param>
+/// <param name="Password">Empty: it needs none.</param>
+internal sealed record PrimaryAddress(string Host, int Port, string User, string Password)
+{
+    /// <summary>The role that drcm creates on each primary for the other nodes.</summary>
+    public const string Role = "drcm";
+
+    private const int ConnectSeconds = 5;
+
+    /// <summary>The password for PostgreSQL's own programs.</summary>
+    public ImmutableArray<string> Environment => Password.Length > 0 ? [$"PGPASSWORD={Password}"] : [];
+
+    /// <summary>The content of a <c>passfile</c>.</summary>
+    public string PasswordLine => $"*:*:*:*:{Password.Replace("\\", "\\\\", StringComparison.Ordinal).Replace(":", "\\:", StringComparison.Ordinal)}\n";
+
+    /// <summary>For <c>primary_conninfo</c>, which PostgreSQL logs, and shows to roles that monitor it.</summary>
+    /// <param name="name">Shown by the primary as <c>application_name</c>.</param>
+    /// <param name="passwords">A file with <see cref="PasswordLine"/>.</param>
+    public string ConnInfo(string name, string passwords = "") =>
+        Password.Length > 0 ? $"{PublicInfo(name)} passfile={Quote(passwords)}" : PublicInfo(name);
+
+    /// <summary>For the arguments of a program, which every user of the host can see.</summary>
+    public string PublicInfo(string name) =>
+        $"host={Quote(Host)} port={Port} user={Quote(User)} application_name={Quote(name)} connect_timeout={ConnectSeconds}";
+
+    public NpgsqlConnectionStringBuilder Login() => new()
+    {
+        Host = Host, Port = Port, Username = User, Password = Password.Length > 0 ? Password : null,
+        Timeout = ConnectSeconds,
+    };
+
+    private static string Quote(string value) =>
+        $"'{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal)}'";
+}

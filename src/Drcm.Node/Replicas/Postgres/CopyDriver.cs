@@ -1,0 +1,268 @@
+using System.Diagnostics;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Roles;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres;
+
+namespace Drcm.Node.Replicas.Postgres;
+
+/// <summary>Runs the copy of one database on this node: carries out the newest order, and reports. Orders may come at
+/// any time and as often as wanted; reports are asked for one at a time.</summary>
+internal sealed class CopyDriver : IAsyncDisposable
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The pause after a costly failure doubles up to this.</summary>
+    private static readonly TimeSpan RetryIntervalMax = TimeSpan.FromMinutes(2);
+
+    /// <summary>A finer figure would only make each report differ from the one before.</summary>
+    private const long DelayStepMs = 100;
+
+    /// <summary>How soon a change by somebody else is noticed.</summary>
+    private static readonly TimeSpan CareInterval = TimeSpan.FromSeconds(2);
+
+    private readonly CopySite _site;
+    private readonly LocalSession _workSession;
+    private readonly WorkState _state;
+    private readonly CopyWork _work;
+    private readonly CopyCare _care;
+    private readonly ServerWatch _watch;
+    private readonly IdleWatch _idle;
+    private readonly MaintenanceHold _hold = new();
+    private readonly DatabaseServer _server;
+    private CopyOrder? _order;
+    private CancellationTokenSource _cancel = new();
+    private Task _running = Task.CompletedTask;
+    private readonly ReplayDelay _delay = new();
+    private volatile CopyOrder? _done;
+    private volatile bool _hasFailedToBegin;
+    private long? _firstFailure;
+    private long _streamedAt = Stopwatch.GetTimestamp();
+
+    public CopyDriver(CopySite site)
+    {
+        _site = site;
+        _workSession = new LocalSession(site.Files);
+        _watch = new ServerWatch(site);
+        _idle = new IdleWatch(site, _hold);
+        _server = new DatabaseServer(site.Files);
+        _care = new CopyCare(site, _hold);
+        _state = new WorkState(() => Progressed?.Invoke());
+        _work = new CopyWork(site, _workSession, _hold, _care, _state);
+    }
+
+    /// <summary>Called when the next report will tell something new.</summary>
+    public Action? Progressed { get; init; }
+
+    public DatabaseFiles Files => _site.Files;
+
+    /// <summary>The main process of the server; null: it does not run.</summary>
+    public int? Server => _server.Running?.Id;
+
+    /// <summary><see cref="StopCopy"/> is done, or nothing was ever ordered.</summary>
+    public bool HasStopped => _order is null || (_order is StopCopy && _running.IsCompleted);
+
+    /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
+    public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
+        : WalRoom.WhyFull(_site.Files)
+            ?? Array.Find([_idle.Problem, _state.Failure], text => text.Length > 0) ?? _state.Trouble;
+
+    /// <summary>What has to be corrected in the settings, also while an order is carried out; empty: nothing is known.</summary>
+    public string Faults => _state.Faults;
+
+    /// <summary>Why backups are at risk; empty: nothing is known, or this is no primary.</summary>
+    public string ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : "";
+
+    /// <summary>What clients of the primary would miss here; empty: nothing is known, or this is the primary.</summary>
+    public string SettingsProblem => _order is Follow && _work.ReplayProblem is [_, ..] why ? why : _care.Unlike;
+
+    /// <summary>The last report has got no answer of the server yet.</summary>
+    public bool IsAsking => _watch.IsAsking;
+
+    /// <summary>Why a promotion has failed lately; empty: none has.</summary>
+    public string PromotionProblem => _state.LastFailure.Reason;
+
+    /// <summary>Orders have changed a server that ran without drcm, and it has neither served nor followed since.</summary>
+    public bool IsBeginning => new FormerServer(_site).IsNoted;
+
+    /// <summary>The server and the files are left to the administrator.</summary>
+    public bool IsMaintained
+    {
+        get => _hold.IsOn;
+        set => _hold.IsOn = value;
+    }
+
+    /// <summary>Copied part of a base backup: 0 to 1.</summary>
+    public double Copied => _state.Copied;
+
+    /// <summary>Replaces the order before. The same order again changes nothing.</summary>
+    public void Take(CopyOrder order)
+    {
+        var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType();
+        if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order))) return;
+        _order = order;
+        _cancel.Cancel();
+        _cancel = new CancellationTokenSource();
+        _running = RunAsync(_running, order, _cancel.Token);
+    }
+
+    /// <summary>Tells the server to stop. When it has, the next <see cref="Take"/> starts it again.</summary>
+    public void EndServer()
+    {
+        _hold.MayStart = true;
+        _server.End();
+    }
+
+    /// <summary>The next order is carried out even if it looks like the last one.</summary>
+    public void Forget() => _order = null;
+
+    /// <exception cref="IOException">The memory of the copy cannot be stored. Without that, nothing may be
+    /// reported.</exception>
+    public async Task<CopyReport> ReportAsync(CancellationToken cancellationToken)
+    {
+        // A mistake in the program ends the daemon. Otherwise nobody would look after the copy any more.
+        if (_running.IsFaulted) await _running;
+        // The memory is read first, because a promotion is in the progress before it is in the memory. Read the other way
+        // round, a promotion could look like a stopped primary.
+        var before = _site.Memory.Memory;
+        // The name comes after the progress: what is said of a former copy must not count for its successor, nor the reverse.
+        var progress = _state.Progress;
+        var copy = _site.Memory.Memory.Name;
+        var server = _server.Running is { } running && running.IsOwn(_site.Files) ? running : null;
+        var answer = await _watch.LookAsync(server, progress, cancellationToken);
+        var look = answer?.Look ?? (server is { IsReady: false } ? progress.Closed : null);
+        if (look is not null) _site.Memory.Know(copy, look.Known);
+        var memory = _site.Memory.Memory;
+        if (look is { IsStreaming: true }) _streamedAt = Stopwatch.GetTimestamp();
+        var isPrimary = look is { IsPrimary: true };
+        // Without a primary, a standby shows only what it has replayed.
+        var end = progress.Silent ?? (look is { End.Timeline: > 0 } ? look.End : memory.Known);
+        return new CopyReport(_site.Database, memory.Name, RoleOf(progress, look), memory.Follows(progress.Loss) || memory.IsStray ? end : default)
+        {
+            Entry = progress.Entry,
+            Used = memory.Name == before.Name ? before.Used : memory.Used,
+            IsSilent = progress.Silent is not null && !isPrimary,
+            IsUnable = _watch.IsHung || WalRoom.WhyFull(_site.Files) is not null,
+            IsHung = _watch.IsHung,
+            IsLate = _watch.IsLate,
+            IsStray = memory.IsStray,
+            Receipt = ReceiptOf(progress, look),
+            IsInForce = isPrimary && progress.InForceSince is not null,
+            InForceSince = isPrimary ? progress.InForceSince ?? 0 : 0,
+            Flushed = answer?.Flushed ?? [],
+            Stalled = isPrimary ? _watch.Stalled : [],
+            Late = isPrimary ? _watch.Late : [],
+            IgnoresSettings = _care.IgnoresSettings,
+            IsHasty = isPrimary && _care.IsHasty,
+            SiteSlots = isPrimary ? _care.SiteSlots : "",
+            HasGivenUp = HasGivenUp,
+            Archive = _care.Archive.Mark,
+            IsArchiveBehind = isPrimary && _care.Archive.IsBehind,
+            Replayed = look?.Replayed ?? 0,
+            DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
+            Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
+        };
+    }
+
+    /// <summary>Ends the work on the order. PostgreSQL continues to run.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _cancel.CancelAsync();
+        await _running;
+        // The next driver of this database may need the folder that is being removed.
+        await _care.Removal.Ended;
+        _cancel.Dispose();
+        await _workSession.DisposeAsync();
+        await _watch.DisposeAsync();
+    }
+
+    /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that serves.</summary>
+    private bool HasGivenUp => _hasFailedToBegin && _site.MayGiveUp();
+
+    private long? DelayOf(CopyProgress progress, CopyLook standby) =>
+        _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, standby), standby.Replayed) is { } delay
+            ? (long)delay.TotalMilliseconds / DelayStepMs * DelayStepMs
+            : null;
+
+    /// <summary>A WAL receiver that hangs keeps the last end that it has seen, so the primary's own report counts, too.</summary>
+    private long? PrimaryEndOf(CopyProgress progress, CopyLook standby) =>
+        standby.PrimaryEnd is not { } seen || (progress.Followed is not null && !standby.IsStreaming) ? null
+        : _care.Primary?.End is { } heard && heard.Timeline == standby.End.Timeline ? Math.Max(seen, heard.Position)
+        : seen;
+
+    /// <summary>A standby has ended by itself, somebody has promoted it, or somebody has started a stopped server.</summary>
+    private bool IsUndone(CopyOrder order) => order is StayStopped ? !_hold.IsOn && _server.Running is not null
+        : order is Follow or FallSilent && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_site.Files));
+
+    private static CopyRole RoleOf(CopyProgress progress, CopyLook? look) => look switch
+    {
+        _ when progress.IsPromoting => CopyRole.Promoting,
+        _ when progress.IsHandedOver => CopyRole.Down,
+        null => CopyRole.Down,
+        { IsPrimary: true } => CopyRole.Primary,
+        _ => CopyRole.Standby,
+    };
+
+    private WalReceipt ReceiptOf(CopyProgress progress, CopyLook? look) => look switch
+    {
+        { IsStreaming: true } => WalReceipt.Streaming,
+        _ when progress.IsReturning || Stopwatch.GetElapsedTime(_streamedAt) >= _site.LostAfter => WalReceipt.Lost,
+        _ => WalReceipt.Waiting,
+    };
+
+    private async Task RunAsync(Task former, CopyOrder order, CancellationToken cancellationToken)
+    {
+        await former;
+        if (!HasGivenUp) _state.Failure = "";
+        var retry = RetryInterval;
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            var isCostly = false;
+            try
+            {
+                if (!HasGivenUp || order is StopCopy) await StepAsync(order, cancellationToken);
+                if (order is StopCopy) return;
+            }
+            catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
+            {
+                if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException) Fail(e.Message);
+                isCostly = e is DatabaseException { IsCostly: true };
+            }
+            retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
+            Progressed?.Invoke();
+            await Task.Delay(ReferenceEquals(_done, order) && !isCostly ? CareInterval : retry, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
+        }
+    }
+
+    private async Task StepAsync(CopyOrder order, CancellationToken cancellationToken)
+    {
+        if (!ReferenceEquals(_done, order) && await WhyHungAsync(order, cancellationToken) is { } why)
+        {
+            (_state.Failure, _hasFailedToBegin) = (why, _idle.MayGiveUp);
+            return;
+        }
+        _done = order;
+        _state.Failure = "";
+        if (order is not (StopCopy or StayStopped)) await _work.LookAfterAsync(order, cancellationToken);
+    }
+
+    /// <returns>Null: the order is carried out.</returns>
+    private async Task<string?> WhyHungAsync(CopyOrder order, CancellationToken cancellationToken)
+    {
+        if (order is Promote or FallSilent)
+            return await _idle.RunAsync(end => _work.RunAsync(order, end), cancellationToken);
+        await _work.RunAsync(order, cancellationToken);
+        return null;
+    }
+
+    private void Fail(string why)
+    {
+        _state.Failure = why;
+        _firstFailure = _idle.MayGiveUp ? _firstFailure ?? Stopwatch.GetTimestamp() : null;
+        _hasFailedToBegin = _firstFailure is { } first && Stopwatch.GetElapsedTime(first) >= _site.BeginPatience;
+    }
+}

@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Spool.Keys;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres;
+
+/// <summary>Describes the copies that this node has of the databases in <c>[CM_POSTGRES]</c>.</summary>
+/// <param name="spool">Keeps what must not be forgotten about each copy.</param>
+/// <param name="configured">The present configuration. It is read at each use, so that a copy need not be described again when it
+/// changes, unless its own row does.</param>
+/// <param name="notice">Receives what an administrator should know.</param>
+internal sealed class CopySites(
+    NodeId self, string spool, KeyRing keys, Func<ClusterDefinition> configured, Action<string> notice)
+{
+    private const string DirectoryName = "postgres";
+
+    private readonly DatabaseSearch _search = new();
+
+    /// <summary>A node that has left the configuration keeps the primary until another one has it.</summary>
+    private readonly ConcurrentDictionary<NodeId, string> _addresses = [];
+
+    /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
+    public Func<string, bool> IsCopied { get; init; } = _ => false;
+
+    /// <summary>These four are as in <see cref="CopySite"/>, with the nickname of the database first.</summary>
+    public Func<string, bool> MayGiveUp { get; init; } = _ => false;
+
+    public Func<string, Task<CopyReport[]>> HeardCopies { get; init; } = _ => Task.FromResult<CopyReport[]>([]);
+
+    public Action<string, string> Deleted { get; init; } = (_, _) => { };
+
+    public Action<string, string> SetAside { get; init; } = (_, _) => { };
+
+    /// <summary>Finds the PostgreSQL of the row on this node. Changes nothing there, but creates one if it is missing and the first copy
+    /// will replace it.</summary>
+    /// <exception cref="DatabaseException">There is none, or this node cannot run it. The message says what to do. It may be
+    /// repeated.</exception>
+    /// <exception cref="IOException">The spool refuses.</exception>
+    public async Task<CopySite> FindAsync(PostgresDefinition row, CancellationToken cancellationToken)
+    {
+        var name = row.Id.Nickname;
+        if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
+        {
+            if (Memory(name).WhyMissing(missing.Name, missing.State) is { } why) throw new DatabaseException(why);
+            await missing.CreateAsync(cancellationToken);
+        }
+        var files = await _search.FindAsync(row.Cluster, cancellationToken);
+        return new CopySite(
+            name, files, Memory(name), node => AddressOf(node, name, files.Port), configured().Timing.DeadAfter, notice)
+        {
+            Self = self,
+            Unit = DistributionUnit.Of(row),
+            HungAfter = () => (configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row).HangTimeout,
+            MayGiveUp = () => MayGiveUp(name),
+            HeardCopies = () => HeardCopies(name),
+            Deleted = folder => Deleted(name, folder),
+            SetAside = why => SetAside(name, why),
+            Nodes = () => NodesOf(row.Id),
+            HasSlots = () => configured().Resources.OfType<PostgresDefinition>().Any(r => r.Id == row.Id && r.SyncCopies > 1),
+        };
+    }
+
+    /// <summary>All copies of a database have the same port, because clients reach each of them through one address.</summary>
+    private PrimaryAddress AddressOf(NodeId node, string database, int port)
+    {
+        foreach (var known in configured().Nodes) _addresses[known.Id] = known.KeepAliveAddresses[0];
+        return _addresses.TryGetValue(node, out var address)
+            ? new PrimaryAddress(address, port, PrimaryAddress.Role, keys.PasswordOf(database))
+            : throw new DatabaseException($"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary");
+    }
+
+    /// <summary>All addresses of the nodes that are listed for the database, because the route decides from which one a node connects.</summary>
+    private ImmutableArray<string> NodesOf(ResourceId database)
+    {
+        var topology = Topology.Of(configured());
+        var nodes = topology.SlotsOf(database).SelectMany(s => topology.Slots[s].Candidates).Distinct();
+        return [.. nodes.SelectMany(n => topology.Definition.Nodes[n].KeepAliveAddresses)];
+    }
+
+    private CopyFile Memory(string database) => new(PathOf(database), self);
+
+    private string PathOf(string database) =>
+        Path.Combine(Directory.CreateDirectory(Path.Combine(spool, DirectoryName)).FullName, Uri.EscapeDataString(database));
+}

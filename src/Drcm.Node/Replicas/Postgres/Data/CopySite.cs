@@ -1,0 +1,61 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>One database on this node, as the configuration has it.</summary>
+/// <param name="Database">Its nickname.</param>
+/// <param name="Addresses">Where each node offers its copy.</param>
+/// <param name="LostAfter">Time without WAL from the primary after which a standby counts as lost (D).</param>
+/// <param name="Notice">Receives what an administrator should know.</param>
+internal sealed record CopySite(
+    string Database, DatabaseFiles Files, CopyFile Memory, Func<NodeId, PrimaryAddress> Addresses, TimeSpan LostAfter,
+    Action<string> Notice)
+{
+    public NodeId Self { get; init; }
+
+    public OwnFolders Folders => LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@folders", Files.Owner, Tell));
+
+    /// <summary>See <see cref="DistributionUnit.Of"/>.</summary>
+    public string? Unit { get; init; }
+
+    /// <summary>Receives the path of each folder with former data that was deleted.</summary>
+    public Action<string> Deleted { get; init; } = _ => { };
+
+    /// <summary>Receives why the copy has become stray, as what follows "the copy" in a sentence.</summary>
+    public Action<string> SetAside { get; init; } = _ => { };
+
+    /// <summary>What the nodes report about their copies.</summary>
+    public Func<Task<CopyReport[]>> HeardCopies { get; init; } = () => Task.FromResult<CopyReport[]>([]);
+
+    /// <summary>The log has withdrawn the database, or would do so if this node gave up (<see cref="DatabaseState.MayBeWithdrawn"/>).</summary>
+    public Func<bool> MayGiveUp { get; init; } = () => false;
+
+    /// <summary>How long the first start as a primary may keep failing.</summary>
+    public TimeSpan BeginPatience { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long PostgreSQL may do no work before its first promotion has ended.</summary>
+    public TimeSpan IdlePatience { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>Time without an answer after which the server counts as hung, and a standby as stalled.</summary>
+    public Func<TimeSpan> HungAfter { get; init; } = () => TimeSpan.MaxValue;
+
+    /// <summary>Addresses from which nodes copy the data; empty: they use the local socket, as the superuser.</summary>
+    public Func<ImmutableArray<string>> Nodes { get; init; } = () => [];
+
+    /// <summary>Commits wait for more than one standby, so each needs a slot (<see cref="CopySlots"/>).</summary>
+    public Func<bool> HasSlots { get; init; } = () => false;
+
+    /// <summary>The copy has to reconnect, through a slot.</summary>
+    public bool LacksSlot => HasSlots() && !CopyName.HasSlot(Memory.Memory.Name);
+
+    private void Tell(OwnFolder folder)
+    {
+        Notice(string.Create(
+            CultureInfo.InvariantCulture, $"{Database}: deleted {folder.Path}{(folder.Until is { } until ? $", which was kept until {until:yyyy-MM-dd HH:mm} UTC at most" : "")}"));
+        Deleted(folder.Path);
+    }
+}

@@ -1,0 +1,60 @@
+using Drcm.Node.Host.Scripts.Native;
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>A node without data gets an empty cluster, so that it has the files of its distribution. The first copy replaces its
+/// data, and its settings if they are in the data directory.</summary>
+/// <param name="Cluster">As the row of cm.cfg has it.</param>
+/// <param name="Version">Major version of PostgreSQL.</param>
+/// <param name="Data">Its data directory; empty: Debian chooses one.</param>
+internal sealed record EmptyCluster(string Cluster, int Version, string Data)
+{
+    private const string AccountName = "postgres";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    /// <summary>What is missing, for messages.</summary>
+    public string Name => Data.Length > 0 ? Data : $"the PostgreSQL cluster {Cluster}";
+
+    /// <summary>Follows <see cref="Name"/>.</summary>
+    public string State => Data.Length > 0 ? "is empty" : "does not exist";
+
+    /// <param name="debian">Settings of the clusters of Debian.</param>
+    /// <returns>Null: the cluster has data.</returns>
+    /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
+    public static async Task<EmptyCluster?> OfAsync(string cluster, CancellationToken cancellationToken, string debian = DatabaseSearch.Debian)
+    {
+        if (Path.IsPathRooted(cluster))
+            return IsEmpty(cluster) ? new EmptyCluster(cluster, await DatabaseSearch.VersionForAsync(cluster, cancellationToken), cluster) : null;
+        var version = int.TryParse(cluster.Split('/')[0], out var major) ? major : 0;
+        var settings = Path.Combine(debian, cluster, "postgresql.conf");
+        if (!File.Exists(settings)) return new EmptyCluster(cluster, version, "");
+        var data = await DatabasePrograms.ReadSettingAsync(DatabaseSearch.ProgramsOf(version), settings, "data_directory", cancellationToken);
+        return IsEmpty(data) ? new EmptyCluster(cluster, version, data) : null;
+    }
+
+    /// <exception cref="DatabaseException">It cannot be created.</exception>
+    public async Task CreateAsync(CancellationToken cancellationToken)
+    {
+        if (!Accounts.TryFindUser(AccountName, out var owner))
+            throw new DatabaseException($"there is no account {AccountName}; install the server package of PostgreSQL");
+        if (Data.Length == 0)
+        {
+            await DatabasePrograms.RunHereAsync(
+                ["pg_createcluster", "--start-conf=manual", .. Cluster.Split('/')], Patience, cancellationToken);
+            return;
+        }
+        if (new FileInfo(Data).LinkTarget is { } target && !Directory.Exists(Data))
+            throw new DatabaseException($"{Data} is a link to {target}, which does not exist; mount its disk, or create that directory");
+        // Everybody may enter what is above.
+        Directory.CreateDirectory(Path.GetDirectoryName(Data)!);
+        Directory.CreateDirectory(Data, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        FileOwner.Give(FileFacts.RealPath(Data), owner);
+        var files = new DatabaseFiles(Data, "", DatabaseSearch.ProgramsOf(Version), Version, owner, "");
+        _ = await new DatabasePrograms(files).RunAsync("initdb", ["-D", Data, "-A", "peer"], Patience, cancellationToken);
+        owner.Store(files.Untouched, "");
+    }
+
+    private static bool IsEmpty(string directory) => !Directory.Exists(directory) || !Directory.EnumerateFileSystemEntries(directory).Any();
+}

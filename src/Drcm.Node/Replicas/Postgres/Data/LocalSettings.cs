@@ -1,0 +1,94 @@
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>The administrator's files in the data directory: settings, certificates, logs, and all else that is not PostgreSQL's. <c>pg_rewind</c>
+/// and <c>pg_basebackup</c> replace them by those of the other node. On Debian, most are elsewhere.</summary>
+internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
+{
+    private const string Ending = "drcm-settings";
+
+    private readonly SiteEntries _entries = new(files);
+
+    /// <summary>A replacement of the data has begun and not ended.</summary>
+    public bool AreSaved => Directory.Exists(SavedIn(Folder)) || IsInterruptedAtFormat3;
+
+    /// <summary>The administrator may have moved the data after an interrupted replacement.</summary>
+    private string Folder => folders.All.FirstOrDefault(IsNeeded)?.Path ?? SiblingFolders.Of(files, Ending);
+
+    private string OfFormat3 => SiblingFolders.Of(files, "settings");
+
+    /// <summary>Format 3 saved them as root, in a folder of the owner. An administrator's folder of that name looks different.</summary>
+    private bool IsInterruptedAtFormat3 => FileFacts.Of(OfFormat3, followsLink: false)?.User == files.Owner.User
+        && BestEffort.Read(() => FileFacts.Of(Path.Combine(OfFormat3, "postgresql.auto.conf"))?.User == 0 && Directory.GetDirectories(OfFormat3).Length == 0, false);
+
+    /// <summary>Puts them into a folder beside the data. Small ones are copied, so that data which are kept can be started. Files of an interrupted
+    /// replacement stay there.</summary>
+    /// <returns>Paths of those that can neither be moved nor copied, such as a folder of another account.</returns>
+    /// <exception cref="IOException">Not all are stored.</exception>
+    public string[] Save()
+    {
+        var folder = Folder;
+        var saved = SavedIn(folder);
+        if (!Directory.Exists(saved)) folders.Remove(f => f.Path == folder);
+        if (!Directory.Exists(folder)) _ = folders.Make(folder);
+        // Until the copies are made, the data do not count as damaged.
+        var target = Directory.Exists(saved) ? saved : NewIn(folder);
+        var left = files.Owner.Read<string[]>(() =>
+        {
+            Directory.CreateDirectory(target);
+            var entries = _entries.All.Where(e => !Exists(Path.Combine(target, e.Name))).ToLookup(_entries.IsSmall);
+            foreach (var entry in entries[true]) Copy(entry, Path.Combine(target, entry.Name), folder);
+            if (target != saved) SiblingFolders.Move(target, saved);
+            return [.. entries[false].Where(e => !TrySave(e, folder)).Select(e => e.FullName)];
+        });
+        if (IsInterruptedAtFormat3) SiblingFolders.Move(OfFormat3, SiblingFolders.Unused($"{OfFormat3}-{SiblingFolders.Now}"));
+        return left;
+    }
+
+    /// <summary>Puts them back, if they are not yet.</summary>
+    /// <exception cref="IOException">Not all are back.</exception>
+    public void Restore()
+    {
+        var folder = Folder;
+        var saved = SavedIn(folder);
+        if (!Directory.Exists(saved)) return;
+        // The data directory may have a disk of its own, and nothing can be renamed from one disk to another.
+        var work = folders.Make(Path.Combine(files.Data, SiteEntries.Work));
+        files.Owner.Do(() =>
+        {
+            foreach (var entry in new DirectoryInfo(saved).GetFileSystemInfos())
+            {
+                var place = Path.Combine(files.Data, entry.Name);
+                if (Exists(place)) SiblingFolders.Move(place, NewIn(work));
+                if (!SiblingFolders.TryMove(entry.FullName, place)) Copy(entry, place, work);
+            }
+            SiblingFolders.Move(saved, NewIn(folder));
+        });
+        folders.Remove(f => f.Path == folder || f.Path == work);
+    }
+
+    /// <summary>The folder has saved files, so it is needed although no work is under way.</summary>
+    public static bool IsNeeded(OwnFolder folder) => folder.Path.EndsWith($".{Ending}", StringComparison.Ordinal) && Directory.Exists(SavedIn(folder.Path));
+
+    private static string SavedIn(string folder) => Path.Combine(folder, "saved");
+
+    private static string NewIn(string folder) => Path.Combine(folder, $"{Guid.NewGuid():N}");
+
+    private static bool Exists(string path) => FileFacts.Of(path, followsLink: false) is not null;
+
+    private bool TrySave(FileSystemInfo entry, string folder)
+    {
+        var to = Path.Combine(SavedIn(folder), entry.Name);
+        return SiblingFolders.TryMove(entry.FullName, to)
+            || (_entries.CanCopy(entry) && SiteEntries.BytesOf(entry) < new DriveInfo(folder).AvailableFreeSpace && BestEffort.Do(() => Copy(entry, to, folder)));
+    }
+
+    /// <param name="work">Has the copy until it is complete.</param>
+    private static void Copy(FileSystemInfo entry, string to, string work)
+    {
+        var part = NewIn(work);
+        SiteEntries.Copy(entry, part);
+        SiblingFolders.Move(part, to);
+    }
+}

@@ -1,0 +1,117 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Scripts.Native;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Resources.Mounts;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>The only class that deletes data of a database, and only folders that it has recorded in the spool, by path and inode. A folder
+/// that somebody has made, copied or renamed is the site's. Thread-safe.</summary>
+/// <param name="record">A line for each folder: inode, birth, end, and path; then the same for its WAL, if that is elsewhere.</param>
+/// <param name="deleted">Receives each deleted folder with former data.</param>
+internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
+{
+    private readonly Lock _lock = new();
+
+    /// <summary>The recorded folders that are still there, the oldest first.</summary>
+    public ImmutableArray<OwnFolder> All
+    {
+        get
+        {
+            lock (_lock) return [.. BestEffort.Read(() => File.ReadAllLines(record), []).Select(OwnFolder.Parse).OfType<OwnFolder>().Where(f => f.IsThere)];
+        }
+    }
+
+    /// <summary>Makes an empty folder for the owner of the data.</summary>
+    /// <param name="until">When it is deleted; null: when the work has ended.</param>
+    /// <returns>The path, with a number if the name is taken.</returns>
+    /// <exception cref="IOException">It cannot be made or recorded.</exception>
+    public string Make(string path, DateTimeOffset? until = null)
+    {
+        path = SiblingFolders.Unused(path);
+        owner.MakeFolder(path);
+        Record(path, until);
+        return path;
+    }
+
+    /// <summary>Records a folder that drcm has put there.</summary>
+    /// <param name="until">When it is deleted; null: when the work has ended.</param>
+    /// <param name="wal">The WAL of these data on another disk. It is deleted with them, and only with them.</param>
+    /// <exception cref="IOException">Not recorded: it is never deleted.</exception>
+    public void Record(string path, DateTimeOffset? until, string? wal = null)
+    {
+        var folder = OwnFolder.At(path, until) with { Wal = wal is null ? null : OwnFolder.At(wal, until) };
+        lock (_lock) Store(All.RemoveAll(f => f.Path == path).Add(folder));
+    }
+
+    /// <summary>The folder is the site's from now on.</summary>
+    /// <exception cref="IOException">It is still recorded.</exception>
+    public void Forget(string path)
+    {
+        lock (_lock) Store(All.RemoveAll(f => f.Path == path));
+    }
+
+    /// <summary>Deletes those of the recorded folders that are chosen. What cannot be deleted stays recorded.</summary>
+    public void Remove(Func<OwnFolder, bool> isChosen)
+    {
+        // An earlier deletion may have taken long enough for somebody to rename the folder.
+        foreach (var folder in All.Where(f => isChosen(f) && f.IsThere))
+        {
+            // The WAL comes first, because its record ends with the data.
+            OwnFolder[] parts = folder.Wal is { IsThere: true } wal ? [wal, folder] : [folder];
+            if (parts.Any(IsInUse)) continue;
+            foreach (var part in parts)
+            {
+                if (!BestEffort.Do(() => Delete(part.Path))) break;
+                if (part.HasFormerData) deleted(part);
+            }
+        }
+    }
+
+    /// <summary>A disk is mounted in it, or somebody has started a server on it.</summary>
+    private static bool IsInUse(OwnFolder folder) => MountEntry.Within(FileFacts.RealPath(folder.Path)).Any() || Postmaster.Processes(folder.Path).Any();
+
+    private void Store(ImmutableArray<OwnFolder> all) => DurableFile.Replace(record, Encoding.UTF8.GetBytes(string.Concat(all.Select(f => $"{f.Line}\n"))));
+
+    private void Delete(string path)
+    {
+        owner.Do(() =>
+        {
+            foreach (var entry in new DirectoryInfo(path).GetFileSystemInfos())
+            {
+#pragma warning disable RS0030 // The folder is recorded.
+                if (entry is DirectoryInfo { LinkTarget: null } folder) folder.Delete(recursive: true);
+#pragma warning restore RS0030
+                else File.Delete(entry.FullName);
+            }
+        });
+        // What is above may belong to root.
+        Directory.Delete(path);
+    }
+}
+
+/// <param name="Until">When it is deleted; null: when the work has ended.</param>
+internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeOffset? Until)
+{
+    /// <summary>Null: it has no WAL elsewhere.</summary>
+    public OwnFolder? Wal { get; init; }
+
+    public bool IsThere => FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
+
+    /// <summary>False: drcm only worked in it.</summary>
+    public bool HasFormerData => Until is not null || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);
+
+    public string Line => string.Create(
+        CultureInfo.InvariantCulture, $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}{(Wal is null ? "" : $" {Wal.Line}")}");
+
+    /// <exception cref="IOException">There is no such folder.</exception>
+    public static OwnFolder At(string path, DateTimeOffset? until) =>
+        FileFacts.Of(path, followsLink: false) is { } facts ? new OwnFolder(path, facts.Inode, facts.Birth, until) : throw new IOException($"{path} is gone");
+
+    /// <returns>Null: the line is damaged, or from a later release.</returns>
+    public static OwnFolder? Parse(string line) => line.Split(' ') is [var inode, var birth, var until, var path, .. var rest]
+        && ulong.TryParse(inode, out var number) && long.TryParse(birth, out var born) && uint.TryParse(until, out var end)
+        && (rest.Length == 0 ? null : Parse(string.Join(' ', rest))) is var wal && (rest.Length == 0 || wal is not null)
+        ? new OwnFolder(Uri.UnescapeDataString(path), number, born, end == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(end)) { Wal = wal }
+        : null;
+}

@@ -1,0 +1,29 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>A file beside the data, from the end of <c>pg_rewind</c> until the server accepts a session. Until then the copy needs
+/// WAL from the primary of that promotion, and cannot say how much it has.</summary>
+internal sealed class RewindMark(DatabaseFiles files)
+{
+    private readonly string _path = SiblingFolders.Of(files, "rewound");
+
+    public bool IsSet => File.Exists(_path);
+
+    public bool IsFor(LogIndex promotion) => IsSet && File.ReadAllText(_path) == TextOf(promotion);
+
+    /// <exception cref="IOException">Not stored.</exception>
+    public void Set(LogIndex promotion) => DurableFile.Replace(_path, Encoding.UTF8.GetBytes(TextOf(promotion)));
+
+    /// <exception cref="IOException">It may still be there.</exception>
+    public void Remove()
+    {
+        if (!IsSet) return;
+        File.Delete(_path);
+        DurableFile.FlushDirectory(Path.GetDirectoryName(_path)!);
+    }
+
+    private static string TextOf(LogIndex promotion) => string.Create(CultureInfo.InvariantCulture, $"{promotion.Value}\n");
+}

@@ -1,0 +1,68 @@
+using System.Text.RegularExpressions;
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>A <c>pg_wal</c> that is a link to another disk. A new copy has its WAL there, too.</summary>
+/// <param name="Place">Where the link leads.</param>
+internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
+{
+    /// <summary>Something that is not PostgreSQL's, if the WAL has no folder of its own on the disk; null: there is nothing.</summary>
+    public string? SiteEntry => IsMountPoint ? Files.Owner.Read(() => Directory.EnumerateFileSystemEntries(Place).FirstOrDefault(e => !IsOfPostgres(e))) : null;
+
+    /// <summary>A folder on that disk, with a name of its own. It has to be inside if the disk is mounted at <see cref="Place"/>.</summary>
+    public string Beside(string ending) => IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}") : $"{Place}.{ending}";
+
+    private bool IsMountPoint => FileFacts.Of(Place)?.Device != FileFacts.Of(Path.GetDirectoryName(Place) ?? "/")?.Device;
+
+    /// <returns>Null: the WAL is in the data directory.</returns>
+    /// <exception cref="DatabaseException">The link leads nowhere.</exception>
+    public static WalDisk? Of(DatabaseFiles files) => new FileInfo(files.Wal).LinkTarget switch
+    {
+        null => null,
+        _ when Directory.Exists(FileFacts.RealPath(files.Wal)) && FileFacts.Of(files.Wal) is not null => new WalDisk(files, FileFacts.RealPath(files.Wal)),
+        var target => throw new DatabaseException($"{files.Wal} leads to {target}, which is missing; mount its disk, or make that folder"),
+    };
+
+    /// <summary>After the data directories are exchanged: the new WAL takes the place of the former, which the former data keep.</summary>
+    /// <param name="copied">Folder with the new WAL.</param>
+    /// <param name="former">The former data directory.</param>
+    /// <returns>Where the former WAL is now.</returns>
+    /// <exception cref="IOException">Not all is done.</exception>
+    public async Task<string> ExchangeAsync(string copied, string former, string ending)
+    {
+        var aside = SiblingFolders.Unused(Beside(ending));
+        if (IsMountPoint)
+        {
+            // The new WAL stays in its folder on that disk.
+            Files.Owner.MakeFolder(aside);
+            Files.Owner.Do(() =>
+            {
+                foreach (var entry in Directory.GetFileSystemEntries(Place).Where(IsOfPostgres)) SiblingFolders.Move(entry, Path.Combine(aside, Path.GetFileName(entry)));
+            });
+            Link(former, aside);
+            return aside;
+        }
+        await SiblingFolders.SwapAsync(Place, copied);
+        Link(Files.Data, Place);
+        Link(former, copied);
+        SiblingFolders.Move(copied, aside);
+        Link(former, aside);
+        return aside;
+    }
+
+    private static bool IsOfPostgres(string path) => OwnName().IsMatch(Path.GetFileName(path));
+
+    [GeneratedRegex(
+        @"^([0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|xlogtemp\.\d+|RECOVERYXLOG|RECOVERYHISTORY)$",
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex OwnName();
+
+    private void Link(string data, string wal) => Files.Owner.Do(() =>
+    {
+        var link = Path.Combine(data, "drcm.link");
+        File.Delete(link);
+        File.CreateSymbolicLink(link, wal);
+        SiblingFolders.Move(link, Path.Combine(data, "pg_wal"));
+    });
+}

@@ -1,0 +1,163 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.Node.Replicas.Postgres;
+
+/// <summary>This node's copies of replicated databases. Each does what the log orders, and is reported after each change.
+/// Thread-safe.</summary>
+internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDisposable
+{
+    /// <summary>The unit of the daemon has 100 s to stop.</summary>
+    private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(60);
+
+    private readonly Lock _lock = new();
+    private readonly Lock _telling = new();
+    private readonly SortedDictionary<ResourceId, OwnCopy> _copies = [];
+    private readonly List<Task> _ending = [];
+    private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ClusterState _state = ClusterState.Empty;
+    private bool _isDiscarded;
+
+    /// <summary>Never completes, but is faulted by a mistake in the program.</summary>
+    public Task Failed => _failed.Task;
+
+    /// <summary>Finds the files of a row of cm.cfg on this node. Set before the first <see cref="Follow"/>.</summary>
+    public Func<PostgresDefinition, CancellationToken, Task<CopySite>> SiteOf { get; set; } = null!;
+
+    /// <summary>Receives all copies, and why some cannot do what the log orders.</summary>
+    public Action<ImmutableArray<CopyReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
+
+    /// <summary>Receives the main process of each running server, whose end has to be told to <see cref="LookAgain"/>.</summary>
+    public Action<ResourceId, int>? Running { get; set; }
+
+    /// <summary>The node has applied another entry of the log. Returns at once.</summary>
+    public void Follow(ClusterState state)
+    {
+        lock (_lock)
+        {
+            if (_isDiscarded) return;
+            // Entries before the node's own introduction are history (O9): their promotions are over.
+            if (state.Nodes.TryGetValue(self, out var node) ? node.Incarnation != incarnation : !_state.Nodes.ContainsKey(self)) return;
+            foreach (var (id, copy) in _copies) copy.IsStopWanted = Stops.EndsServers(state, id);
+            if (ReferenceEquals(state.Definition, _state.Definition) && ReferenceEquals(state.Databases, _state.Databases)
+                && state.InMaintenance == _state.InMaintenance && ReferenceEquals(state.Maintained, _state.Maintained)) return;
+            _state = state;
+            Configure(state.Definition!);
+            foreach (var (id, copy) in _copies) copy.Follow(state.Databases.GetValueOrDefault(id.Nickname), Maintenance.Covers(state, id, self));
+        }
+    }
+
+    /// <summary>The log has another history, in which the same index may mean something else.</summary>
+    public void BeginAnew(ClusterState state)
+    {
+        lock (_lock)
+        {
+            _state = ClusterState.Empty;
+            foreach (var copy in _copies.Values) copy.BeginAnew();
+        }
+        Follow(state);
+    }
+
+    /// <summary>The cluster was recovered without this host: no server of drcm may serve clients here. The data stay. Returns at once.</summary>
+    public void Discard(IEnumerable<PostgresDefinition> rows)
+    {
+        lock (_lock)
+        {
+            _isDiscarded = true;
+            foreach (var row in rows)
+            {
+                _copies.Remove(row.Id, out var copy);
+                _ending.Add(Task.Run(() => EndAsync(row, copy)));
+            }
+        }
+    }
+
+    /// <param name="copy">Null: this daemon has given the server no order, but an earlier one may have.</param>
+    private static async Task EndAsync(PostgresDefinition row, OwnCopy? copy)
+    {
+        if (copy is not null) await copy.DisposeAsync();
+        try
+        {
+            var files = await new DatabaseSearch().FindAsync(row.Cluster, CancellationToken.None);
+            if (Postmaster.Of(files)?.IsOwn(files) == true) await new DatabaseServer(files).StopAtOnceAsync();
+        }
+        catch (DatabaseException)
+        {
+            // This host has no such database.
+        }
+    }
+
+    /// <summary>The server of the copy has changed: it is looked at now.</summary>
+    public void LookAgain(ResourceId database) => Of(database)?.LookAgain();
+
+    /// <returns>Null: this node has no copy.</returns>
+    public OwnCopy? Of(ResourceId database)
+    {
+        lock (_lock) return _copies.GetValueOrDefault(database);
+    }
+
+    /// <summary>The host shuts down: stops all servers in order. One that takes too long goes on stopping by itself.</summary>
+    public async Task ShutDownAsync()
+    {
+        OwnCopy[] copies;
+        lock (_lock) copies = [.. _copies.Values];
+        using var patience = new CancellationTokenSource(ShutdownPatience);
+        await Task.WhenAll(copies.Select(c => c.ShutDownAsync(patience.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>PostgreSQL continues to run.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Task[] ending;
+        lock (_lock)
+        {
+            ending = [.. _ending, .. _copies.Values.Select(c => c.DisposeAsync().AsTask())];
+            _copies.Clear();
+        }
+        await Task.WhenAll(ending);
+    }
+
+    private void Configure(ClusterDefinition definition)
+    {
+        // A node that is no longer listed keeps the primary until another one has it.
+        var rows = Topology.Of(definition).InOrder.Where(s => s.Lists(definition, self) || _state.Databases.GetValueOrDefault(s.Id.Resource.Nickname)?.Last.Node == self)
+            .Select(s => s.Resource).OfType<PostgresDefinition>().DistinctBy(r => r.Id).ToDictionary(r => r.Id);
+        foreach (var (id, copy) in _copies.ToArray())
+        {
+            if (rows.TryGetValue(id, out var row) && row.Cluster == copy.Row.Cluster) continue;
+            _copies.Remove(id);
+            _ending.RemoveAll(e => e.IsCompleted);
+            _ending.Add(copy.StopAsync());
+        }
+        foreach (var row in rows.Values.Where(r => !_copies.ContainsKey(r.Id)))
+        {
+            var copy = new OwnCopy(
+                self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname), Maintenance.Covers(_state, row.Id, self), SiteOf, Tell, server => Running?.Invoke(row.Id, server));
+            copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
+            _copies.Add(row.Id, copy);
+            _ = copy.Ended.ContinueWith(
+                e => _failed.TrySetException(e.Exception!.InnerExceptions), CancellationToken.None,
+                TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        }
+    }
+
+    /// <summary>The receiver may wait for the thread that calls <see cref="Follow"/>, so it is not called under that lock.</summary>
+    private void Tell()
+    {
+        lock (_telling)
+        {
+            OwnCopy[] copies;
+            lock (_lock) copies = [.. _copies.Values];
+            Changed?.Invoke(
+                [.. copies.Select(c => c.Report).OfType<CopyReport>()],
+                [.. copies.SelectMany(c => c.Unfit)]);
+        }
+    }
+}

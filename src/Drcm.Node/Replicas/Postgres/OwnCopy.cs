@@ -1,0 +1,273 @@
+using System.Diagnostics;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.Replicas.Postgres;
+
+namespace Drcm.Node.Replicas.Postgres;
+
+/// <summary>This node's copy of one database: passes the orders of the log to its driver, and looks at the result.</summary>
+internal sealed class OwnCopy : IAsyncDisposable
+{
+    /// <summary>The steps of a takeover announce themselves. More looks would only slow them down.</summary>
+    private static readonly TimeSpan LookIntervalMin = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>The end of the server is noticed without looks.</summary>
+    private static readonly TimeSpan LookIntervalMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>Looks are rarer the longer nothing has changed: this part of the time since then.</summary>
+    private const double LookShare = 0.25;
+
+    private readonly NodeId _self;
+    private readonly Func<PostgresDefinition, CancellationToken, Task<CopySite>> _siteOf;
+    private readonly Action _tell;
+    private readonly Action<int> _isRunning;
+    private readonly SemaphoreSlim _news = new(0);
+    private readonly CancellationTokenSource _end = new();
+    private readonly LastingProblem _problem = new(TimeProvider.System);
+    private readonly LastingProblem _ofCopy = new(TimeProvider.System);
+    private readonly LastingProblem _ofArchive = new(TimeProvider.System);
+    private readonly LastingProblem _ofSettings = new(TimeProvider.System);
+    private readonly LastingProblem _ofPromotion = new(TimeProvider.System);
+    private readonly Task _running;
+    private volatile DatabaseState? _database;
+    private volatile bool _isMaintained;
+    private volatile bool _isStopping;
+    private volatile bool _isStopWanted;
+    private volatile bool _isAnotherHistory;
+    private volatile TaskCompletionSource _looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private CopyDriver? _driver;
+
+    /// <summary>The driver has the files as they were before the database began.</summary>
+    private bool _isFoundEarly;
+    private long _changedAt = Stopwatch.GetTimestamp();
+    private int _server;
+
+    /// <param name="tell">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
+    /// <param name="isRunning">Receives the main process of a server that was not there before.</param>
+    public OwnCopy(
+        NodeId self, PostgresDefinition row, DatabaseState? database, bool isMaintained, Func<PostgresDefinition, CancellationToken, Task<CopySite>> siteOf, Action tell,
+        Action<int> isRunning)
+    {
+        (_self, Row, _siteOf, _tell, _isRunning) = (self, row, siteOf, tell, isRunning);
+        (_database, _isMaintained) = (database, isMaintained);
+        _running = Task.Run(RunAsync);
+    }
+
+    public PostgresDefinition Row { get; }
+
+    /// <summary>Completes when nobody looks after the copy any more; faulted by a mistake in the program.</summary>
+    public Task Ended => _running;
+
+    /// <summary>Null: nobody has looked yet, or this node cannot find the database.</summary>
+    public CopyReport? Report { get; private set; }
+
+    /// <summary>Why the copy does not do what the log orders, and what helps; empty: no problem has lasted.</summary>
+    public string Problem => _problem.Text;
+
+    /// <summary>That or the faults of its settings, and what is wrong around the copy.</summary>
+    public IEnumerable<UnfitReport> Unfit => ((UnfitReport[])
+    [
+        new(Row.Id.ToString(), _ofCopy.Text), new(DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text), new(DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
+        new(DatabaseRemarks.Promotion(Row.Id.Nickname), _ofPromotion.Text),
+    ]).Where(u => u.Why.Length > 0);
+
+    /// <summary>The copy serves clients under the newest promotion.</summary>
+    public bool IsPrimary => _database is { IsTakenOver: false } database && Report is { Role: CopyRole.Primary } report
+        && database.Last.Node == _self && report.Used == database.Last.At;
+
+    /// <summary>The log has promoted another node, or is about to.</summary>
+    public bool IsPassedOver => _database is { } database && database.Seat != _self;
+
+    /// <summary>The log has ordered this primary to hand over, so the end of its server is no failure.</summary>
+    public bool IsHandingOver => _database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self;
+
+    /// <summary>An operator wants the servers of the database stopped.</summary>
+    public bool IsStopWanted
+    {
+        get => _isStopWanted;
+        set => _isStopWanted = value;
+    }
+
+    /// <summary>The primary stops with its role: after what needs it, and before what it needs. The standbys receive its last WAL.</summary>
+    private bool StopsFirst => IsStopWanted && !HasRole && !_isMaintained && _database?.Last.Node == _self;
+
+    /// <param name="database">Its record in the log; null: it has not begun, and its server is left as it is.</param>
+    public void Follow(DatabaseState? database, bool isMaintained)
+    {
+        (_isMaintained, _database) = (isMaintained, database);
+        LookAgain();
+    }
+
+    /// <summary>The log has another history.</summary>
+    public void BeginAnew() => _isAnotherHistory = true;
+
+    public void LookAgain()
+    {
+        if (_news.CurrentCount == 0) _news.Release();
+    }
+
+    /// <summary>Completes after the next look.</summary>
+    public Task NextLook => _looked.Task;
+
+    /// <summary>The node has started the role of the primary as a resource, and has not stopped it.</summary>
+    public bool HasRole { get; set; } = true;
+
+    /// <summary>Returns when a primary that stops with its role has ended; for any other server, at once.</summary>
+    public async Task UntilPrimaryStoppedAsync(CancellationToken cancellationToken)
+    {
+        LookAgain();
+        while (StopsFirst && _driver?.Server is not null) await NextLook.WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Restarts the server of a standby. Returns when it receives WAL again.</summary>
+    /// <exception cref="DatabaseException">The log has no order for the copy, or a problem lasts.</exception>
+    public async Task RestartAsync(CancellationToken cancellationToken)
+    {
+        if (_database is null || _driver is not { } driver) throw new DatabaseException($"{Row.Id} has not begun; see drcm postgres status");
+        if (IsStopWanted) throw new DatabaseException(WhyStopped);
+        var (former, seen) = (driver.Server, Stopwatch.GetTimestamp());
+        driver.EndServer();
+        while (former == _server || Report is not { Receipt: WalReceipt.Streaming })
+        {
+            if (IsStopWanted) throw new DatabaseException(WhyStopped);
+            if (driver.Server is not null) seen = Stopwatch.GetTimestamp();
+            else if (Problem.Length > 0 && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience) throw new DatabaseException(Problem);
+            await NextLook.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>cm.cfg has the row no longer: stops the server, if the log has begun to order it.</summary>
+    public async Task StopAsync()
+    {
+        _isStopping = true;
+        LookAgain();
+        await _running;
+        await DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _running;
+        if (_driver is { } driver) await driver.DisposeAsync();
+        _driver = null;
+    }
+
+    private async Task RunAsync()
+    {
+        while (!_end.IsCancellationRequested && !HasStopped())
+        {
+            var problem = "";
+            try
+            {
+                _driver = await DriverAsync();
+                // The order comes first: a takeover should not wait for an answer of PostgreSQL.
+                if (Report is { } last) Order(_driver, last);
+                var report = await _driver.ReportAsync(_end.Token);
+                Order(_driver, report);
+                problem = _driver.Problem;
+                See(report);
+            }
+            catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException)
+            {
+                problem = e.Message;
+            }
+            catch (OperationCanceledException)
+            {
+                break;
+            }
+            Judge(problem);
+            Interlocked.Exchange(ref _looked, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+            Task news = _news.WaitAsync(Pace(), _end.Token);
+            await news.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<CopyDriver> DriverAsync()
+    {
+        var isMaintained = _isMaintained;
+        // The administrator may have moved the data, or changed the port before the beginning. Or the log has withdrawn the database.
+        if (_driver is { } idle && !isMaintained && ((idle.IsMaintained && MayHaveMoved(idle)) || (_database is null ? idle.IsBeginning : _isFoundEarly)))
+        {
+            _driver = null;
+            await idle.DisposeAsync();
+        }
+        if (_driver is { } driver)
+        {
+            driver.IsMaintained = isMaintained;
+            return driver;
+        }
+        var site = await _siteOf(Row, _end.Token);
+        _isFoundEarly = _database is null;
+        if (_isFoundEarly)
+        {
+            if (!isMaintained) await new FormerServer(site).PutBackAsync(_end.Token);
+            // What the node remembers is about a former database of that name.
+            site.Memory.BeginAnew();
+        }
+        if (KeptData.Unrecorded(site) is [_, ..] folders)
+            site.Notice($"{site.Database}: drcm has no record of {string.Join(", ", folders)}, and never deletes what it has not recorded");
+        return new CopyDriver(site) { Progressed = LookAgain, IsMaintained = isMaintained };
+    }
+
+    /// <summary>A server that runs is also found through a new link.</summary>
+    private static bool MayHaveMoved(CopyDriver driver) => driver.Server is null || FileFacts.RealPath(driver.Files.Data) != driver.Files.Data;
+
+    /// <summary>The host shuts down, and would otherwise kill the server, after it has failed to unmount its disk.</summary>
+    /// <exception cref="OperationCanceledException">The server is still stopping.</exception>
+    public async Task ShutDownAsync(CancellationToken cancellationToken)
+    {
+        await _end.CancelAsync();
+        await _running;
+        var files = _driver?.Files;
+        await DisposeAsync();
+        if (files is not null && Postmaster.Of(files)?.IsOwn(files) == true) await new DatabaseServer(files).StopAsync(cancellationToken);
+    }
+
+    private string WhyStopped => $"{Row.Id} is stopped by an operator; drcm why {ShellWords.Quoted(Row.Id.ToString())} says how to start it";
+
+    private bool HasStopped() => _isStopping && (_database is null || _driver is null or { HasStopped: true });
+
+    private void Order(CopyDriver driver, CopyReport report)
+    {
+        if (_isAnotherHistory) driver.Forget();
+        _isAnotherHistory = false;
+        if (_database is not { } database || (_isFoundEarly && !_isMaintained)) return;
+        driver.Take(CopyOrders.Of(_isStopping ? null : StopsFirst ? database with { IsStopped = true } : database, _self, report));
+    }
+
+    private void See(CopyReport report)
+    {
+        if (_driver!.Server is { } server && server != _server) _isRunning(_server = server);
+        if (report.Equals(Report)) return;
+        // A server that is written to has a new position at each look.
+        if (Report is not { } former || !former.Steady().Equals(report.Steady())) _changedAt = Stopwatch.GetTimestamp();
+        Report = report;
+        _tell();
+    }
+
+    private void Judge(string problem)
+    {
+        _ = _problem.See(problem);
+        bool[] changes =
+        [
+            _ofCopy.See(problem.Length > 0 ? problem : _driver?.Faults ?? ""), _ofArchive.See(_driver?.ArchiveProblem ?? ""), _ofSettings.See(_driver?.SettingsProblem ?? ""),
+            _ofPromotion.See(_driver?.PromotionProblem ?? ""),
+        ];
+        if (changes.Contains(true)) _tell();
+    }
+
+    private TimeSpan Pace()
+    {
+        // The next look waits for the open answer itself.
+        if (_driver is { IsAsking: true }) return LookIntervalMin;
+        var wait = Stopwatch.GetElapsedTime(_changedAt) * LookShare;
+        return wait < LookIntervalMin ? LookIntervalMin : wait > LookIntervalMax ? LookIntervalMax : wait;
+    }
+}

@@ -1,0 +1,58 @@
+using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Probes;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+
+namespace Drcm.Node.Replicas.Postgres;
+
+/// <summary>The role of the primary as a resource. The log promotes and ends a primary (docs/internals/postgres.md); the resource only
+/// follows, so that its group is where the primary is.</summary>
+/// <param name="copies">Null: this program drives no databases.</param>
+internal sealed class PrimaryWork(PostgresDefinition row, OwnCopies? copies) : ResourceWork(row)
+{
+    /// <summary>The part of <c>stop_timeout</c> for the server. The rest is for the answer.</summary>
+    private const double StopShare = 0.8;
+
+    public override ProbeResult Look() => copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsHandingOver: true })
+        ? new ProbeResult(ProbeState.Active, "")
+        : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
+
+    public override async Task<ProbeResult> LookAsync()
+    {
+        if (copies?.Of(row.Id) is { Report: null } copy) await copy.NextLook;
+        return Look();
+    }
+
+    /// <summary>A start waits for the promotion. A stop waits only for a server that an operator stops: an old primary acknowledges
+    /// nothing that the next one lacks.</summary>
+    public override async Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
+    {
+        if (copies?.Of(row.Id) is not { } copy)
+            return new WorkStep(action == ScriptAction.Stop ? "" : $"this node has no copy of {row.Id}");
+        copy.HasRole = action == ScriptAction.Start;
+        if (action == ScriptAction.Stop) await AwaitEndAsync(copy, cancellationToken);
+        while (copy is { HasRole: true, IsPrimary: false })
+        {
+            if (copy.Problem.Length > 0) return new WorkStep(copy.Problem);
+            // Otherwise the group would follow the primary only after the time limit of this start.
+            if (copy.IsPassedOver) return new WorkStep($"another node has become the primary of {row.Id}");
+            try
+            {
+                await copy.NextLook.WaitAsync(cancellationToken);
+            }
+            catch (OperationCanceledException)
+            {
+                return new WorkStep($"{row.Id} is not the primary yet");
+            }
+        }
+        return WorkStep.Done;
+    }
+
+    /// <summary>A long last checkpoint is no failed stop. The server goes on stopping by itself.</summary>
+    private async Task AwaitEndAsync(OwnCopy copy, CancellationToken cancellationToken)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(row.StopTimeout.Time * StopShare);
+        await copy.UntilPrimaryStoppedAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}

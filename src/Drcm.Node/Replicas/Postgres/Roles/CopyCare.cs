@@ -1,0 +1,119 @@
+using System.Diagnostics;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Looks after a copy that has carried out its order: others may change settings, roles, files and keys.</summary>
+internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
+{
+    /// <summary>Each comparison is a session on the primary.</summary>
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(30);
+
+    private readonly DatabaseSettings _settings = new(site.Files, site.Nodes);
+    private readonly StandbyLikeness _likeness = new(site);
+    private readonly CopySlots _slots = new();
+    private (long At, bool IsPrimary)? _compared;
+    private string _closed = "";
+    private bool _isMasked;
+
+    public WalArchive Archive { get; } = new(site);
+
+    public DataRemoval Removal { get; } = new();
+
+    /// <summary>A standby: what clients of the primary would miss here, with the remedy; empty: nothing is known.</summary>
+    public string Unlike { get; private set; } = "";
+
+    /// <summary>A standby: the newest report of its primary; null: none is known.</summary>
+    public CopyReport? Primary { get; private set; }
+
+    /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
+    public bool IsHasty { get; private set; }
+
+    /// <summary>See <see cref="CopyReport.IgnoresSettings"/>.</summary>
+    public bool IgnoresSettings { get; private set; }
+
+    /// <summary>See <see cref="CopyReport.SiteSlots"/>.</summary>
+    public string SiteSlots { get; private set; } = "";
+
+    /// <summary>Follows changes of the nodes, and of the administrator's <c>pg_hba.conf</c>.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task KeepAccessAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (_settings.WriteAccess()) await DatabaseSettings.ReloadAsync(session, cancellationToken);
+    }
+
+    /// <exception cref="DatabaseException">The primary does not answer.</exception>
+    public async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (!site.Nodes().IsEmpty) await NodeRole.EnsureAsync(session, site.Addresses(site.Self).Password, cancellationToken);
+    }
+
+    /// <returns>What has to be corrected, each with its remedy.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task<string[]> RunAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (order is Serve serve)
+        {
+            await LetNodesInAsync(session, cancellationToken);
+            SiteSlots = await CopySlots.OfSiteAsync(session, cancellationToken);
+            await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
+            await Archive.ServeAsync(serve, session, cancellationToken);
+        }
+        Primary = order is Follow
+            ? (await site.HeardCopies().WaitAsync(cancellationToken)).FirstOrDefault(c => c.Role == CopyRole.Primary && c.Used == order.Entry)
+            : null;
+        if (order is Follow) await Archive.FollowAsync(order, cancellationToken);
+        if (order is Serve or Follow)
+        {
+            await CompareAsync(order, session, cancellationToken);
+            await MaskAsync(cancellationToken);
+        }
+        var nodes = site.Nodes();
+        string[] faults =
+        [
+            .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
+            .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
+        ];
+        IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
+        IgnoresSettings = faults.Any(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal) || f.EndsWith(LockedLogin.Effect, StringComparison.Ordinal));
+        return faults;
+    }
+
+    /// <summary>Deletes kept data whose time is over.</summary>
+    public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
+        ? Removal.RunAsync(() => site.Folders.Remove(f => f.Until < DateTimeOffset.UtcNow), cancellationToken)
+        : Task.CompletedTask;
+
+    /// <summary>A server that was stopped when the database began has not told its unit.</summary>
+    private async Task MaskAsync(CancellationToken cancellationToken)
+    {
+        if (_isMasked || hold.IsOn || site.Unit is not { } unit) return;
+        await DistributionUnit.MaskAsync(site, unit, cancellationToken);
+        _isMasked = true;
+    }
+
+    private async Task CompareAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, "", "");
+        if ((_compared is { } last && Stopwatch.GetElapsedTime(last.At) < CompareInterval) || Postmaster.Of(site.Files) is not { } server) return;
+        _compared = (Stopwatch.GetTimestamp(), order is Serve);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(site.LostAfter);
+        try
+        {
+            if (order is Follow follow) Unlike = await _likeness.WhyNotAlikeAsync(server, session, site.Addresses(follow.Primary), patience.Token);
+            else _closed = await _likeness.WhyClosedAsync(server, session, patience.Token) ?? "";
+        }
+        catch (Exception e) when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            // The primary is busy, or runs an earlier release. The last result stays.
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>What a running server shows about its WAL.</summary>
+/// <param name="End">End of the WAL on its disk; default: a standby that does not stream does not show it.</param>
+/// <param name="Known">End of a record on its disk, see <see cref="CopyMemory"/>.</param>
+/// <param name="IsStreaming">It receives WAL from that server.</param>
+/// <param name="Replayed">End of the WAL that queries see.</param>
+/// <param name="PrimaryEnd">End of the WAL of the server that a standby receives from; null: it receives none.</param>
+internal sealed record CopyLook(
+    bool IsPrimary, WalEnd End, WalEnd Known, bool IsStreaming, long Replayed, long? PrimaryEnd)
+{
+    private const string Primary = """
+        select ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int, pg_current_wal_flush_lsn(),
+          timeline_id, checkpoint_lsn, false, pg_current_wal_flush_lsn(), null from pg_control_checkpoint() where not pg_is_in_recovery()
+        """;
+
+    /// <summary>A receiver also shows <c>streaming</c> for a moment if the primary no longer has the WAL, and while it hangs.</summary>
+    private const string Standby = """
+        select received_tli, flushed_lsn, timeline_id, pg_last_wal_replay_lsn(),
+          status = 'streaming' and sender_host = $1 and sender_port = $2::int
+            and (written_lsn is not null or backend_start < clock_timestamp() - interval '0.5 s')
+            and (current_setting('wal_receiver_timeout') = '0' or last_msg_receipt_time > clock_timestamp() - 2 * current_setting('wal_receiver_timeout')::interval),
+          pg_last_wal_replay_lsn(), latest_end_lsn
+        from pg_control_checkpoint() left join (pg_stat_wal_receiver r join pg_stat_activity a using (pid)) on true
+        where pg_is_in_recovery()
+        """;
+
+    private const string Senders = "select application_name, flush_lsn, state = 'streaming' from pg_stat_replication where flush_lsn is not null";
+
+    /// <summary>Of a <see cref="ClosedStandby"/>, which shows nothing itself.</summary>
+    public static CopyLook OfClosed(WalEnd end) => new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
+
+    /// <param name="followed">The server that a standby has to follow; null: none.</param>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<CopyLook> TakeAsync(
+        DatabaseSession session, PrimaryAddress? followed, CancellationToken cancellationToken)
+    {
+        var isPrimary = await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "f";
+        var rows = isPrimary
+            ? await session.AskAsync(Primary, cancellationToken)
+            : await session.AskAsync(Standby, cancellationToken, followed?.Host ?? "", $"{followed?.Port ?? 0}");
+        return rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed, var primaryEnd]]
+            ? new CopyLook(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known), streams == "t",
+                WalText.Position(replayed) ?? 0, WalText.Position(primaryEnd))
+            : throw new DatabaseException("PostgreSQL changes its role");
+    }
+
+    /// <returns>For each connection of a standby: its name, the end of the WAL on its disk, and whether it has caught up.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<(string Copy, long Flushed, bool IsStreaming)[]> StandbysAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        [.. (await session.AskAsync(Senders, cancellationToken)).Select(row => (row[0] ?? "", WalText.Position(row[1])!.Value, row[2] == "t"))];
+
+    private static WalEnd EndOf(string? timeline, string? position) =>
+        timeline is null ? default : new WalEnd(int.Parse(timeline, CultureInfo.InvariantCulture), WalText.Position(position) ?? 0);
+}

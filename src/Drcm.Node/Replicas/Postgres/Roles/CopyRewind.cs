@@ -1,0 +1,79 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Takes back what a former primary has written alone, with <c>pg_rewind</c>. The server must be stopped, as a
+/// standby and not by a crash.</summary>
+internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
+{
+    /// <summary>Reading all changed blocks of a large database over the network.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromHours(24);
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly LocalSettings _settings = new(files, folders);
+
+    /// <summary>pg_rewind deletes all that the primary lacks, also on other disks.</summary>
+    /// <returns>Null: it would delete none of the site's files.</returns>
+    /// <exception cref="DatabaseException">The WAL is missing.</exception>
+    public static string? WhyNotSafe(DatabaseFiles files) => OfTablespaces(files) ?? new SiteEntries(files).WhyNotSaved()
+        ?? (WalDisk.Of(files)?.SiteEntry is { } entry ? $"a rewind would delete {entry}; move it, or give the WAL a folder of its own on that disk" : null);
+
+    /// <summary>Whether a rewind is safe. If it is not, a new copy is possible.</summary>
+    /// <exception cref="DatabaseException">Neither is possible.</exception>
+    public static bool IsChosen(DatabaseFiles files) => WhyNotSafe(files) switch
+    {
+        null => true,
+        _ when (OfTablespaces(files) ?? BaseBackup.WhyNotExchangeable(files)) is null => false,
+        var why => throw new DatabaseException(why),
+    };
+
+    /// <summary>Waits until the primary is ready for it, and saves the WAL that will be gone.</summary>
+    /// <param name="fork">Where the primary has left the history of this copy.</param>
+    /// <param name="end">End of the WAL of this copy.</param>
+    /// <exception cref="DatabaseException">The primary does not answer.</exception>
+    /// <exception cref="IOException">The WAL is not saved.</exception>
+    public async Task PrepareAsync(PrimaryAddress primary, WalEnd fork, WalEnd end, CancellationToken cancellationToken)
+    {
+        await CheckpointAsync(primary, fork.Timeline, cancellationToken);
+        new DivergedWal(files, folders).Save(fork, end);
+    }
+
+    /// <exception cref="DatabaseException">The data may be damaged: it needs a base backup.</exception>
+    public async Task RunAsync(PrimaryAddress primary, CancellationToken cancellationToken)
+    {
+        if (_settings.Save() is [var left, ..])
+        {
+            _settings.Restore();
+            throw new DatabaseException($"{left} cannot be saved before a rewind");
+        }
+        string[] words = ["-D", files.Data, "--source-server", $"{primary.PublicInfo("drcm_rewind")} dbname=postgres"];
+        _ = await new DatabasePrograms(files).RunAsync("pg_rewind", words, Patience, cancellationToken, environment: primary.Environment);
+        // Two histories may have the same timeline number. Then pg_rewind succeeds, and has done nothing.
+        if (!File.Exists(files.BackupLabel)) throw new DatabaseException("pg_rewind sees no difference to the primary");
+        _settings.Restore();
+    }
+
+    /// <summary>The directory of a tablespace may also have other files, such as those of another major version. A new copy is no way out, because
+    /// drcm copies no tablespaces.</summary>
+    private static string? OfTablespaces(DatabaseFiles files) => files.Owner.Read(() => Directory.GetDirectories(Path.Combine(files.Data, "pg_tblspc"))
+        .SelectMany(link => Directory.EnumerateFileSystemEntries(FileFacts.RealPath(link)))
+        .FirstOrDefault(entry => !Path.GetFileName(entry).StartsWith($"PG_{files.Version}_", StringComparison.Ordinal))) is { } other
+        ? $"a rewind would delete {other}; move it out of the directory of the tablespace"
+        : null;
+
+    /// <summary>Before the first checkpoint after its promotion, pg_rewind reads the former timeline of the primary. It
+    /// then reports that nothing has to be rewound.</summary>
+    private async Task CheckpointAsync(PrimaryAddress primary, int old, CancellationToken cancellationToken)
+    {
+        await using var session = await DatabaseSession.OpenAsync(primary, files.Owner, cancellationToken);
+        while (await session.OneAsync("select timeline_id from pg_control_checkpoint()", cancellationToken) is { } timeline
+            && int.Parse(timeline, CultureInfo.InvariantCulture) <= old)
+        {
+            await Task.Delay(LookInterval, cancellationToken);
+        }
+    }
+}

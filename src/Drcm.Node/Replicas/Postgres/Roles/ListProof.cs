@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Proves that a primary uses a new <c>synchronous_standby_names</c> (rule 3). Its processes read the setting
+/// one after the other, and <c>SHOW</c> and <c>pg_stat_replication</c> show it before commits wait.</summary>
+internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
+{
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>With a living standby, the commit that has waited ends within this time.</summary>
+    private static readonly TimeSpan CommitPatience = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A reload takes some milliseconds.</summary>
+    private static readonly TimeSpan ReloadPatience = TimeSpan.FromSeconds(1);
+
+    /// <summary>A commit that waits for standbys, without any change to the data.</summary>
+    private const string Commit = "select pg_logical_emit_message(true, 'drcm', '')";
+
+    private const string IsWaiting = "select 1 from pg_stat_activity where pid = $1::int and wait_event = 'SyncRep'";
+
+    /// <summary>A sender that has not read the list yet has another priority: 0 without the list, 1 with it, and above
+    /// 1 with the marked list.</summary>
+    private const string Stale = """
+        select 1 from pg_stat_replication where state <> 'backup' and
+          case when application_name = any(string_to_array($1, ',')) then sync_priority < $2::int or ($2 = '1' and sync_priority > 1)
+          else sync_priority > 0 end
+        """;
+
+    /// <summary>Stores the list and waits until all commits use it.</summary>
+    /// <returns>A position that no commit before this had reached: those after it use the list.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task<long> EnforceAsync(
+        Postmaster server, DatabaseSession session, SyncList list, CancellationToken cancellationToken)
+    {
+        if (!list.IsNobody)
+        {
+            settings.WriteMarked(list);
+            await DatabaseSettings.ReloadAsync(session, cancellationToken);
+            await UntilReadAsync(session, list, 2, cancellationToken);
+        }
+        settings.Write("", list);
+        await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        await UntilReadAsync(session, list, 1, cancellationToken);
+        await ProveAsync(server, session, !list.IsNobody, cancellationToken);
+        return WalText.Position(await session.OneAsync("select pg_current_wal_flush_lsn()", cancellationToken))!.Value;
+    }
+
+    private static string Names(SyncList list) => string.Join(',', list.Copies);
+
+    private static async Task UntilReadAsync(
+        DatabaseSession session, SyncList list, int priority, CancellationToken cancellationToken)
+    {
+        var reloaded = Stopwatch.GetTimestamp();
+        while (await session.OneAsync(Stale, cancellationToken, Names(list), $"{priority}") is not null)
+        {
+            await Task.Delay(LookInterval, cancellationToken);
+            if (Stopwatch.GetElapsedTime(reloaded) < ReloadPatience) continue;
+            // With a broken line in any file, PostgreSQL ignores a reload.
+            var faults = await SettingFaults.FindAsync(session, null, 0, cancellationToken);
+            if (faults.FirstOrDefault(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal)) is { } fault) throw new DatabaseException(fault);
+            await DatabaseSettings.ReloadAsync(session, cancellationToken);
+            reloaded = Stopwatch.GetTimestamp();
+        }
+    }
+
+    /// <summary>Commits until one of them waits, or until one does not.</summary>
+    private async Task ProveAsync(
+        Postmaster server, DatabaseSession session, bool waits, CancellationToken cancellationToken)
+    {
+        await using var probe = await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken);
+        while (true)
+        {
+            var commit = probe.AskAsync(Commit, CancellationToken.None);
+            try
+            {
+                if (waits && await WaitsAsync(session, $"{probe.ProcessId}", commit, cancellationToken)) return;
+                _ = await commit.WaitAsync(cancellationToken);
+                if (!waits) return;
+            }
+            finally
+            {
+                await EndAsync(probe.ProcessId, commit);
+            }
+        }
+    }
+
+    /// <returns>False: the commit has ended without being seen to wait.</returns>
+    private static async Task<bool> WaitsAsync(
+        DatabaseSession session, string process, Task commit, CancellationToken cancellationToken)
+    {
+        while (!commit.IsCompleted)
+        {
+            if (await session.OneAsync(IsWaiting, cancellationToken, process) is not null) return true;
+        }
+        return false;
+    }
+
+    /// <summary>The commit has changed no data, so it does not matter whether a standby has it.</summary>
+    private async Task EndAsync(int process, Task commit)
+    {
+        if (await Task.WhenAny(commit, Task.Delay(CommitPatience)) != commit) Postmaster.EndProcess(files, process);
+    }
+}

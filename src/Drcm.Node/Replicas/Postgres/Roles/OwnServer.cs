@@ -1,0 +1,93 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>The server of a copy between its roles: stops it, and makes it a standby that receives nothing.</summary>
+internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHold hold, WalArchive archive)
+{
+    public const string Incomplete = "the copy is not complete yet; it needs a primary";
+
+    public DatabaseServer Server { get; } = new(site.Files, text => site.Notice($"{site.Database}: {text}"));
+
+    public CopyOrigin Origin { get; } = new(site, hold);
+
+    public ServerLimits Limits { get; } = new(site.Files);
+
+    public ReplayHolds Holds { get; } = new(site, hold);
+
+    public DatabaseSettings Settings { get; } = new(site.Files, site.Nodes);
+
+    public RewindMark Rewound { get; } = new(site.Files);
+
+    public ClosedStandby Closed { get; } = new(site.Files);
+
+    public Postmaster Running => Server.Running ?? throw new DatabaseException("PostgreSQL does not run");
+
+    public async Task StopAtOnceAsync()
+    {
+        if (Server.Running is not null) hold.MayStart = true;
+        await Server.StopAtOnceAsync();
+    }
+
+    /// <summary>The log counts on drcm's settings, above all on the list of a primary. So <c>ALTER SYSTEM</c> overrides them only in maintenance.</summary>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public void EndOverrides()
+    {
+        if (!hold.IsOn && OverridingSettings.Remove(site.Files, text => site.Notice($"{site.Database}: {text}"))) Server.Reload();
+    }
+
+    /// <summary>A primary stops at once. Then the server runs as a standby that receives nothing, also after a
+    /// restart.</summary>
+    public async Task<WalEnd> ReachSilenceAsync(CopyOrder order, CancellationToken cancellationToken)
+    {
+        // Ending the administrator's stop early would make it one of drcm, which a start follows.
+        if (Server.Running is { IsStopping: true }) hold.RefuseStart();
+        if (Origin.HasRunByHand)
+        {
+            hold.RefuseChange();
+            site.Memory.SetRunByHand(true);
+        }
+        // The server may have become a primary although an answer is missing.
+        if (site.Memory.Memory.IsPromoting || Origin.LacksSignal || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
+        var isStartedSilent = Server.Running is null;
+        if (isStartedSilent)
+        {
+            hold.RefuseStart();
+            // Names a WAL disk that is not mounted.
+            _ = WalDisk.Of(site.Files);
+            Origin.CheckStopped(order);
+            archive.NoteStop();
+        }
+        Settings.Write("", SyncList.Closed);
+        if (isStartedSilent) await Server.StartAsync(cancellationToken);
+        else EndOverrides();
+        site.Memory.EndPromotion();
+        hold.MayStart = false;
+        var isClosed = isStartedSilent && !Running.IsReady;
+        if (isClosed && Rewound.IsSet) throw new DatabaseException(Incomplete);
+        if (!isClosed) await Holds.EndAsync(await local.GetAsync(cancellationToken), cancellationToken);
+        var end = isClosed
+            ? await Closed.EndAsync(cancellationToken)
+            : await new StandbySilence(site.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
+        Rewound.Remove();
+        Origin.CheckSilent(order, end);
+        // Somebody has restored a backup.
+        if (end < site.Memory.Memory.Known && !site.Memory.Memory.IsStray) site.Memory.ReplaceRestored();
+        return end;
+    }
+
+    /// <summary>A standby that would not replay all its WAL, or that cannot be asked whether it still receives some.</summary>
+    private async Task<bool> NeedsRestartAsync(CancellationToken cancellationToken)
+    {
+        if (await Closed.IsClosedAsync(cancellationToken)) return true;
+        if (Server.Running is not { } running) return false;
+        if (running.IsStopping || running.LacksSocket(site.Files)) return true;
+        var session = await local.GetAsync(cancellationToken);
+        return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null || await Limits.HoldUpAsync(session, cancellationToken);
+    }
+}

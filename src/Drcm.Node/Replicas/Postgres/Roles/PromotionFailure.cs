@@ -1,0 +1,22 @@
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Keeps the reason of a failed promotion for the status. Another copy continues within seconds, and this one may look well as a standby.</summary>
+internal sealed class PromotionFailure
+{
+    /// <summary>Planned moves avoid the node for the same time.</summary>
+    private static readonly TimeSpan ShownFor = TimeSpan.FromMinutes(10);
+
+    private volatile string _reason = "";
+    private long _at;
+
+    /// <summary>Empty: none has failed lately, or the copy has served since.</summary>
+    public string Reason
+    {
+        get => Environment.TickCount64 - Volatile.Read(ref _at) < ShownFor.TotalMilliseconds ? _reason : "";
+        set
+        {
+            Volatile.Write(ref _at, Environment.TickCount64);
+            _reason = value;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Finds the standbys that leave WAL of the primary unconfirmed. One whose receiver or disk hangs takes itself for streaming.</summary>
+internal sealed class StalledStandbys
+{
+    /// <summary>By then, a receiver that has lost its connection no longer takes itself for streaming.</summary>
+    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<string, (long Flushed, TimeSpan Still)> _copies = [];
+
+    /// <summary>How much longer each copy counts as late.</summary>
+    private readonly Dictionary<string, TimeSpan> _late = [];
+
+    /// <summary>See <see cref="CopyReport.Late"/>.</summary>
+    public ImmutableArray<string> Late => [.. _late.Keys.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
+
+    /// <param name="passed">Time since the last call.</param>
+    /// <param name="end">End of the primary's flushed WAL.</param>
+    /// <param name="flushed">What each connected copy has confirmed.</param>
+    /// <returns>The stalled copies. They stay so outside of the list, until they confirm something.</returns>
+    public ImmutableArray<string> After(TimeSpan passed, TimeSpan limit, SyncList list, long end, IReadOnlyDictionary<string, long> flushed)
+    {
+        foreach (var copy in list == SyncList.Closed ? [] : list.Copies) _ = _copies.TryAdd(copy, default);
+        foreach (var (copy, (before, still)) in _copies.ToArray())
+        {
+            var isConnected = flushed.TryGetValue(copy, out var position);
+            if (isConnected && (position > before || position >= end)) _copies[copy] = (position, TimeSpan.Zero);
+            else if (!isConnected && !list.Copies.Contains(copy) && (still < limit || still > limit + Memory)) _copies.Remove(copy);
+            else _copies[copy] = (before, still + passed);
+        }
+        foreach (var (copy, left) in _late.ToArray())
+        {
+            if (left > passed) _late[copy] = left - passed;
+            else _late.Remove(copy);
+        }
+        // A standby without a connection reports that itself.
+        foreach (var (copy, _) in _copies.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))) _late[copy] = ServerWatch.LateFor;
+        return [.. _copies.Where(c => c.Value.Still >= limit).Select(c => c.Key).Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
+    }
+}

@@ -1,0 +1,162 @@
+using System.Diagnostics;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Carries out the orders for a standby: to follow a primary, and to fall silent.</summary>
+internal sealed class StandbyOrders(CopySite site, LocalSession local, MaintenanceHold hold, OwnServer own, WorkState state, DataRemoval removal)
+{
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly FormerServer _former = new(site);
+
+    public async Task FollowAsync(Follow order, CancellationToken cancellationToken)
+    {
+        var primary = site.Addresses(order.Primary);
+        var way = Return();
+        if (own.Server.Running is null) hold.RefuseStart();
+        if (way.IsDamaged || (way.IsNew && IsGivenUp(order)))
+        {
+            BeginReturn();
+            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+        }
+        else if (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken))
+        {
+            if (site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+            BeginReturn();
+            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+        }
+        else if (own.Rewound.IsSet)
+        {
+            BeginReturn();
+            // Its first start was interrupted. The WAL that it needs may be in the history of no later promotion.
+            await (own.Rewound.IsFor(order.Entry) ? own.StopAtOnceAsync() : way.ReplaceAsync(primary, IsGivenUp(order), cancellationToken));
+        }
+        else if (!way.IsNew && await ReachSilenceOrReplaceAsync(order, cancellationToken) is { } end)
+        {
+            if (!own.Running.IsReady) state.Progress = state.Progress with { Closed = CopyLook.OfClosed(end) };
+            if (!IsGivenUp(order)) await CompareAsync(order, end, cancellationToken);
+            if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
+            {
+                BeginReturn();
+                await (IsGivenUp(order) || site.Memory.Memory.HasRunByHand
+                    ? way.ReplaceAsync(primary, isKept: true, cancellationToken)
+                    : way.RunAsync(primary, order.History, end, cancellationToken));
+            }
+        }
+        site.Memory.Follow(order.Loss);
+        site.Memory.SetRunByHand(false);
+        own.Origin.IsCompared |= state.Progress.IsReturning;
+        if (own.Server.Running is null) await new StandbyStream(site, own.Settings).StartAsync(primary, own.Server, cancellationToken);
+        hold.MayStart = false;
+        await StreamAsync(order, cancellationToken);
+        _former.Forget();
+        state.Trouble = "";
+        await removal.RunAsync(way.Complete, cancellationToken);
+    }
+
+    /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator asks for it, by removing the file
+    /// of the copy from the spool. Data that have left the history are replaced in any case.</summary>
+    /// <returns>The end of the WAL; null: the server did not start or refuses drcm, and its data are replaced.</returns>
+    private async Task<WalEnd?> ReachSilenceOrReplaceAsync(Follow order, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await own.ReachSilenceAsync(order, cancellationToken);
+        }
+        catch (DatabaseException e) when (e.IsLockedOut && !hold.IsOn)
+        {
+            if (File.Exists(site.Memory.Path)) throw new DatabaseException($"{e.Message}; allow that on the primary, then remove {site.Memory.Path} for a new copy", e);
+        }
+        catch (Exception e) when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
+        {
+            if (File.Exists(site.Memory.Path) && !(site.Memory.Memory.IsStray && IsGivenUp(order)))
+                throw new DatabaseException($"{e.Message}; if the data are damaged, remove {site.Memory.Path} for a new copy", e);
+        }
+        BeginReturn();
+        await Return().ReplaceAsync(site.Addresses(order.Primary), isKept: true, cancellationToken);
+        return null;
+    }
+
+    /// <summary>The server stays silent until the primary has answered.</summary>
+    private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
+    {
+        var server = own.Running;
+        while (await own.Origin.WhyNotComparedAsync(order, site.Addresses(order.Primary), end, cancellationToken) is { } why)
+        {
+            state.WaitsFor($"the primary cannot be reached: {why}");
+            await Task.Delay(CompareInterval, cancellationToken);
+            if (own.Running != server) throw new DatabaseException(state.Trouble);
+        }
+    }
+
+    private void BeginReturn() => state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };
+
+    private CopyReturn Return() => new(site, own.Server, hold, part => state.Copied = part) { Removal = removal.Ended };
+
+    /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
+    private bool IsGivenUp(CopyOrder order) => site.Memory.Memory is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);
+
+    /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have changed.</summary>
+    public async Task StreamAsync(Follow order, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var primary = site.Addresses(order.Primary);
+            var stream = new StandbyStream(site, own.Settings);
+            if (site.LacksSlot || !File.Exists(site.Files.OwnPassword)) state.Progress = state.Progress with { Followed = null };
+            if (state.Progress.Followed != primary) await stream.ConnectAsync(primary, own.Server, cancellationToken);
+            if (await stream.OpenAsync(primary, own, state, cancellationToken))
+            {
+                own.Rewound.Remove();
+                state.Progress = state.Progress with { Followed = primary, IsReturning = false, Closed = null };
+                await stream.KeepFromArchiveAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
+                if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken)) break;
+            }
+            site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
+            BeginReturn();
+            await Return().ReplaceAsync(primary, isKept: !own.Origin.IsCompared, cancellationToken);
+            own.Origin.IsCompared = true;
+            await stream.StartAsync(primary, own.Server, cancellationToken);
+        }
+    }
+
+    public async Task FallSilentAsync(FallSilent order, CancellationToken cancellationToken)
+    {
+        if (own.Server.Running is null) hold.RefuseStart();
+        if (Return() is { IsForeign: true } && site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+        // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
+        if (Return().IsNew && site.Memory.Memory.Known != default) site.Memory.ReplaceRestored();
+        if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true } || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken)))
+            throw new DatabaseException(OwnServer.Incomplete);
+        // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
+        // This copy is asked for only if that one fails.
+        // The entry that begins the takeover repeats the order, and must not end the pause.
+        if (state.Pause is { } pause && pause.Time - Stopwatch.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest) await Task.Delay(rest, cancellationToken);
+        var end = await ReachSilenceOrRestartAsync(order, cancellationToken);
+        if (IsGivenUp(order))
+        {
+            throw new DatabaseException(site.Memory.Memory.IsStray
+                ? "this copy has left the history of the database; it needs a primary to copy from"
+                : "an operator has given up the rows of this copy; it needs a primary to copy from");
+        }
+        state.Progress = state.Progress with { Silent = end };
+    }
+
+    private async Task<WalEnd> ReachSilenceOrRestartAsync(FallSilent order, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await own.ReachSilenceAsync(order, cancellationToken);
+        }
+        catch (DatabaseException e) when (e.IsOfLostFile && !hold.IsOn)
+        {
+            site.Notice($"{site.Database}: PostgreSQL restarts, because it accepts no session: {e.Message}");
+            await own.StopAtOnceAsync();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using Drcm.StateMachine;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>How far the work on a copy has come, and what hinders it.</summary>
+/// <param name="progressed">Called when <see cref="Progress"/> has changed.</param>
+internal sealed class WorkState(Action progressed)
+{
+    /// <summary>Read by reports at any time.</summary>
+    public CopyProgress Progress
+    {
+        get;
+        set
+        {
+            field = value;
+            progressed();
+        }
+    } = new(LogIndex.None);
+
+    /// <summary>Why an order takes so long, or what has to be corrected, with the remedy; empty: nothing is known.</summary>
+    public string Trouble { get; set; } = "";
+
+    /// <summary>Why the last try has failed; empty: it has not, or the next one has come further.</summary>
+    public string Failure { get; set; } = "";
+
+    /// <summary>What the last look at the settings has found. Unlike <see cref="Trouble"/>, it lasts through the next order.</summary>
+    public string Faults { get; set; } = "";
+
+    /// <summary>Copied part of a base backup: 0 to 1.</summary>
+    public double Copied { get; set; }
+
+    /// <summary>Until when the copy lets others answer first; null: it does not, or the takeover has ended.</summary>
+    public (long Since, TimeSpan Time)? Pause { get; set; }
+
+    /// <summary>Why the newest promotion has failed; empty: the copy has served or followed since.</summary>
+    public string FailedPromotion { get; set; } = "";
+
+    public PromotionFailure LastFailure { get; } = new();
+
+    /// <summary>The present try waits, so the failure of the one before is out of date.</summary>
+    public void WaitsFor(string why)
+    {
+        Trouble = why;
+        Failure = "";
+    }
+}

@@ -1,0 +1,162 @@
+using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Settings;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>Starts and stops the server of one cluster. It always starts as a standby (rule 1).</summary>
+internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice = null)
+{
+    /// <summary>Each start may find a higher limit in the WAL.</summary>
+    private const int AttemptsMax = 8;
+
+    private const int Hangup = 1;
+    private const int Interrupt = 2;
+    private const int Quit = 3;
+    private const int Continue = 18;
+
+    /// <summary>SIGSTOP for the main process: existing sessions go on, and no new one begins.</summary>
+    internal const int Halt = 19;
+
+    /// <summary>After a crash, a server first replays its WAL.</summary>
+    private static readonly TimeSpan StartPatience = TimeSpan.FromHours(1);
+
+    /// <summary>After this time, the postmaster has killed the processes that do not end.</summary>
+    private static readonly TimeSpan QuitPatience = TimeSpan.FromSeconds(6);
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>The main process keeps the daemon's protection from the out-of-memory killer, and sessions give it up.</summary>
+    private const string OutOfMemory = "PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj";
+
+    private readonly DatabasePrograms _programs = new(files);
+
+    public Postmaster? Running => Postmaster.Of(files);
+
+    /// <summary>Starts the server as a standby, and waits until it accepts sessions or is a <see cref="ClosedStandby"/>.
+    /// <see cref="DatabaseSettings.Write"/> comes first.</summary>
+    /// <exception cref="DatabaseException">It did not start. The message has the reason from its log.</exception>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (Running is null)
+        {
+            await ClearAsync(cancellationToken);
+            CopySlots.RemoveAll(files);
+        }
+        StartsAsStandby();
+        _ = OverridingSettings.Remove(files, notice);
+        var folders = new ServerFolders(files);
+        folders.MakeLog();
+        string[] raised = [];
+        // Finding out what a start needs takes longer than the start itself.
+        for (var attempt = 1; await WhyNotStartedAsync(raised, cancellationToken) is { } why; attempt++)
+        {
+            if (attempt == AttemptsMax) throw new DatabaseException(why);
+            var former = raised;
+            try
+            {
+                raised = [.. raised.Concat(await new ServerLimits(files).TooLowAsync(cancellationToken)).Distinct(StringComparer.Ordinal)];
+                if (await folders.MakeAsync(cancellationToken) || raised.Length > former.Length) continue;
+            }
+            catch (DatabaseException e)
+            {
+                throw new DatabaseException(why, e);
+            }
+            throw new DatabaseException(why);
+        }
+        if (raised.Length > 0) notice?.Invoke($"PostgreSQL runs with {string.Join(", ", raised)}, because a standby needs the values that its primary had");
+    }
+
+    /// <summary>Starts the server with the administrator's files alone.</summary>
+    /// <exception cref="DatabaseException">It did not start.</exception>
+    public async Task StartAsSiteAsync(CancellationToken cancellationToken)
+    {
+        if (await WhyNotStartedAsync([], cancellationToken, files.Settings) is { } why) throw new DatabaseException(why);
+    }
+
+    /// <summary>The next start is that of a standby, whoever starts the server. PostgreSQL removes the file when it
+    /// becomes a primary, and reads it only at the start.</summary>
+    /// <exception cref="IOException">Not stored.</exception>
+    public void StartsAsStandby() => files.Owner.Store(files.StandbySignal, "");
+
+    /// <summary>Has the server read its settings, without a session.</summary>
+    public void Reload()
+    {
+        if (Running is { } server) _ = Posix.Kill(server.Id, Hangup);
+    }
+
+    /// <summary>Has the server end all sessions, write a checkpoint and stop. Does not wait for it.</summary>
+    public void End()
+    {
+        if (Running is { } server) _ = Posix.Kill(server.Id, Interrupt);
+    }
+
+    /// <summary>Ends all sessions and writes a checkpoint.</summary>
+    /// <exception cref="OperationCanceledException">It still runs.</exception>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        End();
+        while (Postmaster.Processes(files).Any()) await Task.Delay(LookInterval, cancellationToken);
+    }
+
+    /// <summary>Ends <see cref="Halt"/>.</summary>
+    /// <param name="server">The main process.</param>
+    internal static void LetClientsIn(int server) => _ = Posix.Kill(server, Continue);
+
+    /// <summary>Stops without a checkpoint and without waiting for standbys. Returns when no process is left that could
+    /// acknowledge a commit.</summary>
+    public async Task StopAtOnceAsync()
+    {
+        if (Running is { } server)
+        {
+            _ = Posix.Kill(server.Id, Quit);
+            LetClientsIn(server.Id);
+        }
+        var end = Environment.TickCount64 + (long)QuitPatience.TotalMilliseconds;
+        while (Postmaster.Processes(files).ToArray() is { Length: > 0 } left)
+        {
+            // Without its postmaster, nobody ends a process.
+            if (Running is null || Environment.TickCount64 > end)
+            {
+                foreach (var process in left) _ = Posix.Kill(process, Posix.SigKill);
+            }
+            await Task.Delay(LookInterval);
+        }
+    }
+
+    /// <param name="raised">Settings that override the files: <c>NAME=VALUE</c>. The last of a name counts.</param>
+    /// <param name="settings">Null: drcm's file.</param>
+    /// <returns>Null: the server runs.</returns>
+    private async Task<string?> WhyNotStartedAsync(string[] raised, CancellationToken cancellationToken, string? settings = null)
+    {
+        var (log, directory) = (new ServerLog(files), Path.GetDirectoryName(files.Settings)!);
+        // pg_ctl hands its arguments to a shell: the options as they are, and the log between double quotes.
+        string[] options = ["-D", directory, .. raised.Prepend($"config_file={settings ?? files.OwnSettings}").SelectMany(s => (string[])["-c", s])];
+        string[] words =
+        [
+            "start", "-l", string.Concat(files.Log.Select(c => c is '"' or '$' or '`' or '\\' ? $"\\{c}" : $"{c}")), "-w", "-t", $"{StartPatience.TotalSeconds}",
+            "-o", string.Join(' ', options.Select(o => $"'{o.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
+        ];
+        var site = new ServerEnvironment(files);
+        if (site.Problem is { } problem) notice?.Invoke(problem);
+        try
+        {
+            Task LaunchAsync(CancellationToken token) => _programs.RunAsync("pg_ctl", words, StartPatience, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: site.Variables);
+            await (settings is null ? new ClosedStandby(files).StartAsync(LaunchAsync, cancellationToken) : LaunchAsync(cancellationToken));
+            return null;
+        }
+        catch (DatabaseException e)
+        {
+            return log.Reason() is { } reason ? $"PostgreSQL does not start: {reason}" : e.Message;
+        }
+    }
+
+    /// <summary>After a crash, PostgreSQL does not start while a process has the number of its postmaster: another
+    /// process, or the dead postmaster itself, until its parent has taken the exit code.</summary>
+    private async Task ClearAsync(CancellationToken cancellationToken)
+    {
+        await StopAtOnceAsync();
+        while (Postmaster.IsUnreaped(files)) await Task.Delay(LookInterval, cancellationToken);
+        files.Owner.Do(() => File.Delete(Postmaster.FileOf(files)));
+    }
+}

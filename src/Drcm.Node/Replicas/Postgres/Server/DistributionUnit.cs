@@ -1,0 +1,30 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.StateMachine.Configuration.Model;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>The systemd unit that would start PostgreSQL at the next boot, and after updates.</summary>
+internal static class DistributionUnit
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    /// <returns>Null: only a running server tells its unit, or the host has no systemd.</returns>
+    public static string? Of(PostgresDefinition row) =>
+        row.Cluster.Split('/') is [{ Length: > 0 } version, var name] && Directory.Exists("/run/systemd/system") ? $"postgresql@{version}-{name}.service" : null;
+
+    /// <exception cref="OperationCanceledException">It may not be masked.</exception>
+    public static async Task MaskAsync(CopySite site, string unit, CancellationToken cancellationToken)
+    {
+        if (new FileInfo($"/etc/systemd/system/{unit}").LinkTarget == "/dev/null") return;
+        try
+        {
+            _ = await DatabasePrograms.RunHereAsync(["systemctl", "mask", "--", unit], Patience, cancellationToken);
+            site.Notice($"{site.Database}: only drcm starts PostgreSQL from now on, so {unit} is masked; 'systemctl unmask {unit}' undoes that");
+        }
+        catch (DatabaseException e)
+        {
+            site.Notice($"{site.Database}: {unit} cannot be masked, and may start PostgreSQL at boot: {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>A server that somebody else has started: the distribution at boot, or an administrator. It does not read drcm's settings, so
+/// drcm stops it and starts it again.</summary>
+internal sealed class ForeignServer(CopySite site, DatabaseServer server, MaintenanceHold hold)
+{
+    /// <exception cref="OperationCanceledException">It may still run.</exception>
+    public async Task EndAsync(CopyOrder order, CancellationToken cancellationToken)
+    {
+        if (server.Running is not { } running || running.IsOwn(site.Files)) return;
+        hold.RefuseChange();
+        new FormerServer(site).Note(running);
+        if (running.Unit() is { } unit) await DistributionUnit.MaskAsync(site, unit, cancellationToken);
+        // An orderly stop would archive a segment of this empty cluster, under a name that the database has, too.
+        if (running.IsPrimary && order.History is [.., var last] && last.Node != site.Self && !KeptData.HasUserData(site.Files)) await server.StopAtOnceAsync();
+        else await ShortenStopAsync(running, cancellationToken);
+        await server.StopAsync(cancellationToken);
+    }
+
+    /// <summary>The last checkpoint of a server takes the shorter the newer the one before it is. Clients are served meanwhile.</summary>
+    private async Task ShortenStopAsync(Postmaster running, CancellationToken cancellationToken)
+    {
+        if (!running.IsPrimary) return;
+        try
+        {
+            await using var session = await DatabaseSession.OpenAsync(running, site.Files.Owner, cancellationToken);
+            _ = await session.AskAsync("checkpoint", cancellationToken);
+        }
+        catch (DatabaseException e)
+        {
+            site.Notice($"{site.Database}: no checkpoint before the restart: {e.Message}");
+        }
+    }
+}

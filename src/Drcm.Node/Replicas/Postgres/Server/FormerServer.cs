@@ -1,0 +1,67 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Settings;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>How PostgreSQL ran on this node before <c>drcm postgres init</c>. The spool has that until the copy first serves, follows or is replaced,
+/// so that all can be put back if the log withdraws the database.</summary>
+internal sealed class FormerServer(CopySite site)
+{
+    private const string Standby = "standby";
+
+    /// <summary>The server may first replay its WAL.</summary>
+    private static readonly TimeSpan StartPatience = TimeSpan.FromHours(1);
+
+    private readonly DatabaseFiles _files = site.Files;
+    private readonly string _path = $"{site.Memory.Path}@before";
+
+    public bool IsNoted => File.Exists(_path);
+
+    /// <summary>Stores unit, role, and the settings that drcm will turn into comments.</summary>
+    /// <exception cref="IOException">Not stored.</exception>
+    public void Note(Postmaster server)
+    {
+        if (IsNoted || File.Exists(_files.OwnSettings)) return;
+        string[] lines = [server.Unit() ?? "", File.Exists(_files.StandbySignal) ? Standby : "", .. OverridingSettings.In(_files)];
+        DurableFile.Replace(_path, Encoding.UTF8.GetBytes(string.Join('\n', lines)));
+    }
+
+    /// <exception cref="IOException">It is still noted.</exception>
+    public void Forget()
+    {
+        if (!IsNoted) return;
+        File.Delete(_path);
+        DurableFile.FlushDirectory(Path.GetDirectoryName(_path)!);
+    }
+
+    /// <exception cref="DatabaseException">The unit is still masked; it may be repeated.</exception>
+    /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
+    public async Task PutBackAsync(CancellationToken cancellationToken)
+    {
+        if (!IsNoted || (await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var unit, var role, .. var settings]) return;
+        var server = new DatabaseServer(_files);
+        if (server.Running?.IsOwn(_files) != false) await server.StopAsync(cancellationToken);
+        DatabaseSettings.Remove(_files);
+        OverridingSettings.Restore(_files, settings);
+        if (role != Standby) _files.Owner.Do(() => File.Delete(_files.StandbySignal));
+        if (unit.Length > 0) _ = await DatabasePrograms.RunHereAsync(["systemctl", "unmask", "--", unit], StartPatience, cancellationToken);
+        // One attempt, because the server is the administrator's again.
+        Forget();
+        try
+        {
+            if (server.Running is null)
+            {
+                await (unit.Length > 0
+                    ? DatabasePrograms.RunHereAsync(["systemctl", "restart", "--", unit], StartPatience, cancellationToken)
+                    : server.StartAsSiteAsync(cancellationToken));
+            }
+            site.Notice($"{site.Database}: the database has not begun, and PostgreSQL runs as before, without drcm");
+        }
+        catch (DatabaseException e)
+        {
+            site.Notice($"{site.Database}: the database has not begun, and its files are as before, but PostgreSQL does not start without drcm either: {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Settings;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>Keeps a session on the local server open, because a takeover has no time for a new one.</summary>
+internal sealed class LocalSession(DatabaseFiles files) : IAsyncDisposable
+{
+    /// <summary>Older versions would refuse a login that names these.</summary>
+    private const string NoLimits = """
+        select set_config(name, '0', false) from unnest(array['idle_session_timeout', 'transaction_timeout']) name where current_setting(name, true) is not null
+        """;
+
+    private DatabaseSession? _session;
+    private int _server;
+
+    /// <returns>An open session. If it breaks, the next call opens another one.</returns>
+    /// <exception cref="DatabaseException">The server does not run, or refuses the session.</exception>
+    public async Task<DatabaseSession> GetAsync(CancellationToken cancellationToken)
+    {
+        var server = Postmaster.Of(files) ?? throw new DatabaseException("PostgreSQL does not run");
+        if (_session is { IsOpen: true } open && _server == server.Id && !server.IsStopping) return open;
+        await DisposeAsync();
+        // A smart shutdown lets no client in, and waits until all sessions have ended.
+        if (server.IsStopping) throw new DatabaseException("PostgreSQL is shutting down");
+        _session = await OpenAsync(server, cancellationToken);
+        _server = server.Id;
+        _ = await _session.AskAsync(NoLimits, cancellationToken);
+        return _session;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_session is { } session) await session.DisposeAsync();
+        _session = null;
+    }
+
+    private async Task<DatabaseSession> OpenAsync(Postmaster server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken);
+        }
+        catch (DatabaseException e) when (server.IsPrimary && LockedLogin.RemedyFor(e, files.Owner.Name) is { } remedy)
+        {
+            throw new DatabaseException(remedy, e.InnerException);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>Where a server writes its messages: into the file that it gets at the start, and later into that of its log collector, which Red Hat
+/// turns on.</summary>
+internal sealed class ServerLog
+{
+    private const string Collected = "stderr ";
+
+    private readonly DatabaseFiles _files;
+    private readonly Dictionary<string, long> _ends;
+
+    /// <summary>Remembers where the logs end now.</summary>
+    public ServerLog(DatabaseFiles files)
+    {
+        _files = files;
+        _ends = Paths().ToDictionary(p => p, p => BestEffort.Read(() => new FileInfo(p).Length, 0));
+    }
+
+    /// <summary>The file with the newest messages.</summary>
+    public static string PathOf(DatabaseFiles files)
+    {
+        var lines = files.Owner.TextOf(Path.Combine(files.Data, "current_logfiles")).Split('\n');
+        return lines.FirstOrDefault(l => l.StartsWith(Collected, StringComparison.Ordinal)) is { } line
+            ? Path.Combine(files.Data, line[Collected.Length..])
+            : files.Log;
+    }
+
+    /// <returns>The newest fatal message since then, with its details and its hint; null: there is none.</returns>
+    public string? Reason() => Paths().Select(ReasonIn).FirstOrDefault(r => r is not null);
+
+    private IEnumerable<string> Paths() => new[] { PathOf(_files), _files.Log }.Distinct();
+
+    private string? ReasonIn(string path) => BestEffort.Read(
+        () =>
+        {
+            using var log = _files.Owner.Read(() => new StreamReader(path));
+            log.BaseStream.Position = Math.Min(_ends.GetValueOrDefault(path), log.BaseStream.Length);
+            return ServerMessages.Reason(log.ReadToEnd().Split('\n'));
+        },
+        null);
+}

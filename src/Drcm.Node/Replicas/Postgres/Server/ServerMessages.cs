@@ -1,0 +1,49 @@
+using System.Text.RegularExpressions;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>Reads the lines of a server's log, in each language that <c>lc_messages</c> can choose.</summary>
+internal static partial class ServerMessages
+{
+    private const string Ends = "FATAL[ET]?|PANI[CK]O?|ВАЖНО|ПАНИКА|ФАТАЛЬНО|ПАНІКА|치명적오류|손상|致命错误|比致命错误还过分的错误|ფატალური|პანიკა";
+
+    /// <returns>The newest message that has ended a process, with its details and its hint; null: there is none.</returns>
+    public static string? Reason(string[] lines)
+    {
+        var last = Array.FindLastIndex(lines, l => Fatal().IsMatch(l) && !Early().IsMatch(l));
+        return last < 0 ? null : string.Join("; ", new[] { Fatal(), Detail(), Hint() }.Select(word => After(word, lines[last..])).OfType<string>());
+    }
+
+    /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote it from their first text on.</summary>
+    public static IEnumerable<string> WithoutData(string[] lines) =>
+        lines.Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l)).Select(l => SecretValue().Replace(SqlText().Replace(l, "***"), " ***"));
+
+    /// <returns>The text after the word, in the first line that has it.</returns>
+    private static string? After(Regex word, string[] lines) =>
+        lines.Select(l => word.Match(l)).FirstOrDefault(m => m.Success)?.Result("$'").Trim();
+
+    [GeneratedRegex($"({Ends}):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Fatal();
+
+    [GeneratedRegex($"({Ends}|LOGG?|СООБЩЕНИЕ|ЗАПИСУВАННЯ|로그|日志|ჟურნალი):  ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex OfServer();
+
+    [GeneratedRegex("(D[EÉ]TAIL|DETALLE|DETTAGLI|DETALJ|ПОДРОБНОСТИ|ВІДОМОСТІ|詳細|상세정보|详细信息|დეტალები):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Detail();
+
+    [GeneratedRegex(@"(HINT|TIP[PS]|ASTUCE\s|SUGGERIMENTO|ПОДСКАЗКА|УКАЗІВКА|ヒント|힌트|提示|მინიშნება):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Hint();
+
+    /// <summary>The answer to clients that connect during the start.</summary>
+    [GeneratedRegex("the database system is|das Datenbanksystem |el sistema de base|le système de base|il (sistema di )?database (è|si|non)|databassystemet "
+        + "|система (БД|баз)|データベースシステムは|데이터베이스 시스템[이은]|数据库系统(在|停止|启动)|მონაცემთა ბაზის სისტემ(ა|ის გაშვება)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Early();
+
+    /// <summary>What follows the quoted name of a setting that may have a secret. A reload logs each new value.</summary>
+    [GeneratedRegex(@"(?<=[""«»“]\s?[\w.]*(pass|secret|token|key|conninfo|\w\.\w)[\w.]*\s?[""«»”])\s.*[""«»“”].*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex SecretValue();
+
+    /// <summary>From a quote of SQL on. In French and Italian, an apostrophe follows one of these letters.</summary>
+    [GeneratedRegex(@"((?<!\b[cdlns])'|\$\w*\$).*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex SqlText();
+}

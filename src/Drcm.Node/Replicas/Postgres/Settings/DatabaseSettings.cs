@@ -1,0 +1,88 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>The settings that drcm decides, in a file of its own in the data directory. PostgreSQL reads it as its
+/// <c>config_file</c>. It includes the administrator's file, which stays as it is.</summary>
+/// <param name="nodes">Addresses of the nodes that copy the data; null: none.</param>
+internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<string>>? nodes = null)
+{
+    /// <summary>Not on any server: a member of <see cref="MarkedList"/>.</summary>
+    private const string Mark = "drcm_mark";
+
+    /// <summary>From this version on, no file promotes a standby.</summary>
+    private const int FirstWithoutTrigger = 16;
+
+    /// <summary>Stores the settings. PostgreSQL uses them after its next start or <see cref="ReloadAsync"/>.</summary>
+    /// <param name="primary">Connection to the server to follow; empty: no WAL is received.</param>
+    /// <param name="list">Copies that commits wait for. That of a standby is <see cref="SyncList.Closed"/>: if somebody promotes it by hand, it
+    /// acknowledges nothing (rule 1).</param>
+    /// <param name="slot">Slot to receive through; empty: none.</param>
+    /// <exception cref="IOException">Not stored; the former settings are still in place.</exception>
+    public void Write(string primary, SyncList list, string slot = "") => Write(TextOf(list, NamesFor(list), primary, slot));
+
+    /// <summary>Stores the settings of a standby of that primary, and its password.</summary>
+    /// <param name="emptied">A setting of the site that has no effect until the next write; null: none.</param>
+    /// <exception cref="IOException">Not stored.</exception>
+    public void Follow(PrimaryAddress primary, string copy, string slot = "", string? emptied = null)
+    {
+        if (files.Owner.TextOf(files.OwnPassword) != primary.PasswordLine) files.Owner.StoreSecret(files.OwnPassword, primary.PasswordLine);
+        Write(TextOf(SyncList.Closed, NamesFor(SyncList.Closed), primary.ConnInfo(copy, files.OwnPassword), slot) + (emptied is null ? "" : $"{emptied} = ''\n"));
+    }
+
+    /// <summary>Stores a list that counts like <paramref name="list"/>, but shows priorities above 1. So a change of
+    /// the number alone can be seen (rule 3).</summary>
+    /// <exception cref="IOException">Not stored.</exception>
+    public void WriteMarked(SyncList list) => Write(TextOf(list, $"FIRST {list.Needed} ({Mark}, {Names(list)})"));
+
+    /// <summary>Without drcm's files, the data count as those of others.</summary>
+    /// <exception cref="IOException">Not all are removed.</exception>
+    public static void Remove(DatabaseFiles files) => files.Owner.Do(() =>
+    {
+        foreach (var path in (string[])[files.OwnSettings, files.OwnPassword, files.OwnAccess]) File.Delete(path);
+    });
+
+    /// <summary>Makes the server read its settings. Its processes do that one after the other.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static Task ReloadAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        session.AskAsync("select pg_reload_conf()", cancellationToken);
+
+    /// <summary>Follows changes of the nodes, and of the administrator's file.</summary>
+    /// <returns>Whether the server has to read its settings again.</returns>
+    /// <exception cref="IOException">Not stored.</exception>
+    public bool WriteAccess() => new HostAccess(files).Write(nodes?.Invoke() ?? []);
+
+    private void Write(string text)
+    {
+        _ = WriteAccess();
+        files.Owner.Store(files.OwnSettings, text);
+    }
+
+    /// <summary>What comes before the administrator's file is only a default. Slots keep no more WAL than is kept without them.</summary>
+    private string TextOf(SyncList list, string names, string primary = "", string slot = "") => $"""
+        # Written by drcm. Changes here are lost: make yours in {files.Settings}
+        listen_addresses = '*'
+        wal_keep_size = '1GB'{(list.Copies.Any(CopyName.HasSlot) ? "\nmax_slot_wal_keep_size = '1GB'" : "")}
+        include {Quote(files.Settings)}
+        hba_file = {Quote(files.OwnAccess)}
+        hot_standby = on
+        wal_log_hints = on
+        restart_after_crash = off
+        wal_retrieve_retry_interval = '100ms'
+        recovery_target_timeline = 'latest'{(files.Version < FirstWithoutTrigger ? "\npromote_trigger_file = ''" : "")}
+        {ReplayHolds.Delay} = 0
+        {string.Join('\n', OverridingSettings.OfRestores.Select(name => $"{name} = ''"))}
+        primary_conninfo = {Quote(primary)}
+        primary_slot_name = {Quote(slot)}
+        synchronous_standby_names = {Quote(names)}
+
+        """;
+
+    private static string NamesFor(SyncList list) => list.IsNobody ? "" : $"ANY {list.Needed} ({Names(list)})";
+
+    private static string Names(SyncList list) => string.Join(", ", list.Copies.Select(c => $"\"{c}\""));
+
+    private static string Quote(string value) =>
+        $"'{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";
+}

@@ -1,0 +1,43 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.RegularExpressions;
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Who may log in: drcm's own file in the data directory, which PostgreSQL reads as its <c>hba_file</c>. The lines for drcm come
+/// first, then those of the administrator's file, which stays as it is.</summary>
+internal sealed partial class HostAccess(DatabaseFiles files)
+{
+    /// <summary>From this version on, the file can include the administrator's.</summary>
+    private const int FirstWithInclude = 16;
+
+    /// <summary>Stores the file if it has to change. PostgreSQL uses it after its next start or a reload.</summary>
+    /// <param name="nodes">Addresses of the nodes that copy the data.</param>
+    /// <returns>Whether it has changed.</returns>
+    /// <exception cref="IOException">Not stored, or the administrator's file cannot be read.</exception>
+    public bool Write(ImmutableArray<string> nodes)
+    {
+        var text = $"""
+            # Written by drcm. Changes here are lost: make yours in {files.Access}
+            local postgres,replication "{files.Owner.Name}" peer
+            {string.Concat(nodes.Select(n => $"host postgres,replication {PrimaryAddress.Role} {RangeOf(n)} scram-sha-256\n"))}
+            {Others()}
+
+            """;
+        if (files.Owner.TextOf(files.OwnAccess) == text) return false;
+        files.Owner.Store(files.OwnAccess, text);
+        return true;
+    }
+
+    private static string RangeOf(string address) =>
+        $"{address}/{(IPAddress.Parse(address).AddressFamily == AddressFamily.InterNetwork ? 32 : 128)}";
+
+    private string Others() => files.Version >= FirstWithInclude
+        ? $"include \"{files.Access.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
+        : Reference().Replace(files.Owner.Read(() => File.ReadAllText(files.Access)), $"@{Path.GetDirectoryName(files.Access)}/");
+
+    /// <summary><c>@FILE</c> with names. PostgreSQL looks for it beside the file that refers to it.</summary>
+    [GeneratedRegex(@"(?<=[\s,])@(?=[^/\s])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Reference();
+}

@@ -1,0 +1,41 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Npgsql;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>A server that refuses drcm a new session. Open sessions go on, and the change reaches all standbys.
+/// Once the primary is gone, nobody can undo it.</summary>
+internal static class LockedLogin
+{
+    /// <summary>Ends each remedy.</summary>
+    public const string Effect = "no standby can take over";
+
+    private const string Where = $"on the primary: until then, {Effect}";
+    private const string ForDatabase = $"run ALTER DATABASE postgres ALLOW_CONNECTIONS true {Where}";
+
+    private const string Locks = """
+        select not exists (select from pg_roles where rolname = $1 and rolcanlogin),
+          exists (select from pg_database where datname = 'postgres' and not datallowconn)
+        """;
+
+    /// <returns>The remedy; null: the server would accept a new session.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<string?> FindAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        await session.AskAsync(Locks, cancellationToken, session.User) switch
+        {
+            [["t", _]] => ForRole(session.User),
+            [[_, "t"]] => ForDatabase,
+            _ => null,
+        };
+
+    /// <returns>Null: the session was refused for another reason.</returns>
+    public static string? RemedyFor(DatabaseException refusal, string user) =>
+        (refusal.IsLockedOut ? refusal.InnerException : null) switch
+        {
+            PostgresException { Routine: "InitializeSessionUserId" } => ForRole(user),
+            PostgresException { Routine: "CheckMyDatabase" } => ForDatabase,
+            _ => null,
+        };
+
+    private static string ForRole(string user) => $"run ALTER ROLE \"{user}\" LOGIN {Where}";
+}

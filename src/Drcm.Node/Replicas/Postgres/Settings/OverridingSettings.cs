@@ -1,0 +1,66 @@
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Settings that only drcm may decide, in <c>postgresql.auto.conf</c>. PostgreSQL reads that file last, so they would override drcm's.
+/// <c>ALTER SYSTEM</c> writes it, and so do <c>pg_basebackup -R</c> and other managers of standbys.</summary>
+internal static class OverridingSettings
+{
+    private const string FileName = "postgresql.auto.conf";
+    private const string Comment = "# drcm decides this: ";
+
+    /// <summary>Left by a restore, and ignored by a primary. But drcm starts each server as a standby, which would stop at the target, or take WAL
+    /// from an archive in the middle of a takeover (rule 4), or clean up an archive that backups need.</summary>
+    public static ImmutableArray<string> OfRestores { get; } =
+    [
+        "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid", "restore_command", "archive_cleanup_command",
+        "recovery_end_command",
+    ];
+
+    public static ImmutableArray<string> Names { get; } =
+    [
+        "primary_conninfo", "primary_slot_name", "synchronous_standby_names", "restart_after_crash", "wal_log_hints", "hot_standby", "hba_file",
+        "recovery_target_timeline", "wal_retrieve_retry_interval", "promote_trigger_file", ReplayHolds.Delay, .. OfRestores,
+    ];
+
+    /// <summary>Whether a server runs with one of <see cref="OfRestores"/>, as a query.</summary>
+    public static string IsRestoring { get; } =
+        $"select 1 where {string.Join(" || ", OfRestores.Select(n => $"current_setting('{n}')"))} <> ''";
+
+    /// <summary>A condition for the rows of <c>pg_settings</c>.</summary>
+    public static string Condition { get; } =
+        $"name in ({string.Join(", ", Names.Select(n => $"'{n}'"))}) and sourcefile like '%/{FileName}'";
+
+    /// <summary>The names of those that are in the file.</summary>
+    public static ImmutableArray<string> In(DatabaseFiles files) => [.. Lines(files).Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
+
+    /// <summary>Turns their lines into comments, before the server starts or reads its settings again.</summary>
+    /// <returns>Whether there were any.</returns>
+    /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
+    public static bool Remove(DatabaseFiles files, Action<string>? notice)
+    {
+        if (In(files) is not { IsEmpty: false } found) return false;
+        Change(files, line => Names.Contains(NameOf(line)) ? Comment + line : line);
+        notice?.Invoke($"removed from {FileName}, because drcm decides it: {string.Join(", ", found)}");
+        return true;
+    }
+
+    /// <summary>Undoes <see cref="Remove"/> for these names.</summary>
+    /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
+    public static void Restore(DatabaseFiles files, string[] names)
+    {
+        if (names.Length > 0) Change(files, line => line.StartsWith(Comment, StringComparison.Ordinal) && names.Contains(NameOf(line[Comment.Length..])) ? line[Comment.Length..] : line);
+    }
+
+    public static string NameOf(string line) => line.TrimStart().Split('=', ' ', '\t')[0].ToLowerInvariant();
+
+    /// <summary>Each byte stays as it is, whatever the encoding of the values.</summary>
+    private static string[] Lines(DatabaseFiles files) =>
+        files.Owner.Read(() => BestEffort.Read(() => Encoding.Latin1.GetString(File.ReadAllBytes(Path.Combine(files.Data, FileName))), "")).Split('\n');
+
+    private static void Change(DatabaseFiles files, Func<string, string> change)
+    {
+        var bytes = Encoding.Latin1.GetBytes(string.Join('\n', Lines(files).Select(change)));
+        files.Owner.Store(Path.Combine(files.Data, FileName), bytes);
+    }
+}

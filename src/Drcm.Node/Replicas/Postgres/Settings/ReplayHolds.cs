@@ -1,0 +1,45 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Ends a pause and a delay of the replay. Such a standby still confirms commits. But a takeover would first
+/// have to replay them all, and it connects to no new primary.</summary>
+internal sealed class ReplayHolds(CopySite site, MaintenanceHold hold)
+{
+    public const string Delay = "recovery_min_apply_delay";
+
+    /// <summary>drcm's file overrides a delay in all files but that of <c>ALTER SYSTEM</c>.</summary>
+    private static readonly string Question = $"""
+        select pg_is_wal_replay_paused(),
+          exists (select from pg_settings where name = '{Delay}' and setting <> '0' and {OverridingSettings.Condition})
+        where pg_is_in_recovery()
+        """;
+
+    /// <summary>What maintenance has left in place, as a clause; empty: nothing.</summary>
+    public string Left { get; private set; } = "";
+
+    /// <summary>Only for a server without a recovery target. At that one, the end of the pause is a
+    /// promotion.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task EndAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var (isPaused, isDelayed) = await session.AskAsync(Question, cancellationToken) is [[var paused, var delayed]]
+            ? (paused == "t", delayed == "t")
+            : (false, false);
+        var isLeft = hold.IsOn && (isPaused || isDelayed);
+        Left = isLeft ? $"its replay is {(isPaused ? "paused" : "delayed")} until the maintenance ends" : "";
+        if (isLeft) return;
+        if (isPaused)
+        {
+            _ = await session.AskAsync("select pg_wal_replay_resume()", cancellationToken);
+            site.Notice($"{site.Database}: the replay was paused, and continues; drcm allows a pause in maintenance");
+        }
+        if (isDelayed)
+        {
+            _ = await session.AskAsync($"alter system reset {Delay}", cancellationToken);
+            await DatabaseSettings.ReloadAsync(session, cancellationToken);
+            site.Notice($"{site.Database}: removed from postgresql.auto.conf, because drcm decides it: {Delay}");
+        }
+    }
+}

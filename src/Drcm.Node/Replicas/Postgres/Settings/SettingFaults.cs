@@ -1,0 +1,102 @@
+using System.Net;
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Settings by others that keep a server from its work under drcm, each as a sentence with its place and a remedy.</summary>
+internal static class SettingFaults
+{
+    /// <summary>Is in each sentence about commits that do not wait for a standby.</summary>
+    public const string LosesRows = "a takeover loses rows";
+
+    /// <summary>Ends the sentence about a fault with which a reload applies nothing.</summary>
+    public const string IgnoresAll = "PostgreSQL ignores all changes";
+
+    private const string Broken = $"""
+        select 'correct ' || coalesce(sourcefile || ':' || sourceline, 'the settings') || ' (' || error || '): until then, {IgnoresAll}'
+        from pg_file_settings where error is not null and not exists (select from pg_file_settings where applied)
+        union all
+        select 'correct ' || coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) || coalesce(':' || line_number, '')
+          || ': until then, PostgreSQL ignores changes of it (' || error || ')'
+        from pg_hba_file_rules r where error is not null
+        """;
+
+    /// <summary>A server that drcm has not started yet loses the overriding settings then.</summary>
+    private static readonly string Unfit = $"""
+        select case
+          when {OverridingSettings.Condition} then 'run ALTER SYSTEM RESET ' || name || ': postgresql.auto.conf:' || sourceline || ' overrides drcm'
+            || case name when 'synchronous_standby_names' then ', so {LosesRows}' else '' end
+          when name in ('fsync', 'full_page_writes') then 'set ' || name || ' = on' || place || ', or a power cut destroys the data'
+          else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no standby connects' end
+        from (select name, setting, case name when 'wal_level' then 'replica' else $1 end as needed, sourcefile, sourceline,
+            coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line') as place from pg_settings) s
+        where ({OverridingSettings.Condition} and current_setting('config_file') like '%/drcm.conf')
+          or (name in ('fsync', 'full_page_writes') and setting = 'off')
+          or (name = 'wal_level' and setting = 'minimal') or (name in ('max_wal_senders', 'max_replication_slots') and setting::int < $1::int)
+        """;
+
+    /// <summary>drcm's own sessions always wait, so the value for clients is read from the files.</summary>
+    private const string Hasty = $"""
+        select 'set synchronous_commit = on in ' || sourcefile || ':' || sourceline || ', or {LosesRows}'
+        from (select * from pg_file_settings where lower(name) = 'synchronous_commit' order by seqno desc limit 1) f where lower(setting) in {DoesNotWait}
+        """;
+
+    private const string DoesNotWait = "('off', 'false', 'no', '0', 'local', 'remote_write')";
+
+    /// <summary>They are in the data, so only the primary reports them.</summary>
+    private const string HastyRoles = $"""
+        select '{LosesRows} of ' || concat_ws(' in ', 'role ' || quote_ident(rolname), 'database ' || quote_ident(datname), case when setrole = 0 and setdatabase = 0 then 'all roles' end)
+          || ', which has ' || s || '; RESET it'
+        from pg_db_role_setting left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase, unnest(setconfig) s
+        where starts_with(s, 'synchronous_commit=') and lower(split_part(s, '=', 2)) in {DoesNotWait} and not pg_is_in_recovery() order by 1
+        """;
+
+    /// <summary>A standby needs at least the values of its WAL, and drcm starts each server as a standby.</summary>
+    private static readonly string Lowered = $"""
+        select 'set ' || f.name || ' to at least ' || s.setting || ' in ' || f.sourcefile || ':' || f.sourceline
+          || ': drcm cannot lower it'
+        from (select distinct on (name) * from pg_file_settings order by name, seqno desc) f
+        join pg_settings s using (name)
+        where name in {ServerLimits.Names} and case when f.setting ~ '^[0-9]+$' then f.setting::numeric < s.setting::int end
+        """;
+
+    /// <summary>Each change of them reaches the standbys, but a base backup does not.</summary>
+    private const string Tablespaces = """
+        select 'move the tables in ' || string_agg(pg_tablespace_location(oid), ', ') || ' to pg_default, and drop their tablespaces: drcm cannot copy them, and a standby without the directory stops'
+        from pg_tablespace where oid >= 16384 and not pg_is_in_recovery() having count(*) > 0
+        """;
+
+    private const string Listening = """
+        select setting, coalesce(sourcefile || ':' || sourceline, 'the command line') from pg_settings
+        where name = 'listen_addresses' and source <> 'default'
+        """;
+
+    /// <param name="address">Where the other nodes reach the server; null: they do not.</param>
+    /// <param name="nodes">How many nodes have a copy.</param>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<ImmutableArray<string>> FindAsync(
+        DatabaseSession session, string? address, int nodes, CancellationToken cancellationToken)
+    {
+        // A base backup uses two senders.
+        var found = await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}");
+        found.Add([await LockedLogin.FindAsync(session, cancellationToken)]);
+        found.AddRange(await session.AskAsync(Hasty, cancellationToken));
+        found.AddRange(await session.AskAsync(Broken, cancellationToken));
+        found.AddRange(await session.AskAsync(Lowered, cancellationToken));
+        found.AddRange(await session.AskAsync(Tablespaces, cancellationToken));
+        if (address is not null && await session.AskAsync(Listening, cancellationToken) is [[{ } value, var place]] && !IsReached(value, address))
+        {
+            found.Add([$"add {address} to listen_addresses in {place} and restart PostgreSQL, or no standby connects"]);
+        }
+        return [.. found.Select(row => row[0]).OfType<string>()];
+    }
+
+    /// <summary>Roles and databases whose commits do not wait for a standby. A site may want that, so <c>init</c> does not refuse them.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<IEnumerable<string>> OfRolesAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        (await session.AskAsync(HastyRoles, cancellationToken)).Select(row => row[0]!);
+
+    /// <summary>A host name may stand for any address, but not <c>localhost</c>.</summary>
+    private static bool IsReached(string listened, string address) => listened.Split(',', StringSplitOptions.TrimEntries).Any(l =>
+        l is "*" or "0.0.0.0" or "::" || (IPAddress.TryParse(l, out var one) ? one.Equals(IPAddress.Parse(address)) : l is not ("" or "localhost")));
+}

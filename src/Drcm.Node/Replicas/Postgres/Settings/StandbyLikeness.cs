@@ -1,0 +1,75 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Finds what clients of the primary would miss on a standby after a takeover. None of it is in the WAL.</summary>
+internal sealed class StandbyLikeness(CopySite site)
+{
+    /// <summary>Each needs a session.</summary>
+    private const int LocalesMax = 20;
+
+    /// <summary>Lines for replication name other nodes. Options may have a password.</summary>
+    private const string Access = $"""
+        select concat_ws(' ', type, array_to_string(database, ','), array_to_string(user_name, ','), address, netmask, auth_method)
+        from pg_hba_file_rules where error is null and database <> array['replication'] and user_name <> array['{PrimaryAddress.Role}']
+        """;
+
+    private const string Altered = "select encode(pg_read_binary_file('postgresql.auto.conf', 0, 1000000, true), 'escape')";
+
+    private const string Archives = "select current_setting('archive_mode')";
+
+    private static readonly string Locales = $"""
+        select min(datname::text), datcollate, datctype from pg_database where datallowconn
+        group by 2, 3 having not bool_or(datname = current_database()) order by 1 limit {LocalesMax}
+        """;
+
+    private string[] _lacking = [];
+
+    /// <summary>A clause with the remedy; empty: nothing is known.</summary>
+    /// <exception cref="DatabaseException">A server does not answer.</exception>
+    public async Task<string> WhyNotAlikeAsync(Postmaster server, DatabaseSession own, PrimaryAddress primary, CancellationToken cancellationToken)
+    {
+        if (await WhyClosedAsync(server, own, cancellationToken) is { } why) return why;
+        await using var other = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
+        if (await own.OneAsync(Archives, cancellationToken) is var mode && await other.OneAsync(Archives, cancellationToken) is var wanted && mode != wanted)
+            return $"archive_mode is {mode} there, and {wanted} on the primary; give all nodes the same settings for the archive";
+        string[] lacking = [.. (await LinesAsync(other, cancellationToken)).Except(await LinesAsync(own, cancellationToken), StringComparer.Ordinal)];
+        // The status can be read without a login.
+        if (lacking.Length > 0 && !lacking.SequenceEqual(_lacking)) site.Notice($"{site.Database}: {site.Files.Access} lacks these lines of the primary: {string.Join("; ", lacking)}");
+        _lacking = lacking;
+        if (lacking.Length > 0) return "its pg_hba.conf lacks lines of the primary, which its log names; copy that file from there";
+        var settings = await SettingsAsync(own, cancellationToken);
+        settings.SymmetricExceptWith(await SettingsAsync(other, cancellationToken));
+        return settings.Count == 0 ? "" : $"run the same ALTER SYSTEM on both, for {string.Join(", ", settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal))}";
+    }
+
+    /// <summary>A clause with the remedy; null: the host has the locales of all databases.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task<string?> WhyClosedAsync(Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
+    {
+        foreach (var row in await own.AskAsync(Locales, cancellationToken))
+        {
+            try
+            {
+                await using var session = await DatabaseSession.OpenAsync(server, site.Files.Owner, cancellationToken, row[0]!);
+            }
+            catch (DatabaseException e)
+            {
+                // Other errors are about drcm's login there.
+                if (e.IsOfLocale)
+                    return $"it cannot open the database {row[0]}; install the locale {string.Join(" and ", row[1..].Distinct())}, then run drcm postgres restart {site.Database}";
+            }
+        }
+        return null;
+    }
+
+    private static async Task<IEnumerable<string>> LinesAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        (await session.AskAsync(Access, cancellationToken)).Select(row => row[0]!);
+
+    private static async Task<HashSet<string>> SettingsAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    [
+        .. (await session.OneAsync(Altered, cancellationToken) ?? "").Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Where(line => !line.StartsWith('#') && !line.StartsWith("recovery_target", StringComparison.Ordinal) && !OverridingSettings.Names.Contains(OverridingSettings.NameOf(line))),
+    ];
+}

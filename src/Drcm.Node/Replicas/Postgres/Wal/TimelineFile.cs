@@ -1,0 +1,37 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Wal;
+
+/// <summary>Reads PostgreSQL's files with the history of a timeline: a line for each timeline before it, with the position where that one was
+/// left.</summary>
+internal static class TimelineFile
+{
+    private const string Ending = ".history";
+
+    /// <returns>Empty: it is the first timeline, or the copy lacks the file.</returns>
+    /// <exception cref="IOException">The file cannot be read. That says nothing about the history.</exception>
+    public static ImmutableArray<WalEnd> ForksOf(DatabaseFiles files, int timeline) =>
+        Parse(string.Concat(files.Owner.Read(() => Directory.GetFiles(files.Wal, $"{timeline:X8}{Ending}").Select(File.ReadAllText).ToArray())));
+
+    /// <summary>The timelines from which a promotion can have begun this one; 0: none is known. After an interrupted promotion, PostgreSQL also
+    /// lists that timeline, which has no WAL.</summary>
+    public static int[] Parents(ImmutableArray<WalEnd> forks) =>
+        forks.IsEmpty ? [0] : [.. forks.Where(f => f.Position >= forks[^1].Position).Select(f => f.Timeline)];
+
+    /// <summary>The highest timeline that the copy knows. A promotion begins the next one.</summary>
+    /// <exception cref="IOException">The WAL is not there, for example because its disk is not mounted.</exception>
+    public static int Newest(DatabaseFiles files) => files.Owner.Read(() => Directory.GetFiles(files.Wal) is [_, ..] all ? all : throw new IOException($"{files.Wal} is empty; mount its disk"))
+        .Where(f => f.EndsWith(Ending, StringComparison.Ordinal))
+        .Select(f => int.TryParse(Path.GetFileNameWithoutExtension(f), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var timeline) ? timeline : 1)
+        .Append(1).Max();
+
+    public static ImmutableArray<WalEnd> Parse(string text) =>
+    [
+        .. from line in text.Split('\n')
+           let words = line.Split((char[])['\t', ' '], StringSplitOptions.RemoveEmptyEntries)
+           where words.Length > 1 && int.TryParse(words[0], out _) && words[1].Split('/') is [{ Length: > 0 and <= 8 }, { Length: > 0 and <= 8 }]
+               && words[1].All(c => c == '/' || char.IsAsciiHexDigit(c))
+           select new WalEnd(int.Parse(words[0], CultureInfo.InvariantCulture), WalText.Position(words[1])!.Value),
+    ];
+}

@@ -1,0 +1,188 @@
+using System.Diagnostics;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Wal;
+
+/// <summary>Has each primary archive the WAL that the one before it has left. PostgreSQL takes all that a standby receives for archived, and a former
+/// primary archives nothing more (docs/internals/postgres.md).</summary>
+internal sealed class WalArchive(CopySite site)
+{
+    /// <summary>A primary that is cut off may archive this many files after its last mark: 1 GB with segments of the usual size.</summary>
+    private const int UnsureMax = 64;
+
+    /// <summary>So many files wait for a moment in any busy database.</summary>
+    private const int UsualFiles = 4;
+
+    /// <summary>Gives the file that the archive has refused last since the start of the server, unless it has taken one afterwards. No row: drcm has
+    /// nothing to do with the archive.</summary>
+    private const string Question = """
+        select case when last_failed_time > greatest(last_archived_time, pg_postmaster_start_time()) then last_failed_wal end,
+          pg_size_bytes(current_setting('wal_keep_size'))
+        from pg_stat_archiver where current_setting('archive_mode') = 'on'
+        """;
+
+    /// <summary>After a planned move, the last mark of the former primary arrives within this time.</summary>
+    private static readonly TimeSpan MarkPatience = TimeSpan.FromSeconds(2);
+
+    /// <summary>A former primary repeats its last mark this long, so that the next one sees it.</summary>
+    private static readonly TimeSpan LastMarkTime = TimeSpan.FromSeconds(10);
+
+    private readonly ArchiveMarkFile _file = new($"{site.Memory.Path}@archive");
+    private readonly ArchiveQueue _queue = new(site.Files);
+
+    private long? _stoppedAt;
+    private long? _promotedAt;
+
+    /// <summary>Read by reports at any time.</summary>
+    public ArchiveMark? Mark => _file.Mark;
+
+    /// <summary>A primary: why backups are at risk, with the remedy; empty: they are not.</summary>
+    public string Trouble { get; private set; } = "";
+
+    /// <summary>See <see cref="CopyReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL until a move is done.</summary>
+    public bool IsBehind { get; private set; }
+
+    /// <summary>A primary finds out <see cref="IsBehind"/>, and changes nothing.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task LookAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        IsBehind = await session.AskAsync(Question, cancellationToken) is [[_, { } kept]] && BestEffort.Read(() => IsTooLong(kept), false);
+
+    /// <summary>A standby remembers how far the archive is.</summary>
+    /// <exception cref="IOException">Not stored.</exception>
+    public async Task FollowAsync(CopyOrder order, CancellationToken cancellationToken)
+    {
+        (Trouble, IsBehind) = ("", false);
+        if (IsWithin(_stoppedAt, LastMarkTime) || await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
+        _file.Store(mark);
+        _ = _queue.RemoveArchived(mark);
+    }
+
+    /// <summary>Queues the files that may not be archived, so that the first checkpoint leaves them. If the disk refuses, that is repeated later.</summary>
+    /// <param name="session">Null: the server accepts none yet, so the files are queued later.</param>
+    /// <exception cref="DatabaseException">The server does not answer, or the promotion has failed.</exception>
+    public async Task PromoteAsync(Promote order, DatabaseSession? session, Func<Task> promote)
+    {
+        var mark = await NewestAsync(order, CancellationToken.None);
+        var isQueued = mark is not null && mark.At != order.Entry && session is not null
+            && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
+        await promote();
+        _promotedAt = Stopwatch.GetTimestamp();
+        if (isQueued) _ = BestEffort.Do(() => Inherit(order, mark));
+    }
+
+    /// <summary>A primary says how far the archive is.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task ServeAsync(Serve order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (order.History is not [.., var own] || await session.AskAsync(Question, cancellationToken) is not [[var refused, { } kept]])
+        {
+            (Trouble, IsBehind) = ("", false);
+            return;
+        }
+        var heard = await HeardAsync(cancellationToken);
+        if (Mark?.At != own.At)
+        {
+            var former = ArchiveMark.Newest(order, [Mark, .. heard]);
+            if (former is not null && former.At != own.At) Queue(order, former);
+            Inherit(order, former);
+        }
+        var (mark, timeline) = (Mark!, TimelineFile.Newest(site.Files));
+        // The last mark of the former primary may have come after the promotion.
+        if (order.History is [.., var before, _] && heard.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last)
+        {
+            if (_queue.RemoveArchived(last)) Postmaster.WakeArchiver(site.Files);
+            mark = mark with { Doubtful = Left(order, last).Take(last.Unsure).LastOrDefault() };
+        }
+        if (refused is not null && _queue.Waits(refused) && _queue.Segments.FileOf(refused) is { } file && mark.Doubts(file, timeline) && !IsWithin(_promotedAt, MarkPatience))
+        {
+            Store(mark = mark with { GapBefore = timeline }, timeline);
+            PassOver(refused, timeline);
+        }
+        if (refused is not null && !_queue.Waits(refused)) refused = null;
+        if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore)) mark = mark with { GapBefore = 0 };
+        Store(mark with { Unsure = refused is null ? UnsureMax : 0 }, timeline);
+        IsBehind = IsTooLong(kept);
+        Trouble = TroubleOf(Mark!, refused);
+    }
+
+    /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
+    public void NoteStop()
+    {
+        if (Mark is not { } mark || mark.At != site.Memory.Memory.Used || ControlFile.Of(site.Files) is not { System: not 0, IsStandby: false }) return;
+        _stoppedAt = Stopwatch.GetTimestamp();
+        _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(site.Files)));
+    }
+
+    private static bool IsWithin(long? since, TimeSpan time) => since is { } at && Stopwatch.GetElapsedTime(at) < time;
+
+    private async Task<ArchiveMark?> NewestAsync(CopyOrder order, CancellationToken cancellationToken) =>
+        ArchiveMark.Newest(order, [Mark, .. await HeardAsync(cancellationToken)]);
+
+    private async Task<ArchiveMark?[]> HeardAsync(CancellationToken cancellationToken) =>
+        [.. (await site.HeardCopies().WaitAsync(cancellationToken)).Select(copy => copy.Archive)];
+
+    private void Queue(CopyOrder order, ArchiveMark mark)
+    {
+        _ = _queue.RemoveArchived(mark);
+        _queue.Add(Left(order, mark));
+    }
+
+    /// <summary>Stores the first mark of this primary. Until its promotion, PostgreSQL has removed old files even if they were queued.</summary>
+    private void Inherit(CopyOrder order, ArchiveMark? former)
+    {
+        var (own, timeline) = (order.History[^1], TimelineFile.Newest(site.Files));
+        var first = new ArchiveMark(own.At, 0, default) { Unsure = UnsureMax };
+        if (former is null) Store(order.Loss is null && order.History.All(p => p.Node == own.Node) ? first : first with { GapBefore = timeline }, timeline);
+        else if (former.At == own.At) _file.Store(former);
+        else
+        {
+            var present = _queue.Present();
+            var lacking = Left(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
+            if (lacking != default)
+                site.Notice($"{site.Database}: the former primary had not archived all WAL up to {_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup");
+            // A primary in between may have left no mark.
+            var doubtful = Left(order, former).Take(former.At == order.History[^2].At ? former.Unsure : UnsureMax).LastOrDefault();
+            Store(first with { Waiting = former.Waiting, Doubtful = doubtful, GapBefore = lacking == default ? former.GapBefore : timeline }, timeline);
+        }
+    }
+
+    /// <summary>The files between the mark and the newest promotion, in the order of the archiver.</summary>
+    private IEnumerable<WalEnd> Left(CopyOrder order, ArchiveMark mark)
+    {
+        var from = order.History[^1].From;
+        return _queue.From(mark.Waiting, TimelineFile.ForksOf(site.Files, from.Timeline).Add(from)).Where(f => !mark.Covers(f)).OrderBy(f => f.Position > 0);
+    }
+
+    /// <summary>Many commands refuse a file that the archive has. PostgreSQL would never stop trying it, and archive nothing after it. Nobody knows whether
+    /// the archive has all of it, so it is kept.</summary>
+    private void PassOver(string refused, int timeline)
+    {
+        var folder = SiblingFolders.Of(site.Files, $"{KeptData.Unarchived}{timeline}");
+        if (!site.Folders.All.Any(f => f.Path == folder)) folder = site.Folders.Make(folder, KeptData.Until);
+        site.Files.Owner.Do(() => File.Copy(Path.Combine(site.Files.Wal, refused), Path.Combine(folder, refused), overwrite: true));
+        _queue.Remove(refused);
+        Postmaster.WakeArchiver(site.Files);
+        site.Notice($"{site.Database}: the archive refuses {refused}, which the former primary may have archived. It is left out, and stays in {folder} for {KeptData.Age.TotalDays:0} days");
+    }
+
+    /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
+    private string TroubleOf(ArchiveMark mark, string? refused) =>
+        refused is not null ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
+        : mark.GapBefore > 0 ? DatabaseRemarks.ArchiveGap
+        : IsBehind ? DatabaseRemarks.ArchiveBehind
+        : "";
+
+    private bool IsTooLong(string keptBytes) =>
+        _queue.Waiting().Length > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.Segments.Bytes);
+
+    private void Store(ArchiveMark mark, int timeline)
+    {
+        if (_queue.Next(timeline) is var next && next > mark.Waiting) mark = mark with { Waiting = next };
+        mark = mark with { LastHistory = _queue.LastHistory(timeline) };
+        if (Mark is { } last && last.At == mark.At) mark = mark with { Number = last.Number };
+        if (mark != Mark) _file.Store(mark with { Number = mark.Number + 1 });
+    }
+}

@@ -1,0 +1,34 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Wal;
+
+/// <summary>Size and names of the files in <c>pg_wal</c>. A file stands for its timeline and its first position. That of a history file is 0.</summary>
+internal sealed class WalSegments(DatabaseFiles files)
+{
+    private const string History = ".history";
+
+    /// <summary>A segment has three such numbers in its name: timeline, upper half of the position, and number within the lower half.</summary>
+    private const int Digits = 8;
+
+    private long _bytes;
+
+    /// <exception cref="IOException">The WAL is not there.</exception>
+    public long Bytes => _bytes > 0 ? _bytes : _bytes = files.Owner.Read(
+        () => new DirectoryInfo(files.Wal).EnumerateFiles().FirstOrDefault(f => IsSegment(f.Name) && f.Length > 0)?.Length
+            ?? throw new IOException($"{files.Wal} is empty; mount its disk"));
+
+    public string NameOf(WalEnd file) => file.Position == 0
+        ? $"{file.Timeline:X8}{History}"
+        : $"{file.Timeline:X8}{file.Position >> 32:X8}{(uint)file.Position / Bytes:X8}";
+
+    /// <returns>Null: no restore needs it, as with a partial segment.</returns>
+    public WalEnd? FileOf(string name) =>
+        IsSegment(name) ? new WalEnd((int)Number(name, 0), (Number(name, 1) << 32) + (Number(name, 2) * Bytes))
+        : name.Length == Digits + History.Length && name.EndsWith(History, StringComparison.Ordinal) && name[..Digits].All(char.IsAsciiHexDigit) ? new WalEnd((int)Number(name, 0), 0)
+        : null;
+
+    private static bool IsSegment(string name) => name.Length == 3 * Digits && name.All(char.IsAsciiHexDigit);
+
+    private static long Number(string name, int index) => Convert.ToInt64(name.Substring(index * Digits, Digits), 16);
+}

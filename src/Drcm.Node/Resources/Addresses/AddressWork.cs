@@ -1,0 +1,40 @@
+using Drcm.Node.Host.Scripts;
+using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Announcements;
+using Drcm.Node.Resources.Probes;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+
+namespace Drcm.Node.Resources.Addresses;
+
+/// <param name="takeRemoval">Returns the interface from which somebody has removed the address since the last call.</param>
+internal sealed class AddressWork(IpAddressDefinition ip, AddressHolder holder, AddressAnnouncer announcer, Func<IpAddressDefinition, string?> takeRemoval) : ResourceWork(ip)
+{
+    public override Task<ProbeResult> LookAsync() => holder.LookAsync(ip);
+
+    public override void Prepare()
+    {
+        if (BuiltInScript.Is(ip)) _ = holder.PrepareAsync(ip);
+    }
+
+    public override async Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
+    {
+        if (!BuiltInScript.Is(ip)) return WorkStep.ByScript(action == ScriptAction.Stop ? await holder.AsNamedNowAsync(ip) : ip);
+        return action == ScriptAction.Start ? await holder.StartAsync(ip, cancellationToken) : new WorkStep(await holder.StopAsync(ip));
+    }
+
+    public override async Task<string> AnnounceAsync(CancellationToken cancellationToken) => (await announcer.AnnounceAsync(ip, cancellationToken)).Warning;
+
+    /// <summary>An address that was removed and is back must be announced to the neighbours again. A custom script may have removed it itself, so only the
+    /// built-in script is judged by this.</summary>
+    public override string WhyRemoved(ProbeResult seen)
+    {
+        var (device, isAbsent) = (takeRemoval(ip), seen.State == ProbeState.Absent);
+        // The address may be on its interface, and a provider sends it elsewhere.
+        if (isAbsent && device is null && ip.Probe == ProbeKind.Script && seen.Why.Length > 0) return seen.Why;
+        if (isAbsent) device ??= ip.Devices.FirstOrDefault();
+        return device is not null && (isAbsent || (seen.State == ProbeState.Active && BuiltInScript.Is(ip)))
+            ? $"{ip.Address} was removed from {device}, not by drcm{NetworkPrograms.Hint(device)}"
+            : "";
+    }
+}

@@ -1,0 +1,287 @@
+using System.Collections.Concurrent;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Network;
+using Drcm.Node.Protection.Gate;
+using Drcm.Node.Resources.Announcements;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.Guarding;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.Reconciliation;
+
+namespace Drcm.Node.Resources.Addresses;
+
+/// <summary>Binds this node's floating addresses to its lease: gate, lifetimes, announcements and the kernel's notifications. Receives each renewal of the
+/// lease, the running resources and the configuration, and uses the newest of each. Thread-safe.</summary>
+internal sealed class FloatingAddresses : IDisposable
+{
+    /// <summary>This interface has no neighbours. A cluster on one machine uses it.</summary>
+    private const string Loopback = "lo";
+
+    private readonly Lock _lock = new();
+    private readonly NodeId _self;
+    private readonly AddressHolder _holder;
+    private readonly InterfaceRecord _interfaces;
+    private readonly KernelGate _gate;
+    private readonly AddressMonitor _monitor;
+    private readonly AddressAnnouncer _announcer;
+    private readonly ClaimMonitor _claims;
+    private readonly CancellationTokenSource _ending = new();
+    private readonly ConcurrentDictionary<ResourceId, string> _removedFrom = new();
+    private TimeSpan? _leaseEnd;
+    private TimeSpan? _orderedFor;
+    private TimeSpan _stopBudget;
+    private Rows _held = Rows.None;
+
+    /// <summary>The addresses that the log has assigned to this node. Others may be left of an earlier life: until they are removed, they are neither
+    /// announced nor let through.</summary>
+    private Rows _assigned = Rows.None;
+    private Rows _listed = Rows.None;
+
+    /// <summary>Listed addresses that the host has on an interface outside of their row, and that interface.</summary>
+    private Dictionary<IPAddress, string> _ownOfHost = [];
+    private ImmutableArray<ScopedAddress> _open = [];
+    private ImmutableArray<ScopedAddress> _gated = [];
+    private bool _isRemoved;
+
+    public FloatingAddresses(
+        NodeId self, AddressHolder holder, InterfaceRecord interfaces, KernelGate gate, AddressAnnouncer announcer, ClaimMonitor claims,
+        Func<Action<InterfaceAddress>, AddressMonitor> monitor)
+    {
+        (_self, _holder, _interfaces, _gate, _announcer, _claims) = (self, holder, interfaces, gate, announcer, claims);
+        _monitor = monitor(Removed);
+        holder.IsGated = gate.Covers;
+        holder.RoutesLost = RoutesLost;
+        _monitor.Added = Added;
+        _monitor.Listed = Listed;
+        claims.Claimed = Claimed;
+    }
+
+    /// <summary>Reports that another program has removed an address that this node owns. May be called on any thread.</summary>
+    public Action<ResourceId>? Disturbed { get; set; }
+
+    /// <summary>Receives a problem that somebody outside of drcm causes with a floating address, as a clause with cause and remedy; on any thread.</summary>
+    public Action<ResourceId, AddressTrouble, string>? Noticed { get; set; }
+
+    /// <summary>Receives all floating addresses that this host has as its own, whenever they have changed; on any thread.</summary>
+    public Action<ImmutableArray<AddressReport>>? OwnAddressesSeen { get; set; }
+
+    /// <summary>Why the kernel gate does not cover the addresses; empty: it does; null: this node has no address to gate.</summary>
+    public string? GateProblem
+    {
+        get
+        {
+            lock (_lock) return _gated.IsEmpty ? null : _gate.Problem ?? "it is not set up yet";
+        }
+    }
+
+    /// <param name="adopted">The resources that the previous incarnation left running, under <paramref name="leaseEnd"/>.</param>
+    /// <param name="announceInterval">Zero: an address is announced only when it starts here.</param>
+    public void Start(ClusterDefinition definition, RunTable adopted, TimeSpan? leaseEnd, TimeSpan announceInterval)
+    {
+        _gate.Start();
+        _claims.Start();
+        _leaseEnd = leaseEnd;
+        _holder.LeaseEnd = leaseEnd;
+        _claims.LeaseMoved(leaseEnd);
+        Follow(definition);
+        Follow(adopted);
+        if (announceInterval > TimeSpan.Zero) _ = PeriodicAnnouncements.RunAsync(announceInterval, Leased, _announcer.AnnounceOnce, _ending.Token);
+    }
+
+    public void LeaseMoved(TimeSpan? leaseEnd)
+    {
+        _holder.LeaseEnd = leaseEnd;
+        _claims.LeaseMoved(leaseEnd);
+        lock (_lock)
+        {
+            _leaseEnd = leaseEnd;
+            if (!IsGateOpenFor(leaseEnd)) Order();
+        }
+    }
+
+    public void Follow(RunTable table)
+    {
+        lock (_lock)
+        {
+            IpAddressDefinition[] held = [.. table.Entries.Select(e => e.Definition).OfType<IpAddressDefinition>()];
+            _held = new Rows(held);
+            _assigned = new Rows(table.Entries.Where(e => e.Token != LogIndex.None).Select(e => e.Definition).OfType<IpAddressDefinition>());
+            _monitor.Refresh(held);
+            // Addresses on lo have lifetimes, because no gate covers them.
+            if (held.Length > 0) _monitor.Start();
+            if (!_removedFrom.IsEmpty)
+            {
+                foreach (var gone in _removedFrom.Keys.Except(held.Select(ip => ip.Id))) _removedFrom.TryRemove(gone, out _);
+            }
+            Arrange();
+        }
+    }
+
+    public void Follow(ClusterDefinition definition)
+    {
+        var node = definition.Nodes.FirstOrDefault(n => n.Id == _self);
+        var mine = node is null ? [] : node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).ToHashSet();
+        lock (_lock)
+        {
+            _stopBudget = definition.Timing.StopBudget;
+            _gate.Follow(definition.Nodes.Select(n => n.Id.Value));
+            _holder.Probe.Follow(definition.Timing.KeepAliveInterval);
+            _listed = new Rows(definition.Resources.OfType<IpAddressDefinition>().Where(ip => mine.Contains(ip.Id)));
+            _interfaces.Look(_listed.All.Select(ip => ip.Row));
+            _monitor.ListAgain();
+            Arrange();
+        }
+    }
+
+    /// <summary>Applies a change of the held addresses, the listed ones, or the host's own. A node that can never have an address, such as a witness, needs no monitor.</summary>
+    private void Arrange()
+    {
+        _open = [.. _assigned.All.SelectMany(ip => PlacesOf(ip))];
+        _gated = [.. _listed.All.SelectMany(ip => PlacesOf(ip)).Union(_open)];
+        if (!_gated.IsEmpty) _monitor.Start();
+        _claims.Hold(_open);
+        Order();
+    }
+
+    /// <summary>If the host has an equal address as its own, the gate and the announcements are limited to the interfaces of the row.</summary>
+    private ImmutableArray<ScopedAddress> PlacesOf((IPAddress Address, IpAddressDefinition Row) ip) =>
+        ip.Address.IsIPv6LinkLocal || _ownOfHost.ContainsKey(ip.Address) ? ScopedAddress.OnEach(ip.Address, ip.Row, _interfaces.Of(ip.Row)) : [ip.Address];
+
+    /// <summary>The interface from which somebody has removed the address since the last call; null: none. A refresh may have added it again meanwhile, but
+    /// it was missing.</summary>
+    public string? TakeRemoval(IpAddressDefinition ip)
+    {
+        _monitor.CatchUp();
+        return _removedFrom.TryRemove(ip.Id, out var device) ? device : null;
+    }
+
+    /// <summary>Removes the gate after the daemon has handed everything over. If addresses are left, the gate stays and closes by itself, because nothing else blocks an address
+    /// that could not be removed.</summary>
+    public void RemoveGate()
+    {
+        lock (_lock)
+        {
+            if (!_open.IsEmpty) return;
+            _isRemoved = true;
+            _gate.Remove();
+        }
+    }
+
+    public void Dispose()
+    {
+        _ending.Cancel();
+        _claims.End();
+        _monitor.Dispose();
+        _claims.Dispose();
+        _gate.Dispose();
+        _ending.Dispose();
+    }
+
+    /// <summary>The gate closes some time after the end of the lease for which it was set. Most renewals fall into that time, so the kernel is not asked
+    /// for each of them.</summary>
+    private bool IsGateOpenFor(TimeSpan? leaseEnd) =>
+        leaseEnd is { } end && _orderedFor is { } ordered && end >= ordered && end <= ReleaseSchedule.Deadline(ordered, _stopBudget);
+
+    private void Order()
+    {
+        if (_isRemoved) return;
+        _orderedFor = _leaseEnd;
+        _gate.Order(new GateOrder(_gated, _open, _leaseEnd is { } end ? ReleaseSchedule.Deadline(end, _stopBudget) : null));
+    }
+
+    private void Removed(InterfaceAddress gone)
+    {
+        Rows held;
+        lock (_lock)
+        {
+            held = _held;
+            if (_ownOfHost.ContainsKey(gone.Address)) _monitor.ListAgain();
+        }
+        // The name of a deleted interface is no longer known. Every row with the address is then checked.
+        var isUnknown = gone.Link == 0 || NetlinkAddresses.IndexOf(gone.Interface) != gone.Link;
+        foreach (var row in held.Of(gone.Address).Where(ip => isUnknown || _holder.IsOf(ip, gone)))
+        {
+            if (gone.Link != 0) _removedFrom[row.Id] = gone.Interface;
+            Disturbed?.Invoke(row.Id);
+        }
+    }
+
+    private void Added(InterfaceAddress added)
+    {
+        IpAddressDefinition? row;
+        lock (_lock)
+        {
+            if (_held.Of(added.Address).Any(ip => _holder.IsOf(ip, added))) return;
+            row = _listed.Of(added.Address).FirstOrDefault(added.IsOn);
+            if (row is null && _listed.Of(added.Address).Any()) _monitor.ListAgain();
+        }
+        // drcm may have removed the address since this report.
+        if (row is null || !IsStillThere(added)) return;
+        Noticed?.Invoke(row.Id, AddressTrouble.Added, $"{added.Address} was put on {added.Interface}, not by drcm, and is removed; delete it from the network configuration of this host");
+    }
+
+    private static bool IsStillThere(InterfaceAddress added) =>
+        BestEffort.Read(() => NetlinkAddresses.List().Exists(a => a.Link == added.Link && a.Address.Equals(added.Address)), false);
+
+    private void Listed(List<InterfaceAddress> all)
+    {
+        var reports = ImmutableArray.CreateBuilder<AddressReport>();
+        lock (_lock)
+        {
+            _interfaces.Look(_listed.All.Select(ip => ip.Row));
+            var own = new Dictionary<IPAddress, string>();
+            // If its row was changed, a held address may still be on its former interface.
+            foreach (var address in all.Where(a => !a.Address.IsIPv6LinkLocal && !_held.Of(a.Address).Any(ip => _holder.IsOf(ip, a))))
+            {
+                foreach (var row in _listed.Of(address.Address).Where(ip => !_holder.IsOf(ip, address) && own.TryAdd(address.Address, address.Interface)))
+                    reports.Add(new AddressReport(row.Id.Nickname, AddressTrouble.OwnOfHost, OwnOfHost(row, address)));
+            }
+            var isSame = own.Count == _ownOfHost.Count && own.All(_ownOfHost.Contains);
+            _ownOfHost = own;
+            // The gate knows interfaces by their names, which may have changed.
+            if (!isSame || _gated.Any(a => a.Zone.Length > 0)) Arrange();
+            if (isSame) return;
+        }
+        OwnAddressesSeen?.Invoke(reports.ToImmutable());
+    }
+
+    private static string OwnOfHost(IpAddressDefinition row, InterfaceAddress own) =>
+        $"this host has {own.Address} as its own on {own.Interface}, where drcm leaves it; remove it from there, or give {row.Id} another address";
+
+    private void RoutesLost(IPAddress address, string routes)
+    {
+        Rows listed;
+        lock (_lock) listed = _listed;
+        if (listed.Of(address).FirstOrDefault() is { } row)
+            Noticed?.Invoke(row.Id, AddressTrouble.TookRoutes, $"the kernel removed routes together with {address}, and drcm restores them with it: {routes}");
+    }
+
+    private void Claimed(ScopedAddress address, string mac)
+    {
+        Rows assigned;
+        lock (_lock) assigned = _assigned;
+        foreach (var row in assigned.Of(address.Address).Where(ip => address.Zone.Length == 0 || ScopedAddress.OnEach(address.Address, ip, _interfaces.Of(ip)).Contains(address)))
+            Noticed?.Invoke(row.Id, AddressTrouble.Claimed, $"the machine with the MAC address {mac} answers for {address.Address} as well; find it and give it another address");
+    }
+
+    private ImmutableArray<ScopedAddress> Leased()
+    {
+        lock (_lock) return _leaseEnd is { } end && MonotonicClock.Now < end ? _open : [];
+    }
+
+    /// <summary>Rows by their address. Rows with <c>probe=script</c> are left out, because only their script knows what the address is.</summary>
+    private sealed class Rows(IEnumerable<IpAddressDefinition> rows)
+    {
+        private readonly ILookup<IPAddress, IpAddressDefinition> _byAddress =
+            rows.Where(ip => ip.Probe == ProbeKind.BuiltIn && ip.BareInterface != Loopback && IPAddress.TryParse(ip.Address, out _)).ToLookup(ip => IPAddress.Parse(ip.Address));
+
+        public static Rows None { get; } = new([]);
+
+        public IEnumerable<(IPAddress Address, IpAddressDefinition Row)> All => _byAddress.SelectMany(rows => rows.Select(ip => (rows.Key, ip)));
+
+        public IEnumerable<IpAddressDefinition> Of(IPAddress address) => _byAddress[address];
+    }
+}

@@ -1,0 +1,79 @@
+using Drcm.Node.Host.Clock;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.Nodes;
+
+namespace Drcm.Node.Resources.Checks;
+
+/// <summary>Makes one check again and again.</summary>
+internal sealed class CheckRun : IDisposable
+{
+    /// <summary>A look may take this long, even if it is made more often.</summary>
+    private static readonly TimeSpan PatienceMin = TimeSpan.FromSeconds(1);
+
+    /// <summary>A check that waits for news still looks this often, because news can get lost.</summary>
+    private static readonly TimeSpan SettledInterval = TimeSpan.FromSeconds(30);
+
+    private readonly CheckRecord _record;
+    private readonly Probe _probe;
+    private readonly Action _changed;
+    private readonly SemaphoreSlim _news = new(0);
+    private readonly CancellationTokenSource _end = new();
+
+    /// <param name="changed">Called on any thread when what the record reports has changed.</param>
+    public CheckRun(CheckRecord record, Probe probe, Action changed)
+    {
+        (_record, _probe, _changed) = (record, probe, changed);
+        probe.Changed = () => _news.Release();
+    }
+
+    public CheckRecord Record => _record;
+
+    /// <summary>Why the check is not good; null: it is.</summary>
+    public UnfitReport? Report => _record.Report;
+
+    public void Start() => _ = Task.Run(RunAsync);
+
+    /// <summary>Does not wait for a look that is under way.</summary>
+    public void Dispose()
+    {
+        _end.Cancel();
+        _probe.Dispose();
+    }
+
+    private async Task RunAsync()
+    {
+        var interval = _record.Check.Interval;
+        try
+        {
+            while (true)
+            {
+                var began = Environment.TickCount64;
+                var look = await LookAsync();
+                _end.Token.ThrowIfCancellationRequested();
+                if (_record.Take(look, MonotonicClock.Now)) _changed();
+                var isSettled = _probe.TellsChanges && _record.IsSettled && interval < SettledInterval;
+                var left = (isSettled ? SettledInterval : interval) - TimeSpan.FromMilliseconds(Environment.TickCount64 - began);
+                await _news.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _end.Token);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            _end.Dispose();
+        }
+    }
+
+    private async Task<Look> LookAsync()
+    {
+        var patience = _record.Check.Interval > PatienceMin ? _record.Check.Interval : PatienceMin;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+        limit.CancelAfter(patience);
+        try
+        {
+            return await _probe.LookAsync(limit.Token);
+        }
+        catch (OperationCanceledException) when (!_end.IsCancellationRequested)
+        {
+            return new Look($"no answer within {patience.TotalSeconds:0.#} s");
+        }
+    }
+}

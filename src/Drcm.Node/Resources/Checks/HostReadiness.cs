@@ -1,0 +1,97 @@
+using System.Text.Json;
+using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Scripts;
+using Drcm.Node.Spool.Identity;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+
+namespace Drcm.Node.Resources.Checks;
+
+/// <summary>Finds what this host lacks for the resources that it may have to take over, secrets that it exposes, and
+/// full disks. <c>drcm config check</c> looks, in a process of its own, because agents and systemd may answer
+/// slowly.</summary>
+/// <param name="program">Path of <c>drcm</c>.</param>
+internal sealed class HostReadiness(NodeId self, string program, string configFile, string runDir, ScriptRunner runner)
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+
+    private const int OutputMax = 1024 * 1024;
+
+    /// <summary>Gives the name by which the daemon finds its node; null: <c>--node</c> names it.</summary>
+    public Func<string>? Hostname { get; init; }
+
+    /// <summary>A finding if the node is in the configuration, and its daemon would not find it there at a start.</summary>
+    public ImmutableArray<UnfitReport> OfHostname(ClusterDefinition? definition) =>
+        Hostname?.Invoke() is { } name && definition?.Nodes.FirstOrDefault(n => n.Id == self) is { } here && definition.NodeOf(name)?.Id != self
+            ? [new UnfitReport(new HostFault(HostFaultKind.Hostname).ToString(), $"uname -n prints {name}, and cm.cfg has {here.Hostname}")]
+            : [];
+
+    /// <summary>With this node's cm.cfg. What the daemon watches all the time is left out.</summary>
+    /// <returns>Each finding with its first reason; null: the program has failed, or an upgrade is replacing it.</returns>
+    public Task<ImmutableArray<UnfitReport>?> LookAsync(CancellationToken cancellationToken) => RunAsync(
+        configFile, f => f.GetProperty("is_watched").GetBoolean() ? "" : Text(f, "prevents") + Text(f, "fault"),
+        cancellationToken);
+
+    /// <summary>What this host could not start with another cm.cfg: resources, or the daemon itself.</summary>
+    /// <exception cref="IOException">The run directory cannot be written.</exception>
+    public async Task<ImmutableArray<UnfitReport>?> TryAsync(string file, CancellationToken cancellationToken)
+    {
+        var path = Path.Combine(runDir, $"candidate-{Guid.NewGuid():N}.cfg");
+        try
+        {
+            DurableFile.Replace(path, Encoding.UTF8.GetBytes(file));
+            var read = CmConfigReader.Read(file);
+            return (await RunAsync(path, f => Text(f, "prevents"), cancellationToken))?.InsertRange(0, OfHostname(read.Definition).Concat(OfDirectories(read.Local)));
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+
+    /// <summary>Only those that change, because options of the daemon may override the others.</summary>
+    private IEnumerable<UnfitReport> OfDirectories(LocalSettings next)
+    {
+        var now = CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(configFile), "")).Local;
+        (string Key, string Now, string Next)[] all = [("run_dir", now.RunDir, next.RunDir), ("log_dir", now.LogDir, next.LogDir), ("spool_dir", now.SpoolDir, next.SpoolDir)];
+        return from directory in all
+               where directory.Next != directory.Now
+               let why = IdentityReader.WhyNotUsable(directory.Key, directory.Next)
+               where why is not null
+               select new UnfitReport(new HostFault(HostFaultKind.Directory, directory.Key).ToString(), why);
+    }
+
+    private static string Text(JsonElement finding, string field) => finding.GetProperty(field).GetString() ?? "";
+
+    /// <param name="nameOf">Name under which a finding is reported; empty: it is not.</param>
+    private async Task<ImmutableArray<UnfitReport>?> RunAsync(
+        string path, Func<JsonElement, string> nameOf, CancellationToken cancellationToken)
+    {
+        var result = await runner.RunAsync(
+            new ScriptCall
+            {
+                Resource = default, Action = ScriptAction.Status, Timeout = Limit,
+                OutputMax = OutputMax,
+                Context = new ScriptContext(self, LogIndex.None, "looks whether this host could take over"),
+                Words = [program, "config", "check", "--json", "--config", path, "--node", self.Value],
+            },
+            cancellationToken);
+        try
+        {
+            using var report = JsonDocument.Parse(result.Output);
+            return ImmutableArray.CreateRange(
+                from finding in report.RootElement.GetProperty("findings").EnumerateArray()
+                let name = nameOf(finding)
+                where name.Length > 0
+                group Text(finding, "what") by name into reasons
+                select new UnfitReport(reasons.Key, reasons.First()));
+        }
+        catch (Exception e) when (e is JsonException or KeyNotFoundException)
+        {
+            return null;
+        }
+    }
+}

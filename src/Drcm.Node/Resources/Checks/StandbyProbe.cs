@@ -1,0 +1,25 @@
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Nodes;
+
+namespace Drcm.Node.Resources.Checks;
+
+/// <summary>Clients can read from this node's copy of a replicated database: it is a standby, and not too far behind.</summary>
+/// <param name="of">As <c>shop 5</c>.</param>
+internal sealed class StandbyProbe(string of, Func<string, CopyReport?> copyOf) : Probe
+{
+    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    {
+        var (database, limit) = CheckTarget.Standby(of)!.Value;
+        return new(copyOf(database) switch
+        {
+            null => new Look($"this node has no copy of postgres:{database}"),
+            { Role: CopyRole.Primary or CopyRole.Promoting } => new Look($"postgres:{database} is the primary here"),
+            { Role: CopyRole.Down } => new Look($"postgres:{database} does not run here"),
+            { DelayMs: null } => new Look($"it is not known how old the data of postgres:{database} are"),
+            { DelayMs: var delay } when delay > limit.TotalMilliseconds =>
+                new Look($"postgres:{database} is more than {limit.TotalSeconds:0} s behind"),
+            _ => Look.Good,
+        });
+    }
+}

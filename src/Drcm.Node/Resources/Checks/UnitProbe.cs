@@ -1,0 +1,78 @@
+using Drcm.StateMachine.Nodes;
+using Tmds.DBus.Protocol;
+
+namespace Drcm.Node.Resources.Checks;
+
+/// <summary>A systemd unit is active.</summary>
+/// <param name="otherwise">Asks systemctl, on hosts without a system bus.</param>
+internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise) : Probe
+{
+    private readonly Lock _lock = new();
+    private readonly string _unit = FullName(name);
+    private bool _isFollowed;
+    private string _state = "";
+    private ulong _activeSince;
+    private bool _hasEnded;
+    private volatile bool _hasNews;
+
+    public override bool TellsChanges => _isFollowed;
+
+    private bool IsActive => _state is "active" or "reloading" or "refreshing";
+
+    public override async ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    {
+        if (!_isFollowed)
+        {
+            if (await units.FollowAsync(_unit, Take, cancellationToken) is not { } present) return await otherwise.LookAsync(cancellationToken);
+            lock (_lock) Read(present);
+            _isFollowed = true;
+        }
+        else if (!_hasNews && await units.ReadAsync(_unit, cancellationToken) is { } asked)
+        {
+            // News that came meanwhile may be newer than this answer.
+            lock (_lock)
+            {
+                if (!_hasNews) Read(asked);
+            }
+        }
+        lock (_lock)
+        {
+            var hasEnded = _hasEnded;
+            _hasEnded = _hasNews = false;
+            return !IsActive ? new Look($"{_unit} is {_state}", hasEnded) : hasEnded ? new Look($"{_unit} has ended, and was started again", IsEnd: true) : Look.Good;
+        }
+    }
+
+    public override void Dispose()
+    {
+        otherwise.Dispose();
+        base.Dispose();
+    }
+
+    /// <summary>A name without the suffix of a kind of units means a service, as for systemctl.</summary>
+    private static string FullName(string name) => Path.GetExtension(name) is
+        ".service" or ".socket" or ".timer" or ".target" or ".mount" or ".automount" or ".path" or ".slice" or ".scope" or ".swap" or ".device"
+            ? name
+            : $"{name}.service";
+
+    private void Take(IReadOnlyDictionary<string, VariantValue>? news)
+    {
+        _hasNews = true;
+        if (news is null) _isFollowed = false;
+        else lock (_lock) Read(news);
+        Changed?.Invoke();
+    }
+
+    /// <summary>A restart may be over before its first half is told. The new time of the start shows it.</summary>
+    private void Read(IReadOnlyDictionary<string, VariantValue> properties)
+    {
+        var wasActive = IsActive;
+        if (properties.TryGetValue("ActiveState", out var state)) _state = state.GetString();
+        if (properties.TryGetValue("ActiveEnterTimestampMonotonic", out var since) && since.GetUInt64() is var time && time != _activeSince)
+        {
+            _hasEnded |= wasActive && IsActive;
+            _activeSince = time;
+        }
+        _hasEnded |= wasActive && !IsActive;
+    }
+}

@@ -1,0 +1,136 @@
+using Drcm.Node.Host.Scripts;
+using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Probes;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax.Crontabs;
+
+namespace Drcm.Node.Resources.Crontabs;
+
+/// <summary>Installs crontabs on this node and removes them, with the guard before each command (O21). If a row names an operator's script, that script installs the text
+/// that it is given.</summary>
+/// <param name="isGuarded">False: <c>cron_guard = 0</c>, lines are installed as they are.</param>
+/// <param name="rules">Rules of the cron on this host; null: those of Debian's cron.</param>
+internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider wallClock, CronRules? rules = null)
+{
+    private readonly CronRules _rules = rules ?? CronRules.Debian;
+
+    private const UnixFileMode SystemMode =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    /// <summary>Cron refuses the crontab of a user if others may read it.</summary>
+    private const UnixFileMode UserMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    /// <param name="token">Token of the assignment under which the crontab is installed.</param>
+    public WorkStep Start(CrontabDefinition crontab, LogIndex token)
+    {
+        try
+        {
+            if (!TryContent(crontab, out var content, out var problem)) return new WorkStep(problem);
+            if (isGuarded)
+            {
+                FirstMinute.MakeDirectory(runDir);
+                JobMark.Prepare(runDir, crontab.Id);
+                FirstMinute.Write(runDir, crontab.Id, token, wallClock.GetUtcNow());
+            }
+            if (!BuiltInScript.Is(crontab))
+            {
+                var kept = Keep(crontab, content);
+                return WorkStep.ByScript(isGuarded ? kept : crontab);
+            }
+            if (!Directory.Exists(crontab.InstallLocation))
+                return new WorkStep($"{crontab.InstallLocation} is not a directory; create it or correct the row in cm.cfg");
+            Replace(crontab.HiddenFile, crontab.InstalledFile, content,
+                crontab.Form == CrontabForm.User ? UserMode : SystemMode);
+            return WorkStep.Done;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new WorkStep($"{crontab.InstalledFile} could not be installed: {e.Message}; check for a full or read-only file system");
+        }
+    }
+
+    public WorkStep Stop(CrontabDefinition crontab)
+    {
+        try
+        {
+            if (!BuiltInScript.Is(crontab))
+            {
+                var kept = crontab with { TemplateFile = KeptPath(crontab) };
+                return WorkStep.ByScript(File.Exists(kept.TemplateFile) && !IsTemplate(kept, crontab) ? kept : crontab);
+            }
+            File.Delete(crontab.InstalledFile);
+            File.Delete(crontab.HiddenFile);
+            CronNotice.Give(crontab.InstalledFile);
+            return WorkStep.Done;
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return WorkStep.Done;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new WorkStep($"{crontab.InstalledFile} could not be removed: {e.Message}; check for a read-only file system");
+        }
+    }
+
+    /// <summary>Checks whether the crontab is installed with the expected content.</summary>
+    public ProbeResult Look(CrontabDefinition crontab) =>
+        CrontabProbe.Look(crontab, () => TryContent(crontab, out var content, out _) ? content : null);
+
+    private bool TryContent(CrontabDefinition crontab, out byte[] content, out string problem)
+    {
+        problem = "";
+        content = [];
+        if (!File.Exists(crontab.TemplateFile))
+        {
+            problem = $"template {crontab.TemplateFile} cannot be read; create it or correct its row in cm.cfg";
+            return false;
+        }
+        if (new FileInfo(crontab.TemplateFile).Length > CrontabProbe.BytesMax)
+        {
+            problem = $"template {crontab.TemplateFile} is larger than {CrontabProbe.BytesMax} bytes; split it";
+            return false;
+        }
+        var template = Encoding.Latin1.GetString(File.ReadAllBytes(crontab.TemplateFile));
+        content = Encoding.Latin1.GetBytes(CrontabText.Normal(template));
+        if (!isGuarded) return true;
+        var guard = GuardProgram.Words(runDir, crontab.Id.ToString()).Select(w => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(w)));
+        var (text, faults) = crontab.Guarded(template, guard, _rules);
+        problem = string.Join('\n', faults.Select(f => f.Render(crontab.TemplateFile)));
+        content = Encoding.Latin1.GetBytes(text);
+        return faults.IsEmpty;
+    }
+
+    /// <summary>Keeps a copy of the installed text, under the name of the template. A start script installs this copy. A stop script needs it to know what to remove, because the
+    /// template may have changed or disappeared since.</summary>
+    private CrontabDefinition Keep(CrontabDefinition crontab, byte[] content)
+    {
+        var path = KeptPath(crontab);
+        var directory = Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        foreach (var former in directory.GetFiles()) former.Delete();
+        Replace(path + ".new", path, content, SystemMode);
+        return crontab with { TemplateFile = path };
+    }
+
+    /// <summary>Whether the script was given the template itself, and the template has not changed.</summary>
+    private static bool IsTemplate(CrontabDefinition kept, CrontabDefinition crontab) =>
+        File.Exists(crontab.TemplateFile) && File.ReadAllBytes(kept.TemplateFile).AsSpan().SequenceEqual(File.ReadAllBytes(crontab.TemplateFile));
+
+    private string KeptPath(CrontabDefinition crontab) => Path.Combine(runDir, "cron", "templates", crontab.Id.Nickname, NameOf(crontab));
+
+    private static string NameOf(CrontabDefinition crontab) => Path.GetFileName(crontab.TemplateFile);
+
+    /// <summary>Replaces a file in one step, so that cron never reads half of it. Cron ignores the temporary file, because its name begins with a dot.</summary>
+    private static void Replace(string temporary, string path, byte[] content, UnixFileMode mode)
+    {
+        File.Delete(temporary);
+        using (var file = new FileStream(temporary, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UserMode }))
+        {
+            file.Write(content);
+            File.SetUnixFileMode(file.SafeFileHandle, mode);
+        }
+        File.Move(temporary, path, overwrite: true);
+        CronNotice.Give(path);
+    }
+}

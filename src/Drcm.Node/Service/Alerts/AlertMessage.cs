@@ -1,0 +1,41 @@
+using System.Security.Cryptography;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
+
+namespace Drcm.Node.Service.Alerts;
+
+/// <summary>The incidents that are sent to one row together.</summary>
+/// <param name="Id">The same for each attempt. No other message has it, not even one of another row or cluster.</param>
+/// <param name="Items">At least one, the worst first.</param>
+internal sealed record AlertMessage(string Id, ImmutableArray<AlertItem> Items)
+{
+    private const int IdBytes = 16;
+
+    /// <summary>Null until some of the recipients have it.</summary>
+    public MailProgress? Progress { get; init; }
+
+    /// <summary>At least one incident is critical and not over.</summary>
+    public bool IsCritical => Items.Any(i => i.Severity == AlertSeverity.Critical && i.Step != AlertStep.Recovered);
+
+    /// <summary>For incidents in the log. Node, run and time of their alerts make the id unique among clusters.</summary>
+    public static AlertMessage Of(string row, ImmutableArray<(string Key, IncidentRecord Record)> owed) => new(
+        IdOf([row, .. owed.Select(o => $"{o.Key} {o.Record.By} {o.Record.Incarnation} {o.Record.RaisedAt} {o.Record.At.UtcTicks}").Order(StringComparer.Ordinal)]),
+        [
+            .. owed.Select(o => AlertItem.Of(o.Key, o.Record)).OrderByDescending(i => i.Step != AlertStep.Recovered).ThenByDescending(i => i.Severity)
+                .ThenBy(i => i.Kind).ThenBy(i => i.Key, StringComparer.Ordinal),
+        ]);
+
+    /// <summary>For an incident that is not in the log.</summary>
+    public static AlertMessage Of(AlertItem item) => new(IdOf([Guid.NewGuid().ToString()]), [item]);
+
+    private static string IdOf(ImmutableArray<string> parts) =>
+        $"drcm-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts))).AsSpan(0, IdBytes))}";
+}
+
+/// <summary>The state of a mail between two attempts. A relay accepts or refuses each recipient separately.</summary>
+/// <param name="Left">Recipients of the next attempt.</param>
+/// <param name="Refused">Permanent refusals: address and reply.</param>
+/// <param name="HasArrived">At least one recipient has it.</param>
+internal sealed record MailProgress(ImmutableArray<string> Left, ImmutableArray<string> Refused, bool HasArrived);

@@ -1,0 +1,50 @@
+using System.Diagnostics;
+using Drcm.Node.Host.Scripts;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Views.Alerts;
+
+namespace Drcm.Node.Service.Alerts;
+
+/// <summary>Makes one attempt to send a message to a row, with a time limit. Does not throw for errors of the receiver.</summary>
+internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner runner, TimeProvider wallClock)
+{
+    /// <summary>Time limit for a webhook or a program.</summary>
+    public static readonly TimeSpan PatienceDefault = TimeSpan.FromSeconds(30);
+
+    /// <summary>Default <see cref="PatienceDefault"/>.</summary>
+    public TimeSpan Patience { get; init; } = PatienceDefault;
+
+    /// <summary>Time limit for one attempt to send a mail. A relay has minutes for each reply (<see cref="RelayChannel"/>).</summary>
+    public static readonly TimeSpan RelayPatience = TimeSpan.FromMinutes(30);
+
+    /// <summary>Programs that send the mail of rows without a relay. The first that exists is used.</summary>
+    public ImmutableArray<string> MailPrograms { get; init; } = AlertRow.MailPrograms;
+
+    private readonly WebhookChannel _webhook = new(self, wallClock);
+
+    public async Task<AlertResult> SendAsync(AlertRow row, AlertMessage message, CancellationToken cancellationToken)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var longest = row.Channel is AlertChannel.Mail or AlertChannel.Text ? RelayPatience : Patience;
+        patience.CancelAfter(longest);
+        var text = new AlertText(self, wallClock.LocalTimeZone.GetUtcOffset(wallClock.GetUtcNow()));
+        try
+        {
+            return row.Channel switch
+            {
+                AlertChannel.Webhook => await _webhook.SendAsync(row, message, text, patience.Token),
+                AlertChannel.Exec => await new ProgramChannel(self, runner, wallClock).RunAsync(row, message, text, patience.Token),
+                AlertChannel.Mail or AlertChannel.Text when row.Relay.Length == 0 => await new ProgramChannel(self, runner, wallClock).MailAsync(row, MailPrograms, Mail(row, message, text), patience.Token),
+                AlertChannel.Mail or AlertChannel.Text => await new RelayChannel(row, hostname).SendAsync(Mail(row, message, text), message.Progress, patience.Token),
+                _ => throw new UnreachableException(),
+            };
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return AlertResult.Failed($"no answer within {longest.TotalSeconds:0} s");
+        }
+    }
+
+    private MimeKit.MimeMessage Mail(AlertRow row, AlertMessage message, AlertText text) => MailText.Of(row, message, text, hostname, wallClock.GetUtcNow());
+}

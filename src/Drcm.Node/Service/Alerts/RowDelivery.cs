@@ -1,0 +1,70 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
+using Drcm.StateMachine.Views.Protocol;
+
+namespace Drcm.Node.Service.Alerts;
+
+/// <summary>The alerts that this node still has to send to one row, and their progress. The queue is in the log; only results are kept here, until the log has
+/// them.</summary>
+internal sealed class RowDelivery(NodeId self, RowSender sender)
+{
+    private readonly List<Delivery> _ended = [];
+
+    public bool IsBusy => sender.IsBusy;
+
+    public Task Running => sender.Running;
+
+    /// <returns>The result to record in the log; null: none.</returns>
+    public async Task<ControlRequest?> StepAsync(
+        TimeSpan now, AlertRow row, ImmutableArray<(string Key, IncidentRecord Record)> owed, CancellationToken cancellationToken)
+    {
+        var items = owed.ToDictionary(o => AlertItem.Of(o.Key, o.Record), o => o);
+        Delivery? failure = null;
+        foreach (var delivery in await sender.StepAsync(now, row, items.ContainsKey, cancellationToken))
+        {
+            if (delivery.Outcome == DeliveryOutcome.Failing) failure = delivery;
+            else _ended.Add(delivery);
+        }
+        _ended.RemoveAll(d => d.Outcome != DeliveryOutcome.Disabled && !d.Message.Items.Any(items.ContainsKey));
+        ImmutableArray<(string Key, IncidentRecord Record)> due =
+            [.. items.Where(i => !sender.Has(i.Key) && !_ended.Exists(d => d.Message.Items.Contains(i.Key))).Select(i => i.Value).OrderBy(o => o.Record.RaisedAt).ThenBy(o => o.Key, StringComparer.Ordinal)];
+        if (!due.IsEmpty) sender.TryBegin(now, row, AlertMessage.Of(row.Label, due), cancellationToken);
+        return failure is not null ? Report(row, failure, UpTo(failure, items)) : Settled(row, items);
+    }
+
+    /// <summary>The log records up to which index all alerts are sent. The result of a message therefore waits until all older ones have ended.</summary>
+    private ControlRequest? Settled(AlertRow row, Dictionary<AlertItem, (string Key, IncidentRecord Record)> items)
+    {
+        if (_ended.Find(d => d.Outcome == DeliveryOutcome.Disabled) is { } disabled)
+        {
+            _ended.Clear();
+            return Report(row, disabled, LogIndex.None);
+        }
+        var open = items.Where(i => !_ended.Exists(d => d.Message.Items.Contains(i.Key))).Select(i => i.Value.Record.RaisedAt).DefaultIfEmpty(new LogIndex(long.MaxValue)).Min();
+        return _ended.Select(d => (Delivery: d, UpTo: UpTo(d, items))).Where(d => d.UpTo < open).OrderBy(d => d.UpTo)
+            .Select(d => Report(row, d.Delivery, d.UpTo)).FirstOrDefault();
+    }
+
+    private static LogIndex UpTo(Delivery delivery, Dictionary<AlertItem, (string Key, IncidentRecord Record)> items) =>
+        delivery.Message.Items.Where(items.ContainsKey).Select(i => items[i].Record.RaisedAt).DefaultIfEmpty(LogIndex.None).Max();
+
+    private ControlRequest Report(AlertRow row, Delivery delivery, LogIndex upTo) =>
+        Report(self, row, upTo, delivery.Outcome, delivery.Outcome == DeliveryOutcome.Sent ? string.Join("; ", delivery.Message.Items.Select(i => i.What)) : delivery.Detail);
+
+    /// <summary>Reports that a message has arrived that is not in the log.</summary>
+    public static ControlRequest Arrived(NodeId self, AlertRow row, string what) => Report(self, row, LogIndex.None, DeliveryOutcome.Sent, what);
+
+    private static ControlRequest Report(NodeId self, AlertRow row, LogIndex upTo, DeliveryOutcome outcome, string text) => new(
+        ControlProtocol.Version, ControlProtocol.AlertsDelivered, After: upTo.Value, Node: self.Value, Name: row.Label, Type: Word(outcome), Reason: text);
+
+    internal static string Word(DeliveryOutcome outcome) => outcome switch
+    {
+        DeliveryOutcome.Sent => "sent",
+        DeliveryOutcome.Failing => "failing",
+        DeliveryOutcome.GivenUp => "given_up",
+        DeliveryOutcome.Disabled => "disabled",
+    };
+}

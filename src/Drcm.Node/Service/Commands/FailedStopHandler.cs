@@ -1,0 +1,81 @@
+using System.Text.Json;
+using Drcm.Consensus.Transport;
+using Drcm.Node.Loop;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Views.Protocol;
+
+namespace Drcm.Node.Service.Commands;
+
+/// <summary>Forwards an operator's decision about a failed stop to the node where it failed. This works even if that node counts as down in the log, or if there
+/// is no leader.</summary>
+internal sealed class FailedStopHandler
+{
+    /// <summary>Kind of request for <see cref="IPeerRequests"/>.</summary>
+    public const byte RequestKind = 20;
+
+    private readonly string _self;
+    private readonly IPeerRequests _peers;
+    private readonly NodeLoop _loop;
+
+    public FailedStopHandler(string self, IPeerRequests peers, NodeLoop loop)
+    {
+        (_self, _peers, _loop) = (self, peers, loop);
+        peers.Serve(RequestKind, AnswerAsync);
+    }
+
+    public static bool Takes(string command) => command is ControlProtocol.ResourceStopped or ControlProtocol.ResourceStopByNewRow;
+
+    /// <param name="actor"><c>operator:NAME</c>.</param>
+    public async Task<CommandAnswer> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    {
+        if (ResourceOf(request, out var slot) is null)
+            return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a resource; drcm status lists them");
+        var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
+        var node = request.Node ?? (slot is { } id ? state.Slots.GetValueOrDefault(id)?.Owner?.Value : null) ?? _self;
+        if (node == _self) return await HelpAsync(actor, request, cancellationToken);
+        try
+        {
+            var body = JsonSerializer.SerializeToUtf8Bytes(new ForwardedCommand(actor, request), ControlJson.Default.ForwardedCommand);
+            var answer = await _peers.AskAsync(node, RequestKind, body, cancellationToken);
+            return JsonSerializer.Deserialize(answer.Span, ControlJson.Default.CommandAnswer) ?? Refused($"{node} gave an empty answer");
+        }
+        catch (Exception e) when (e is PeerUnreachableException or JsonException)
+        {
+            return Refused($"{node}, where it may run, cannot be asked: {e.Message}", $"if that host is switched off, confirm it: drcm node confirm-down {ShellWords.Quoted(node)}");
+        }
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
+    {
+        var forwarded = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.ForwardedCommand);
+        var answer = forwarded is null
+            ? CommandAnswer.Refused(RefusalCode.Invalid, "an empty command")
+            : await HelpAsync(forwarded.Actor, forwarded.Request, cancellationToken);
+        return JsonSerializer.SerializeToUtf8Bytes(answer, ControlJson.Default.CommandAnswer);
+    }
+
+    private async Task<CommandAnswer> HelpAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    {
+        if (ResourceOf(request, out _) is not { } resource)
+            return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a resource");
+        var help = request.Command == ControlProtocol.ResourceStopped ? StopHelp.IsStopped : StopHelp.WithNewRow;
+        var by = OperatorCommands.By(actor, request.Reason);
+        var whyNot = await _loop.AskAsync((core, now) => core.HelpStop(now, resource, help, by)).WaitAsync(cancellationToken);
+        if (whyNot.Length > 0) return Refused(whyNot);
+        return new CommandAnswer(
+            CommandOutcome.Committed, 0, [help == StopHelp.IsStopped ? $"{resource} counts as stopped on {_self}" : $"{_self} stops {resource} with its new row; drcm status shows the result"]);
+    }
+
+    private static ResourceId? ResourceOf(ControlRequest request, out SlotId? slot)
+    {
+        slot = SlotId.TryParse(request.Resource ?? "", out var listed) ? listed : null;
+        return slot is { } known ? known.Resource : ResourceId.TryParse(request.Resource ?? "", out var resource) ? resource : null;
+    }
+
+    private static CommandAnswer Refused(params ImmutableArray<string> lines) =>
+        CommandAnswer.Refused(RefusalCode.NotYet, lines);
+}

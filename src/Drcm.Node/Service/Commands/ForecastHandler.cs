@@ -1,0 +1,121 @@
+using System.Text.Json;
+using Drcm.Consensus;
+using Drcm.Consensus.Transport;
+using Drcm.Node.History.Audit;
+using Drcm.Node.History.AuditTool;
+using Drcm.Node.Loop;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.Protocol;
+using Microsoft.Data.Sqlite;
+
+namespace Drcm.Node.Service.Commands;
+
+/// <summary>Shows what a command would do. Only the leader knows how long nodes have been up and what its fence agents
+/// did, so it makes the forecast.</summary>
+internal sealed class ForecastHandler
+{
+    /// <summary>Kind of request for <see cref="IPeerRequests"/>.</summary>
+    private const byte RequestKind = 26;
+
+    /// <summary>How much of the history is read for the times of starts and stops.</summary>
+    private const int EntriesMax = 5_000;
+
+    private readonly string _self;
+    private readonly IReplicatedLog _log;
+    private readonly IPeerRequests _peers;
+    private readonly NodeLoop _loop;
+    private readonly string _history;
+
+    /// <param name="history">Path of audit.db.</param>
+    public ForecastHandler(string self, IReplicatedLog log, IPeerRequests peers, NodeLoop loop, string history)
+    {
+        (_self, _log, _peers, _loop, _history) = (self, log, peers, loop, history);
+        peers.Serve(RequestKind, AnswerAsync);
+    }
+
+    /// <param name="actor"><c>operator:NAME</c>.</param>
+    /// <returns>The forecast, or why there is none.</returns>
+    public async Task<(ForecastAnswer? Answer, string WhyNot)> RunAsync(
+        string actor, ControlRequest request, CancellationToken cancellationToken)
+    {
+        if (_log.Leadership.Leader is not { } leader)
+            return (null, "there is no leader, so the cluster would do nothing now");
+        if (leader == _self) return await MakeAsync(actor, request, cancellationToken);
+        try
+        {
+            var body = JsonSerializer.SerializeToUtf8Bytes(new ForwardedCommand(actor, request),
+                ControlJson.Default.ForwardedCommand);
+            var told = await _peers.AskAsync(leader, RequestKind, body, cancellationToken);
+            var answer = JsonSerializer.Deserialize(told.Span, ControlJson.Default.ControlAnswer);
+            return answer?.Forecast is { } forecast ? (forecast, "")
+                : (null, answer?.Error ?? $"{leader} gave an empty answer");
+        }
+        catch (Exception e) when (e is PeerUnreachableException or JsonException)
+        {
+            return (null, $"{leader}, which leads, cannot make a forecast: {e.Message}");
+        }
+    }
+
+    /// <summary>The state of the cluster as this node knows it, for <c>drcm simulate</c>.</summary>
+    public async Task<StateFile> StateAsync(CancellationToken cancellationToken)
+    {
+        var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
+        return await Task.Run(
+            () => StateFile.Of(state, Times(_history, state), ProductVersion.Short, TimeProvider.System.GetUtcNow()), cancellationToken);
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
+    {
+        var forwarded = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.ForwardedCommand);
+        var (answer, whyNot) = forwarded is null
+            ? (null, "an empty request")
+            : await MakeAsync(forwarded.Actor, forwarded.Request, cancellationToken);
+        var told = answer is null ? ControlAnswer.Refused(whyNot, "", 1) : new ControlAnswer(Forecast: answer);
+        return JsonSerializer.SerializeToUtf8Bytes(told, ControlJson.Default.ControlAnswer);
+    }
+
+    private async Task<(ForecastAnswer? Answer, string WhyNot)> MakeAsync(
+        string actor, ControlRequest request, CancellationToken cancellationToken)
+    {
+        var (command, whyNot) = OperatorCommands.Read(actor,
+            request with { Command = request.Type ?? "", Type = null });
+        if (command is null) return (null, string.Join("; ", whyNot));
+        var (state, view) = await _loop.AskAsync((core, now) => (core.State, core.Seen(now)))
+            .WaitAsync(cancellationToken);
+        if (state.Definition is null) return (null, "the cluster is not configured yet");
+        // Not on the loop: a forecast for a large cluster takes longer than a keep-alive may wait.
+        return await Task.Run(() => (ForecastAnswer.Of(Make(state, view, command)), ""), cancellationToken);
+    }
+
+    private ForecastResult Make(ClusterState state, LeaderView view, Command command) =>
+        new Forecast(state, view, Times(_history, state)).After(new WhatIf.Commanded(command));
+
+    /// <summary>How long starts and stops have taken.</summary>
+    /// <param name="path">Path of audit.db.</param>
+    public static RunTimes Times(string path, ClusterState state)
+    {
+        if (state.Definition is null) return RunTimes.None;
+        try
+        {
+            using var history = AuditQueries.Open(path);
+            var past = new PastTimes(Topology.Of(state.Definition));
+            var upTo = history.Applied;
+            var span = new AuditSpan(Math.Max(0, upTo - EntriesMax), upTo, upTo, DateTimeOffset.MinValue,
+                DateTimeOffset.MaxValue);
+            foreach (var line in history.Events(span).Where(l => l.IsEffective))
+            {
+                if (SlotId.TryParse(line.Slot ?? "", out var slot)) past.Add(line.Event, slot, line.At);
+            }
+            return past.Result();
+        }
+        catch (Exception e) when (e is SqliteException or AuditDamagedException)
+        {
+            // Without a history, the times are unknown, and the forecast says so.
+            return RunTimes.None;
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using System.Text.Json;
+using Drcm.Consensus.Transport;
+using Drcm.Node.Loop;
+using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+
+namespace Drcm.Node.Service.Postgres;
+
+/// <summary><c>drcm postgres init</c> on the node that has the data: shows what will happen, then has the leader begin the database. The
+/// promotion in the log makes the nodes do the rest.</summary>
+internal sealed class InitHandler
+{
+    /// <summary>Kind of <see cref="IPeerRequests"/> that asks a node whether it can copy the data.</summary>
+    private const byte RequestKind = 28;
+
+    private readonly NodeId _self;
+    private readonly IPeerRequests _peers;
+    private readonly NodeLoop _loop;
+    private readonly OwnCopies _copies;
+    private readonly CommandForwarder _commands;
+
+    public InitHandler(NodeId self, IPeerRequests peers, NodeLoop loop, OwnCopies copies, CommandForwarder commands)
+    {
+        (_self, _peers, _loop, _copies, _commands) = (self, peers, loop, copies, commands);
+        peers.Serve(RequestKind, AnswerAsync);
+    }
+
+    /// <param name="name">Nickname of the database.</param>
+    public async Task<PostgresPlan> PlanAsync(string name, CancellationToken cancellationToken) =>
+        (await PlanAsync(name, await StateAsync(cancellationToken), cancellationToken)).Plan;
+
+    /// <param name="actor">Who asked: <c>operator:NAME</c>.</param>
+    /// <returns>Null: there is no leader.</returns>
+    public async Task<CommandAnswer?> RunAsync(string actor, string name, CancellationToken cancellationToken)
+    {
+        var state = await StateAsync(cancellationToken);
+        var (plan, own) = await PlanAsync(name, state, cancellationToken);
+        if (own is null || !plan.WhyNot.IsEmpty) return CommandAnswer.Refused(RefusalCode.NotYet, plan.WhyNot);
+        var copy = await CopyAsync(new ResourceId(ResourceKind.Postgres, name), cancellationToken);
+        var begin = new ControlRequest(
+            ControlProtocol.Version, ControlProtocol.PostgresBegin, Name: name, Node: _self.Value, Words: [copy, $"{own.Timeline}"]);
+        return await _commands.RunAsync(actor, begin, cancellationToken);
+    }
+
+    private Task<ClusterState> StateAsync(CancellationToken cancellationToken) =>
+        _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
+
+    private async Task<(PostgresPlan Plan, OwnLook? Own)> PlanAsync(
+        string name, ClusterState state, CancellationToken cancellationToken)
+    {
+        var id = new ResourceId(ResourceKind.Postgres, name);
+        var plan = new PostgresPlan(_self.Value, id.ToString(), [], 0, [], "", []);
+        var refused = Decider.Decide(state, new BeginDatabase(name, _self, "", 1)).Refusals;
+        if (!refused.IsEmpty) return (plan with { WhyNot = [.. refused.Select(r => r.Sentence)] }, null);
+        var topology = Topology.Of(state.Definition!);
+        var row = (PostgresDefinition)topology.Resources[id];
+        NodeDefinition[] nodes =
+        [
+            .. topology.SlotsOf(id).SelectMany(s => topology.Slots[s].Candidates).Distinct().Select(c => topology.Definition.Nodes[c]),
+        ];
+        try
+        {
+            var address = nodes.First(n => n.Id == _self).KeepAliveAddresses[0];
+            var own = await OwnLook.TakeAsync(_self.Value, row, address, nodes.Length, cancellationToken);
+            var others = await Task.WhenAll(nodes.Where(n => n.Id != _self).Select(n => AskAsync(n.Id, own.Needs, cancellationToken)));
+            return (plan with
+            {
+                WhyNot = [.. own.Problems, .. others.Where(o => o.Problem.Length > 0).Select(o => $"{o.Node} cannot copy the data: {o.Problem}")],
+                Bytes = own.Needs.Bytes,
+                Restarts = own.Restarts,
+                Unit = own.Unit,
+                Warnings = [.. own.Warnings, .. others.SelectMany(o => o.Warnings)],
+                Others = [.. others],
+            }, own);
+        }
+        catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException)
+        {
+            return (plan with { WhyNot = [e.Message] }, null);
+        }
+    }
+
+    private async Task<PostgresHost> AskAsync(NodeId node, PostgresNeeds needs, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var body = JsonSerializer.SerializeToUtf8Bytes(needs, ControlJson.Default.PostgresNeeds);
+            var answer = await _peers.AskAsync(node.Value, RequestKind, body, cancellationToken);
+            return JsonSerializer.Deserialize(answer.Span, ControlJson.Default.PostgresHost)!;
+        }
+        catch (PeerUnreachableException)
+        {
+            return new PostgresHost(node.Value, "", IsSilent: true);
+        }
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
+    {
+        var needs = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.PostgresNeeds)!;
+        var host = await new HostLook(_self, needs).RunAsync(cancellationToken);
+        return JsonSerializer.SerializeToUtf8Bytes(host, ControlJson.Default.PostgresHost);
+    }
+
+    /// <summary>The name of the own copy, which it gets when it is looked at for the first time.</summary>
+    private async Task<string> CopyAsync(ResourceId database, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            if (_copies.Of(database) is { Report: { } report }) return report.Copy;
+            await Task.Delay(TimeSpan.FromMilliseconds(20), cancellationToken);
+        }
+    }
+}

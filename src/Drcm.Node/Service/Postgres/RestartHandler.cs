@@ -1,0 +1,35 @@
+using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
+
+namespace Drcm.Node.Service.Postgres;
+
+/// <summary><c>drcm postgres restart</c>: restarts PostgreSQL on this node, for new settings or a new release. Only a standby restarts, because that
+/// interrupts nobody who writes.</summary>
+internal sealed class RestartHandler(NodeId self, OwnCopies copies)
+{
+    /// <param name="name">Nickname of the database.</param>
+    /// <returns>When the standby receives all changes again.</returns>
+    public async Task<CommandAnswer> RunAsync(string name, CancellationToken cancellationToken)
+    {
+        var id = new ResourceId(ResourceKind.Postgres, name);
+        if (copies.Of(id) is not { } copy) return CommandAnswer.Refused(RefusalCode.NotFound, $"{self} has no copy of {id}");
+        if (copy.IsPrimary)
+        {
+            return CommandAnswer.Refused(
+                RefusalCode.NotYet, $"{self} has the primary of {id}; first move it to another node with drcm resource move --wait {id} NODE");
+        }
+        try
+        {
+            await copy.RestartAsync(cancellationToken);
+            return new CommandAnswer(CommandOutcome.Committed, 0, [$"PostgreSQL on {self} has restarted, and receives all changes again."]);
+        }
+        catch (DatabaseException e)
+        {
+            return CommandAnswer.Refused(RefusalCode.CannotRun, e.Message);
+        }
+    }
+}

@@ -1,0 +1,272 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using Drcm.Consensus.Transport;
+using Drcm.Node.History.Metrics;
+using Drcm.Node.History.Observation;
+using Drcm.Node.Loop;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Drbd;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Status;
+
+namespace Drcm.Node.Service.Scraping;
+
+/// <summary>All metrics that are read at a scrape: names, units and help of docs/metrics.md. All instruments of one scrape read one
+/// <see cref="NodeFigures"/>.</summary>
+internal sealed class NodeGauges : IDisposable
+{
+    private const int Kilo = 1024;
+
+    private static readonly double StartedAt = new DateTimeOffset(Process.GetCurrentProcess().StartTime.ToUniversalTime()).ToUnixTimeMilliseconds() / 1000.0;
+
+    private readonly SeriesMeter _single = new(1);
+    private readonly List<Action<Meter>> _labelled = [];
+    private readonly GrowingMeter _ofEachNode;
+    private readonly GrowingMeter _ofEachSlot;
+    private readonly IFigures _source;
+    private readonly NodeId _self;
+
+    /// <param name="unsent">Keep-alives that the kernel did not accept.</param>
+    /// <param name="leaderChanges">Changes of the leader since the start.</param>
+    /// <param name="audited">Newest entry in the audit history.</param>
+    public NodeGauges(NodeId self, IFigures source, EventMeter events, TransportCounts datagrams, Func<long> unsent, TransportCounters connections, Func<long> leaderChanges, Func<LogIndex> audited)
+    {
+        _self = self;
+        _source = source;
+        AddCluster();
+        AddResources();
+        AddDatabases();
+        AddDisks();
+        AddLease();
+        AddTraffic(datagrams, unsent, connections);
+        AddLog(leaderChanges, audited);
+        AddEvents(events);
+        AddProcess();
+        _ofEachNode = new GrowingMeter(m => _labelled.ForEach(add => add(m)));
+        _ofEachSlot = new GrowingMeter(m =>
+        {
+            AddEachSlot(m);
+            AvailabilityGauges.AddTo(m, source, events);
+        });
+        _source.Refreshed = f =>
+        {
+            _ofEachNode.MakeRoom(Math.Max(f.Definition.Nodes.Length, Math.Max(f.Seen.Databases.Sum(d => d.Nodes.Length), f.Seen.Disks.Sum(d => d.Copies.Length))));
+            _ofEachSlot.MakeRoom(f.Seen.State.Slots.Count);
+        };
+    }
+
+    public void Dispose()
+    {
+        _single.Dispose();
+        _ofEachNode.Dispose();
+        _ofEachSlot.Dispose();
+    }
+
+    private void Gauge(string name, string unit, string help, Func<NodeFigures, double> value) =>
+        _single.CreateObservableGauge(name, () => Read(f => [new Measurement<double>(value(f))]), unit, help);
+
+    /// <summary>Adds a gauge with one series for each node, or for each word that a label may have.</summary>
+    private void Gauges(string name, string unit, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) => _labelled.Add(m => Gauges(m, name, unit, help, values));
+
+    private void Gauges(Meter meter, string name, string unit, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) =>
+        meter.CreateObservableGauge(name, () => Read(values), unit, help);
+
+    private void Counters(string name, string unit, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) =>
+        _labelled.Add(m => m.CreateObservableCounter(name, () => Read(values), unit, help));
+
+    /// <summary>Returns no values before the loop's first answer.</summary>
+    private IEnumerable<Measurement<double>> Read(Func<NodeFigures, IEnumerable<Measurement<double>>> values) => _source.Newest is { } figures ? values(figures) : [];
+
+    private static Measurement<double> Of(double value, string label, string word) => new(value, new KeyValuePair<string, object?>(label, word));
+
+    private static Measurement<double> Of(double value, params KeyValuePair<string, object?>[] labels) => new(value, labels);
+
+    private static KeyValuePair<string, object?> Label(string name, string word) => new(name, word);
+
+    private static double Bit(bool value) => value ? 1 : 0;
+
+    private void AddCluster()
+    {
+        Gauges("drcm_build_info", "", "Always 1; the release of this daemon is a label.", _ => [Of(1, "version", ProductVersion.Text)]);
+        Gauges("drcm_node_up", "", "1: the node is up according to the log.", f => Nodes(f, n => Bit(n.Status == NodeStatus.Up)));
+        Gauges("drcm_node_status", "", "1, with the node's status according to the log as a label.", f => f.Definition.Nodes.Select(n => Of(
+            1, Label("node", n.Id.Value), Label("status", StatusReport.Word(f.Seen.State.Nodes.GetValueOrDefault(n.Id)?.Status ?? NodeStatus.Pending)))));
+        Gauges("drcm_node_standby", "", "1: the node is on standby.", f => Nodes(f, n => Bit(n.Standby != StandbyKind.None)));
+        Gauges("drcm_node_voter", "", "1: the node counts for leases and deaths.", f => f.Definition.Nodes.Select(n => Of(Bit(f.Seen.State.Voters.Contains(n.Id)), "node", n.Id.Value)));
+        Gauges("drcm_node_config_matches", "", "1: the node's cm.cfg is the configuration in force.", f => Matches(f));
+        Gauges("drcm_check_good", "", "1: the check is good on the node. Nodes that are down are left out.", Checks);
+        Gauge("drcm_quorum", "", "1: a majority of voters is connected and a leader known, as this node sees it.", f => Bit(f.HasQuorum));
+        Gauge("drcm_quorum_margin", "", "Voters that this node reaches, itself included, less the majority; below 0: no quorum.", f => f.VotersConnected - f.VotersNeeded);
+        Gauge("drcm_maintenance", "", "1: nothing is started, moved or stopped.", f => Bit(f.Seen.State.InMaintenance));
+        Gauge("drcm_maintenance_parts", "", "Nodes, resources and groups that are in maintenance by name.", f => f.Seen.State.Maintained.Count);
+        Gauge("drcm_trouble", "", "1: this node cannot write its disk, and hands its slots over.", f => Bit(f.Seen.Trouble.Length > 0));
+        Gauges("drcm_protection_in_force", "", "1: this protection of the node is active.", f => f.Protection.Select(p => Of(Bit(p.State == ProtectionState.InForce), "by", StatusReport.Word(p.By))));
+        Gauges("drcm_protection_missing", "", "1: this protection of the node is configured but missing.", f => f.Protection.Select(p => Of(Bit(p.State == ProtectionState.Missing), "by", StatusReport.Word(p.By))));
+    }
+
+    /// <summary>One value for each active node of the configuration; 0 if the log does not know the node.</summary>
+    private static IEnumerable<Measurement<double>> Nodes(NodeFigures f, Func<NodeState, double> value) =>
+        f.Definition.Nodes.Where(n => n.IsActive).Select(n => Of(f.Seen.State.Nodes.TryGetValue(n.Id, out var node) ? value(node) : 0, "node", n.Id.Value));
+
+    private static IEnumerable<Measurement<double>> Checks(NodeFigures f) => f.Definition.Checks.IsEmpty ? [] :
+        from node in f.Seen.State.Nodes.Values
+        where node.Status == NodeStatus.Up
+        from check in Topology.Of(f.Definition).ChecksOn(node.Id)
+        select Of(Bit(!node.Unfit.ContainsKey(check.Name)), Label("node", node.Id.Value), Label("check", check.Nickname));
+
+    /// <summary>Only nodes that have reported have a series.</summary>
+    private IEnumerable<Measurement<double>> Matches(NodeFigures f)
+    {
+        if (f.Seen.State.Definition is null) yield break;
+        var inForce = ConfigDigest.OfText(f.Seen.State.DefinitionText);
+        foreach (var node in f.Definition.Nodes)
+        {
+            var digest = node.Id == _self ? f.Seen.OwnConfigDigest : f.Seen.Heard.GetValueOrDefault(node.Id)?.Report.ConfigDigest;
+            if (digest is { Length: > 0 }) yield return Of(Bit(digest == inForce), "node", node.Id.Value);
+        }
+    }
+
+    private void AddResources() =>
+        Gauges("drcm_slots", "", "Slots of the cluster in each phase.", f =>
+            Enum.GetValues<SlotPhase>().Select(phase => Of(f.Seen.State.Slots.Values.Count(s => s.Phase == phase && !s.IsRetired), "phase", StatusReport.Word(phase))));
+
+    private void AddDatabases()
+    {
+        Gauges("drcm_database_primary", "", "1: a node serves the database as its primary.", f => Databases(f, d => Bit(d.Primary is not null)));
+        Gauges("drcm_database_standby_ready", "", "Nodes that could take over from the primary now without losing an acknowledged row.",
+            f => Databases(f, d => d.Successors.Count()));
+        Gauges("drcm_database_awaited_copies", "", "Copies that can confirm a commit: those in synchronous_standby_names.",
+            f => Databases(f, d => d.State?.List.Copies.Count ?? 0));
+        Gauges("drcm_database_role", "", "1, with what PostgreSQL does on the node as a label.", f => Copies(f, (_, c) => 1,
+            (_, c) => Label("role", StatusReport.Word(c.Report.Role))));
+        Gauges("drcm_database_behind", "By", "WAL that the copy of a node lacks. Copies of another history are left out.",
+            f => Copies(f, (d, c) => d.BehindOf(c.Node)));
+        Gauges("drcm_database_delay", "s", "Age of the data that queries on a standby see.", f => Copies(f, (_, c) => c.Report.DelayMs / 1000.0));
+    }
+
+    private void AddDisks()
+    {
+        Gauges("drcm_disk_split_brain", "", "1: both copies of a DRBD resource were written while they were apart.",
+            f => f.Seen.Disks.Select(d => Of(Bit(d.SplitBrain is not null), "disk", d.Disk)));
+        Gauges("drcm_disk_ready", "", "1: the node has the file system on the DRBD resource, or may take it over.",
+            f => Disks(f, c => Bit(c.WhyNot is null)));
+        Gauges("drcm_disk_out_of_sync", "By", "Data in which the copies of a DRBD resource differ, as the node knows it.",
+            f => Disks(f, c => c.Report?.OutOfSync * Kilo));
+    }
+
+    /// <summary>One value for each copy; none if the value is unknown.</summary>
+    private static IEnumerable<Measurement<double>> Disks(NodeFigures f, Func<DiskCopy, double?> value) =>
+        from disk in f.Seen.Disks
+        from copy in disk.Copies
+        where value(copy) is not null
+        select Of(value(copy)!.Value, Label("disk", disk.Disk), Label("node", copy.Node.Value));
+
+    private static IEnumerable<Measurement<double>> Databases(NodeFigures f, Func<DatabaseOutlook, double> value) =>
+        f.Seen.Databases.Select(d => Of(value(d), "database", d.Slot.Resource.Nickname));
+
+    /// <summary>One value for each copy whose node is up; none if the value is unknown.</summary>
+    private static IEnumerable<Measurement<double>> Copies(
+        NodeFigures f, Func<DatabaseOutlook, HeardCopy, double?> value, Func<DatabaseOutlook, HeardCopy, KeyValuePair<string, object?>>? label = null) =>
+        from database in f.Seen.Databases
+        from copy in database.View.Copies
+        where database.View.IsUp(copy) && value(database, copy) is not null
+        select Of(value(database, copy)!.Value,
+            [Label("database", database.Slot.Resource.Nickname), Label("node", copy.Node.Value), .. label is null ? [] : new[] { label(database, copy) }]);
+
+    private void AddEachSlot(Meter meter)
+    {
+        Gauges(meter, "drcm_slot_owner", "", "1 with the node that owns the slot as a label; slots without an owner are left out.", f => f.Seen.State.Slots.Values
+            .Where(s => s.Owner is not null).Select(s => Of(1, Label("slot", s.Id.ToString()), Label("kind", s.Id.Resource.Kind.Word()), Label("node", s.Owner!.Value.Value))));
+        Gauges(meter, "drcm_slot_started", "", "1: an owner runs the slot, according to the log. One that an operator has stopped is left out.", f => Slots(f, s => Bit(s.Phase == SlotPhase.Started), AvailabilityGauges.IsToRun));
+        Gauges(meter, "drcm_slot_at_home", "", "1: the slot is owned by its home node. One that an operator has stopped is left out.", f => Slots(f, s => Bit(s.Owner == s.Id.Home), AvailabilityGauges.IsToRun));
+        Gauges(meter, "drcm_slot_failures", "", "Failures that count against the nodes of the slot now.", f => Slots(f, s => s.Failures.Values.Sum()));
+    }
+
+    private static IEnumerable<Measurement<double>> Slots(NodeFigures f, Func<SlotState, double> value, Func<ClusterState, SlotState, bool>? which = null) => f.Seen.State.Slots.Values
+        .Where(s => !s.IsRetired && which?.Invoke(f.Seen.State, s) != false).Select(s => Of(value(s), Label("slot", s.Id.ToString()), Label("kind", s.Id.Resource.Kind.Word())));
+
+    private void AddLease()
+    {
+        Gauges("drcm_lease_remaining", "s", "Time until this node's lease ends; 0: no lease. A witness has none.", f => OfLease(f, f.Seen.LeaseRemaining));
+        Gauges("drcm_lease_remaining_min", "s", "Shortest remaining time of the lease in the last 30 to 60 s. A witness has none.", f => OfLease(f, f.LeaseMargin));
+        Gauge("drcm_lease_length", "s", "The length of a lease, L.", f => f.Definition.Timing.Lease.TotalSeconds);
+        Gauge("drcm_dead_after", "s", "The silence after which a node is declared dead, D.", f => f.Definition.Timing.DeadAfter.TotalSeconds);
+        Gauges("drcm_peer_silence", "s", "Time since the newest keep-alive from a node.", f => f.Seen.Heard.Where(h => h.Key != _self).Select(h => Of(h.Value.Ago.TotalSeconds, "peer", h.Key.Value)));
+        Counters("drcm_keep_alives_sent", "", "Keep-alives sent to a node.", f => f.Links.Select(l => Of(l.Sent, "peer", l.To.Value)));
+        Counters("drcm_keep_alives_answered", "", "Answered keep-alives. The others were lost or are on their way.", f => f.Links.Select(l => Of(l.Answered, "peer", l.To.Value)));
+        Gauges("drcm_keep_alive_round_trip", "s", "Round trip of the newest answered keep-alive.", f => f.Links.Where(l => l.Answered > 0).Select(l => Of(l.Newest.TotalSeconds, "peer", l.To.Value)));
+        Gauges("drcm_keep_alive_round_trip_max", "s", "Longest round trip of the last 30 to 60 s.", f => f.Links.Where(l => l.Answered > 0).Select(l => Of(l.Greatest.TotalSeconds, "peer", l.To.Value)));
+        Counters("drcm_keep_alive_round_trips", "s", "Sum of round-trip times. Divided by the answers, it is their mean.", f => f.Links.Select(l => Of(l.Sum.TotalSeconds, "peer", l.To.Value)));
+        Counters("drcm_lease_happenings", "", "Events of this node's lease protocol, by kind.", f =>
+        [
+            Of(f.Seen.Counters.Expired, "what", "expired"),
+            Of(f.Seen.Counters.Lifted, "what", "expiry_lifted"),
+            Of(f.Seen.Counters.RefusalsHeeded, "what", "lease_given_up"),
+            Of(f.Seen.Counters.OwnPauses, "what", "own_pause"),
+            Of(f.Seen.Counters.PromiseWritesFailed, "what", "promise_not_written"),
+            Of(f.Seen.Counters.TwoDaemons, "what", "two_daemons"),
+        ]);
+    }
+
+    private IEnumerable<Measurement<double>> OfLease(NodeFigures f, TimeSpan value) => f.Definition.Nodes.Any(n => n.Id == _self && n.IsWitness) ? [] : [Of(value.TotalSeconds)];
+
+    private void AddTraffic(TransportCounts datagrams, Func<long> unsent, TransportCounters connections)
+    {
+        Counters("drcm_datagrams_rejected", "", "Keep-alives rejected before they were read, by reason.", f =>
+        [
+            .. datagrams.Rejected().Select(r => Of(r.Count, "reason", StatusReport.Word(r.Reason))),
+            Of(datagrams.Dropped, "reason", "queue_full"),
+            Of(f.Seen.Counters.Replayed, "reason", "replayed"),
+            Of(f.Seen.Counters.StaleIncarnation, "reason", "stale_incarnation"),
+            Of(f.Seen.Counters.Misdirected, "reason", "misdirected"),
+        ]);
+        Counters("drcm_datagrams_unsent", "", "Keep-alives that the kernel refused to send.", _ => [Of(unsent())]);
+        Counters("drcm_log_connections", "", "Connections of the log's port, by result.", _ =>
+        [
+            Of(connections.AcceptedConnections, "outcome", "accepted"),
+            Of(connections.RejectedConnections, "outcome", "rejected"),
+            Of(connections.FailedConnects, "outcome", "failed"),
+        ]);
+    }
+
+    private void AddLog(Func<long> leaderChanges, Func<LogIndex> audited)
+    {
+        Gauge("drcm_raft_term", "", "Term of the newest known leadership.", f => f.Leadership.Term);
+        Gauge("drcm_raft_leader", "", "1: this node leads.", f => Bit(f.Leadership.IsSelf));
+        Gauge("drcm_raft_leader_known", "", "1: this node knows who leads.", f => Bit(f.Leadership.Leader is not null));
+        Counters("drcm_raft_leader_changes", "", "Changes of the leader, as this node sees them.", _ => [Of(leaderChanges())]);
+        Gauge("drcm_log_last_index", "", "Newest entry in this node's log; 0: it keeps none.", f => f.Log.LastIndex);
+        Gauge("drcm_log_commit_index", "", "Newest entry that a majority has stored, as this node knows; 0: this node keeps no log.", f => f.Log.CommitIndex);
+        Gauge("drcm_log_applied_index", "", "Newest entry that this node has applied.", f => f.Seen.State.Version.Value);
+        Gauge("drcm_log_commit_lag", "", "Entries of this node's log that are not known to be committed.", f => Math.Max(0, f.Log.LastIndex - f.Log.CommitIndex));
+        Gauge("drcm_log_apply_lag", "", "Committed entries that this node has not yet applied.", f => Math.Max(0, f.Log.EffectiveIndex - f.Seen.State.Version.Value));
+        Gauge("drcm_audit_lag", "", "Entries that this node has applied, but not yet written to its audit history.", f => Math.Max(0, f.Seen.State.Version.Value - audited().Value));
+        Gauges("drcm_peer_applied_index", "", "Newest entry that another node has applied, by its newest report.", f => f.Seen.Heard
+            .Where(h => h.Key != _self).Select(h => Of(h.Value.Report.Applied.Value, "peer", h.Key.Value)));
+    }
+
+    private void AddEvents(EventMeter events)
+    {
+        Counters("drcm_events", "", "Committed events that took effect, since this daemon's start.", _ => events.Events().Select(e => Of(e.Count, "event", e.Name)));
+        Counters("drcm_takeovers", "", "Slots that a backup node has taken over, by cause, since this daemon's start.",
+            _ => events.Takeovers().Select(t => Of(t.Count, "cause", t.Cause.Word())));
+        Counters("drcm_failbacks", "", "Slots that returned to their home node, by cause, since this daemon's start.",
+            _ => events.Failbacks().Select(t => Of(t.Count, "cause", t.Cause.Word())));
+    }
+
+    private void AddProcess()
+    {
+        Gauge("drcm_loop_answer_time", "s", "Time that the node loop took to answer this scrape.", f => f.AnswerTime.TotalSeconds);
+        _single.CreateObservableCounter("process_cpu", () => Environment.CpuUsage.TotalTime.TotalSeconds, "s", "Processor time of the daemon.");
+        _single.CreateObservableGauge("process_resident_memory", () => Environment.WorkingSet, "By", "Resident memory of the daemon.");
+        _single.CreateObservableGauge("process_start_time", () => StartedAt, "s", "When the daemon started, since 1970.");
+        _single.CreateObservableGauge("process_open_fds", () => Directory.EnumerateFileSystemEntries("/proc/self/fd").Count(), "", "Open file descriptors of the daemon.");
+        _single.CreateObservableCounter("drcm_gc_pause", () => GC.GetTotalPauseDuration().TotalSeconds, "s", "Time for which the runtime paused the daemon.");
+        Gauge("drcm_gc_pause_max", "s", "Longest pause for garbage collection since the daemon's start.", f => f.LongestCollection.TotalSeconds);
+    }
+}

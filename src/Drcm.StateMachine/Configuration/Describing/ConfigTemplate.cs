@@ -1,0 +1,142 @@
+using Drcm.StateMachine.Configuration.Model.Keys;
+
+namespace Drcm.StateMachine.Configuration.Describing;
+
+/// <summary>The file that <c>drcm config template</c> prints: two nodes, a witness that is commented out, and an explanation of every key.</summary>
+public static class ConfigTemplate
+{
+    private const int LineLengthMax = 140;
+
+    /// <summary>Keys of the first node that are not at their default, and lists that <see cref="Lists"/> would fill otherwise.</summary>
+    private const string FirstNode = """
+        nodename = cmnode1
+        hostname = vm1.example.com
+        keep_alive_ip = 192.168.122.111
+        keep_services = 0
+        keep_filesystems = 1
+        keep_applications = 0
+        node_filesystems =
+        node_backup_filesystems = cmnode2:data
+        ##node_groups = shop, db
+        node_backup_groups =
+        node_postgres =
+        node_backup_postgres =
+        """;
+
+    /// <summary>Clients of the replicated database follow its primary to this address.</summary>
+    private const string DatabaseAddress = "\n##db, 192.168.122.26, 255.255.255.0, eth0:2, /etc/drcm/resources/ipv4addr.sh";
+
+    /// <summary>In the order of the original's template; later kinds follow.</summary>
+    private static readonly KindLayout[] Kinds =
+        [.. new[] { ResourceKind.Cron, ResourceKind.Ip, ResourceKind.Service, ResourceKind.Application, ResourceKind.Filesystem }.Union(Enum.GetValues<ResourceKind>()).Select(KindLayout.Of)];
+
+    public static string Text { get; } = $"""
+        # drcm configuration. The same file on every node: /etc/drcm/cm.cfg
+        # A # begins a comment; write \# if a command needs one. Lines that begin with ## are examples of optional keys and rows.
+        # Write a value with a comma in double quotes: "start --ports 80,443". A double quote in it is written twice.
+        # Check it with: drcm config check
+        # Complete files for typical sites: /usr/share/doc/drcm/examples
+
+        [CM_SERVER]
+        {Explained(KeyTable.Server)}
+
+        {string.Join("\n\n", Kinds.Select(Rows))}
+
+        [CM_GROUPS]
+        # {KeyTable.Groups.Form}
+        # {KeyTable.Groups.Remark}
+        ##shop, filesystem:shop, application:shop
+        ##db, postgres:shop, ip:db
+
+        [CM_OPTIONS]
+        # {KeyTable.Options.Form}
+        {Explained(KeyTable.Options)}
+        ##ip:web, with=check:haproxy check:ready
+
+        [CM_CHECKS]
+        # {KeyTable.Checks.Form}
+        # Every node that may run a resource checks what the resource names, as in with=check:haproxy, and the resource is where it is good (docs/checks.md).
+        # What has to be good: {CheckTarget.Forms}.
+        {Remarks(KeyTable.Checks)}
+        ##haproxy, service haproxy
+        ##ready, http://127.0.0.1/ready, {string.Join(", ", KeyTable.Checks.Rows.Select(k => k.Example))}
+
+        [CM_REPLICATION]
+        # {KeyTable.Replication.Form}
+        # The owner of the resource pushes the directory with rsync over ssh to the other nodes that may own it. mirror deletes there what is gone here.
+        {Remarks(KeyTable.Replication)}
+        ##www, ip:web, /srv/www, mirror, {string.Join(", ", KeyTable.Replication.Rows.Select(k => k.Example))}
+
+        [CM_ALERTS]
+        # {KeyTable.Alerts.Form}
+        # Several values of one key are separated by blanks. Each row receives an incident once, again every 4 hours while it lasts, and when it is over
+        # (docs/alerts.md). Try it with drcm alerts test.
+        {Remarks(KeyTable.Alerts)}
+        ##mail, to=ops@example.com root@example.com, from=drcm@example.com, relay=mail.example.com
+        ##text, to=555-555-5555@vtext.com, relay=mail.example.com, severity=critical
+        ##webhook, url=https://alerts.example.com/drcm, secret_file=/etc/drcm/.auth/webhook
+        ##exec, program=/etc/drcm/my_cluster_conf/alert.sh, events=node-down not-running, only=cmnode1 ip:web
+
+        [CM_NODE]
+        {Explained(KeyTable.Node, $"{FirstNode}\n{string.Join('\n', Kinds.Select(Lists))}")}
+
+        [CM_NODE]
+        nodename = cmnode2
+        hostname = vm2.example.com
+        keep_alive_ip = 192.168.122.112
+        keep_filesystems = 1
+        node_filesystems = data
+        node_backup_crontabs = cmnode1:apps
+        node_backup_floating_ip_addrs = cmnode1:web
+        node_backup_services = cmnode1:web
+        ##node_backup_applications = cmnode1:ldm
+        ##node_backup_groups = cmnode1:shop, cmnode1:db
+
+        # A small third machine that runs no resources. With it, two nodes still have a majority when one of them is lost.
+        ##[CM_NODE]
+        ##nodename = witness
+        ##hostname = vm3.example.com
+        ##keep_alive_ip = 192.168.122.113
+        ##witness = 1
+
+        """;
+
+    private static string Rows(KindLayout kind)
+    {
+        var shortest = kind.IsLastOptional ? $"# {string.Join(", ", kind.Fields.SkipLast(1))}\n" : "";
+        return $"[{kind.Section}]\n{shortest}# {string.Join(", ", kind.Fields)}\n{kind.Example}{(kind.Kind == ResourceKind.Ip ? DatabaseAddress : "")}";
+    }
+
+    /// <summary>The first example is at home on the first node, and that node backs up nothing.</summary>
+    private static string Lists(KindLayout kind)
+    {
+        var nickname = kind.Example[..kind.Example.IndexOf(',', StringComparison.Ordinal)];
+        return $"{(nickname.StartsWith("##", StringComparison.Ordinal) ? "##" : "")}{kind.HomeKey} = {nickname.TrimStart('#')}\n{kind.BackupKey} =";
+    }
+
+    /// <summary>Each key after its explanation: with the given value, with its default, or commented out with an example.</summary>
+    private static string Explained(KeyTable table, string given = "")
+    {
+        var lines = given.Split('\n');
+        return string.Join('\n', table.Rows.Where(k => k.Change != KeyChange.WithoutEffect).SelectMany(key => Remark(key).Append(
+            lines.FirstOrDefault(l => l.TrimStart('#').StartsWith($"{key.Name} =", StringComparison.Ordinal))
+            ?? (key.Example == $"{key.Name} = {key.DefaultText}" ? key.Example : $"##{key.Example}"))));
+    }
+
+    private static string Remarks(KeyTable table) => string.Join('\n', table.Rows.SelectMany(Remark));
+
+    private static IEnumerable<string> Remark(ConfigKey key)
+    {
+        var line = "#";
+        foreach (var word in $"{key.Name} ({key.TypeText}): {key.Meaning}".Split(' '))
+        {
+            if (line.Length + 1 + word.Length > LineLengthMax)
+            {
+                yield return line;
+                line = "#";
+            }
+            line += $" {word}";
+        }
+        yield return line;
+    }
+}

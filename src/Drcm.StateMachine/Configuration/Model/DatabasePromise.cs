@@ -1,0 +1,36 @@
+namespace Drcm.StateMachine.Configuration.Model;
+
+/// <summary>What a replicated database can lose with the nodes and the <c>sync</c> of the file (docs/internals/postgres.md).</summary>
+internal static class DatabasePromise
+{
+    /// <summary>One line for each database.</summary>
+    public static IEnumerable<(ResourceId Database, string Text)> Of(ClusterDefinition definition)
+    {
+        foreach (var slot in Topology.Of(definition).InOrder)
+        {
+            if (slot.Resource is PostgresDefinition database) yield return (database.Id, Of(definition, database, NodesOf(definition, slot)));
+        }
+    }
+
+    /// <summary>Active nodes with a copy, the home node first.</summary>
+    public static NodeId[] NodesOf(ClusterDefinition definition, SlotTopology slot) =>
+        [.. slot.Candidates.Select(c => definition.Nodes[c]).Where(n => n is { IsActive: true, IsWitness: false }).Select(n => n.Id)];
+
+    private static string Of(ClusterDefinition definition, PostgresDefinition database, NodeId[] nodes) => nodes.Length < 2
+        ? "one copy: if its disk breaks, all rows are lost"
+        : $"{(database.SyncCopies == 1 ? OfOne(database.Sync, nodes.Length == 2 ? "the standby is" : "all standbys are") : OfMany(database))}{Takeover(definition)}";
+
+    private static string OfOne(SyncMode sync, string others) => sync == SyncMode.Always
+        ? $"sync = always: each acknowledged row is on two hosts; while {others} down, commits wait"
+        : $"sync = available: no acknowledged row is lost when one host fails; while {others} down, commits continue, "
+            + "and their rows are on one disk only";
+
+    private static string OfMany(PostgresDefinition database) =>
+        $"sync = {(database.Sync == SyncMode.Always ? "always" : "available")}: each acknowledged row is on {database.SyncCopies + 1} hosts; "
+        + $"while fewer than {database.SyncCopies} standbys are up, commits {(database.Sync == SyncMode.Always ? "wait" : "continue, and their rows are on fewer hosts")}";
+
+    /// <summary>Two nodes alone cannot know which of them has the newest rows after a gap (rule 8).</summary>
+    private static string Takeover(ClusterDefinition definition) => definition.IsPair
+        ? "; without a witness, a node that was just restarted takes over only after an operator has confirmed the loss of the other"
+        : "";
+}

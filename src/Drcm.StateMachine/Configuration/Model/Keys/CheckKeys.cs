@@ -1,0 +1,45 @@
+namespace Drcm.StateMachine.Configuration.Model.Keys;
+
+/// <summary>The keys that may follow the columns of a row of <c>[CM_CHECKS]</c>, in the order of the canonical text.</summary>
+internal static class CheckKeys
+{
+    private const int CountMax = 100;
+
+    /// <summary>Looks that follow each other faster would cost more than they tell.</summary>
+    private static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(200);
+
+    private static readonly TimeSpan IntervalMax = TimeSpan.FromHours(1);
+
+    public static ImmutableArray<ConfigKey<CheckDefinition>> All { get; } =
+    [
+        Key("check_interval", Between, TimeSpan.FromSeconds(1), c => c.Interval, (c, value) => c with { Interval = value },
+            "Time from one look to the next. A look that takes longer than this, and than a second, is bad."),
+        Key("fall", KeyTypes.Number("looks", 1, CountMax), 2, c => c.Fall, (c, value) => c with { Fall = value },
+            "Bad looks in a row after which the check is bad. The end of a unit or process counts at once."),
+        Key("rise", KeyTypes.Number("looks", 1, CountMax), 2, c => c.Rise, (c, value) => c with { Rise = value },
+            "Good looks in a row after which it is good again."),
+        Key("weight", KeyTypes.Number("checks", 1, CountMax), 1, c => c.Weight, (c, value) => c with { Weight = value },
+            "How many other checks this one counts for. A resource prefers the node where the sum of its good checks is greatest."),
+    ];
+
+    private static KeyType<TimeSpan> Between => KeyTypes.Seconds with
+    {
+        Limits = $"{DurationText.Seconds(IntervalMin)} to {DurationText.Seconds(IntervalMax)}",
+        Read = (values, key, otherwise, isFatal) =>
+        {
+            var interval = KeyTypes.Seconds.Read(values, key, otherwise, isFatal);
+            if (interval >= IntervalMin && interval <= IntervalMax) return interval;
+            values.Bag.Error(values.PositionOf(key), $"{key} is {DurationText.Seconds(interval)}, out of range",
+                $"write a number of seconds from {DurationText.Seconds(IntervalMin)} to {DurationText.Seconds(IntervalMax)}");
+            return otherwise;
+        },
+    };
+
+    private static ConfigKey<CheckDefinition, T> Key<T>(
+        string name, KeyType<T> type, T otherwise, Func<CheckDefinition, T> get, Func<CheckDefinition, T, CheckDefinition> set, string meaning) =>
+        new(name, FeatureLevel.First)
+        {
+            Type = type, Default = otherwise, Get = get, Set = set, Meaning = meaning, Example = $"{name}={type.Write(otherwise)}",
+            Change = KeyChange.AtOnce,
+        };
+}

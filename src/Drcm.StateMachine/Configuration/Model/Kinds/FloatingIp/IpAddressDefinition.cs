@@ -1,0 +1,106 @@
+namespace Drcm.StateMachine.Configuration.Model;
+
+public sealed record IpAddressDefinition : ScriptedDefinition
+{
+    internal static KindLayout Layout => new()
+    {
+        Kind = ResourceKind.Ip, Level = FeatureLevel.First, Word = "ip", LogFile = "ipv4addr_resource.log", StartOrder = 1, Section = "CM_IPADDRS",
+        HomeKey = "node_floating_ip_addrs", BackupKey = "node_backup_floating_ip_addrs", CheckKey = "ipaddrs_check", CheckInterval = TimeSpan.FromSeconds(5),
+        Fields = ["nickname", "address", "netmask", "interface", "resource_script"],
+        Remark = "A floating address. netmask: 24 or 255.255.255.0. interface: eth0, eth0:1 with a label, or 'eth0|eth1' for the first one that is up.",
+        IsAlwaysExclusive = true, CanBeSeen = true,
+        Fault = v => !Addresses.TryNormalize(v[1], out _) ? ($"{Diagnostic.Shown(v[1])} is not an IP address", "write a literal IPv4 or IPv6 address")
+            : !Addresses.IsNetmask(v[2], v[1]) ? ($"{Diagnostic.Shown(v[2])} is not a netmask for {v[1]}", "write a prefix length, such as 24, or a mask, such as 255.255.255.0")
+            : UnusableAddress.Fault(v[1], v[2]),
+        Read = (id, v) => new IpAddressDefinition { Id = id, Address = v[1], Netmask = v[2], Interface = v[3], Script = v[4] },
+        Example = "web, 192.168.122.25, 255.255.255.0, eth0:1, /etc/drcm/resources/ipv4addr.sh",
+        // From the address range for benchmarks, on the interface without neighbours. Only the script uses the address.
+        StandIn = s => [$"198.18.{s.Number / 250}.{(s.Number % 250) + 1}", "32", "lo", s.Script],
+    };
+
+    public required string Address { get; init; }
+
+    /// <summary>Dotted mask or prefix length, as written.</summary>
+    public required string Netmask { get; init; }
+
+    /// <summary>Interface, alias (<c>eth0:1</c>) or list <c>'a|b'</c>, as written.</summary>
+    public required string Interface { get; init; }
+
+    /// <summary><see cref="Interface"/> without quotes.</summary>
+    public string BareInterface => Interface.Trim().Trim('\'', '"').Trim();
+
+    /// <summary>The interfaces in order of preference, without aliases.</summary>
+    public ImmutableArray<string> Devices => [.. Interfaces().Select(i => i.Split(':')[0])];
+
+    /// <summary>The suitable interfaces as one name: <c>eth1</c>, <c>eth0|eth1</c>. Rows with the same interfaces are reachable or unreachable
+    /// together.</summary>
+    public string Link => string.Join('|', Devices) is var all && all.Length <= LinkCharsMax ? all : all[..LinkCharsMax];
+
+    private const int LinkCharsMax = 100;
+
+    /// <summary>The identity of a link-local address includes the interfaces, because the address means something else on each of them.</summary>
+    public override string Identity => IsLinkLocal ? $"{FirstIdentity}%{Link}" : FirstIdentity;
+
+    internal override string IdentityAt(int level) => level < FeatureLevel.Second ? FirstIdentity : Identity;
+
+    /// <summary>The address without its interfaces. Releases of the first feature level refuse a second row with the same address.</summary>
+    private string FirstIdentity => $"ip:{NormalAddress}";
+
+    internal override ImmutableArray<string> Claims => IsLinkLocal ? [.. Devices.Select(d => $"{FirstIdentity}%{d}")] : [FirstIdentity];
+
+    /// <summary>True for an IPv6 address of fe80::/10. Each interface may have the same one.</summary>
+    public bool IsLinkLocal => Addresses.IsLinkLocal(Address);
+
+    /// <summary>True if two rows have the same link-local address, on different interfaces.</summary>
+    internal static bool IsShared(ClusterDefinition definition) =>
+        definition.Resources.OfType<IpAddressDefinition>().Where(ip => ip.IsLinkLocal).GroupBy(ip => ip.FirstIdentity, StringComparer.Ordinal).Any(g => g.Skip(1).Any());
+
+    private string NormalAddress => Addresses.TryNormalize(Address, out var one) ? one : Address;
+
+    public override string Summary => $"{Interface} {Address}/{Netmask}";
+
+    public override string HeldAddress => Address;
+
+    public override ImmutableArray<string> HeldOn => Devices;
+
+    internal override ImmutableArray<string> Columns => [Id.Nickname, Address, Netmask, Interface, Script];
+
+    /// <summary>The interface is left out if there are several. The agent then finds the right one by the routes of its host.</summary>
+    internal override ImmutableArray<(string Name, string Value)> AgentParameters =>
+    [
+        ("ip", Address), ("ipv6addr", Address), ("cidr_netmask", Addresses.PrefixLength(Netmask)), .. Devices is [var device] ? [("nic", device)] : Array.Empty<(string, string)>(),
+    ];
+
+    /// <summary>The script has no <c>watch</c>, because the daemon itself monitors addresses.</summary>
+    private protected override ScriptLine? OwnScriptFor(ScriptAction action) =>
+        action == ScriptAction.Watch ? null : new(Script, Address, Netmask, BareInterface, action.Word());
+
+    public override bool IsAnotherThan(ResourceDefinition row) =>
+        row is not IpAddressDefinition ip || FirstIdentity != ip.FirstIdentity || !Addresses.IsSameNetmask(Netmask, ip.Netmask) || !StaysOnInterface(ip);
+
+    /// <summary>Reports an address that the host has as its own: on another interface, or with another prefix length. Otherwise, drcm itself has added
+    /// it.</summary>
+    internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host)
+    {
+        var normal = NormalAddress;
+        var here = host.Addresses.Where(a => a.Address == normal && Devices.Contains(a.Interface) && !IsLinkLocal);
+        foreach (var own in here.Where(a => !Addresses.IsSameNetmask(Netmask, a.PrefixLength.ToString(CultureInfo.InvariantCulture))))
+        {
+            yield return Diagnostic.Warning(sources.Of(Id, "address"),
+                $"this host has {own.Address}/{own.PrefixLength} on {own.Interface}, where drcm removes it, because only the owner of {Id} may have it there",
+                "if drcm has not added it with an earlier netmask, delete it from the network configuration of this host");
+        }
+        if (!IsLinkLocal && host.Addresses.FirstOrDefault(a => a.Address == normal && !Devices.Contains(a.Interface)) is { Interface: { } other })
+        {
+            yield return Diagnostic.Warning(sources.Of(Id, "address"),
+                $"this host has {normal} as its own on {other}, which drcm leaves there", $"give {Id} an address that no host has as its own, or remove it from {other}");
+        }
+        foreach (var finding in base.Check(sources, host)) yield return finding;
+    }
+
+    /// <summary>True if the running address can stay where it is. The first suitable interface of a list is used, so further ones at its end change
+    /// nothing.</summary>
+    private bool StaysOnInterface(IpAddressDefinition row) => row.Interfaces().AsSpan().StartsWith(Interfaces());
+
+    private string[] Interfaces() => BareInterface.Split('|', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+}

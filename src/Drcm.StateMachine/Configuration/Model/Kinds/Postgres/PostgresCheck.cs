@@ -1,0 +1,35 @@
+namespace Drcm.StateMachine.Configuration.Model;
+
+/// <summary>Finds rows of <c>[CM_POSTGRES]</c> that name a PostgreSQL which this host does not have.</summary>
+public static class PostgresCheck
+{
+    /// <summary>Where the programs of a major version may be: on Debian, in the packages of PostgreSQL for Red Hat, and on Red Hat.</summary>
+    public static ImmutableArray<string> ProgramPlaces(string version) => [$"/usr/lib/postgresql/{version}/bin", $"/usr/pgsql-{version}/bin", "/usr/bin"];
+
+    /// <summary>A missing cluster is no error, because a node that copies the data creates it.</summary>
+    internal static IEnumerable<Diagnostic> Check(ClusterDefinition definition, NodeDefinition here, SourceMap sources, IHostFacts host)
+    {
+        foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(r => ReleaseRules.MayRun(here, r.Id)))
+        {
+            var at = sources.Of(row.Id, "cluster");
+            if (row.Cluster.Split('/') is not [{ Length: > 0 } version, _])
+            {
+                // With these packages, a node without data needs no preparation.
+                if (here.HomeResources.Contains(row.Id) && host.Look($"{row.Cluster.TrimEnd('/')}/PG_VERSION") is null)
+                    yield return Missing(at, row, "correct the data directory");
+            }
+            else if (ProgramPlaces(version).All(place => host.Look($"{place}/postgres") is null))
+            {
+                yield return Diagnostic.Error(at, $"{row.Id} is the cluster {row.Cluster}, and this host has no PostgreSQL {version}",
+                    "correct the version, or install its server package") with { Prevents = row.Id, IsWatched = true };
+            }
+            else if (host.Look($"/etc/postgresql/{row.Cluster}/postgresql.conf") is null)
+            {
+                yield return Missing(at, row, "correct the name; pg_lsclusters lists those that exist");
+            }
+        }
+    }
+
+    private static Diagnostic Missing(SourcePosition at, PostgresDefinition row, string remedy) => Diagnostic.Warning(
+        at, $"this host does not have the cluster {row.Cluster} of {row.Id}", $"{remedy}. If this node is to copy the data from another one, drcm creates the cluster");
+}

@@ -1,0 +1,66 @@
+using Drcm.StateMachine.Configuration.Model.Keys;
+
+namespace Drcm.StateMachine.Configuration.Model;
+
+/// <summary>One row of <c>[CM_REPLICATION]</c>: a directory that the owner of a resource pushes to the other nodes that may own it.</summary>
+public sealed record ReplicationDefinition
+{
+    public const string Section = "CM_REPLICATION";
+
+    /// <summary>The columns of a row. <c>key=value</c> follows them.</summary>
+    public static ImmutableArray<string> Fields { get; } = ["name", "kind:nickname", "directory", "mirror or copy"];
+
+    /// <summary>Longest name: it is a file name and a metric label.</summary>
+    public const int NameCharsMax = 64;
+
+    /// <summary>Name of the row, the same everywhere in the cluster. Letters, digits, <c>.</c>, <c>_</c> and <c>-</c>.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The resource whose owner pushes the directory. It is exclusive and has one home node.</summary>
+    public required ResourceId Follows { get; init; }
+
+    /// <summary>Absolute path, the same on every node.</summary>
+    public required string Directory { get; init; }
+
+    public required ReplicationMode Mode { get; init; }
+
+    /// <summary>Time from the beginning of one push to the beginning of the next (<c>every</c>).</summary>
+    public TimeSpan Every { get; init; }
+
+    /// <summary>Longest time for a push. A push that takes longer is ended (<c>timeout</c>).</summary>
+    public TimeSpan Timeout { get; init; }
+
+    /// <summary>How long an orderly handover may wait for a last push (<c>handover</c>); zero if there is no last push.</summary>
+    public TimeSpan Handover { get; init; }
+
+    /// <summary>KiB/s (<c>bandwidth</c>); 0: no limit.</summary>
+    public int BandwidthKib { get; init; }
+
+    /// <summary>Account on the other node (<c>user</c>).</summary>
+    public string User { get; init; } = "";
+
+    /// <summary>Private key for ssh (<c>key</c>); empty for the key that root's ssh uses by default.</summary>
+    public string KeyFile { get; init; } = "";
+
+    /// <summary>Port of sshd on the other node (<c>port</c>).</summary>
+    public int SshPort { get; init; }
+
+    /// <summary>The directory is pushed and received only while something is mounted there (<c>mounted</c>).</summary>
+    public bool MustBeMounted { get; init; }
+
+    /// <summary>The values of the row as in cm.cfg.</summary>
+    internal IEnumerable<string> Values => [Name, Follows.ToString(), Directory, Mode == ReplicationMode.Mirror ? "mirror" : "copy", .. ReplicationKeys.All.Pieces(this)];
+
+    /// <summary>True if the text is a valid name for a row, or for a list of the scripts.</summary>
+    public static bool IsName(string text) =>
+        text.Length is > 0 and <= NameCharsMax && char.IsAsciiLetterOrDigit(text[0]) && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+}
+
+public enum ReplicationMode
+{
+    /// <summary>Files that are deleted on the owner are kept on the other nodes.</summary>
+    Copy,
+
+    /// <summary>Files that are deleted on the owner are also deleted on the other nodes.</summary>
+    Mirror,
+}

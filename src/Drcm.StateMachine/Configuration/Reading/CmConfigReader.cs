@@ -1,0 +1,136 @@
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Model.Uses;
+
+namespace Drcm.StateMachine.Configuration.Reading;
+
+/// <summary>Reads cm.cfg (<see cref="ConfigTemplate"/>) and returns the model, positions and all findings at once. Pure. It never throws, whatever the
+/// text, and <see cref="CmLimits"/> bounds its work.</summary>
+public static class CmConfigReader
+{
+    public static CmConfigFile Read(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        var bag = new DiagnosticBag();
+        var sorted = new SectionSorter(bag);
+        foreach (var section in new CmLexer(bag).Cut(text)) sorted.Take(section);
+        sorted.RequireAll();
+
+        var server = sorted.Server;
+        var local = LocalKeys.All.Read(server, new LocalSettings());
+        var cluster = ClusterKeys.All.Read(server, ClusterKeys.Blank);
+        TimingCheck.Check(server, cluster);
+        CheckPortsDiffer(server, cluster.TcpPort, local.HttpPort);
+        var groups = new GroupRows(sorted.Resources, bag);
+        foreach (var line in sorted.Groups) groups.Add(line);
+        var options = new OptionRows(sorted.Resources, groups, bag);
+        foreach (var line in sorted.Options) options.Add(line);
+        var resources = Resources(sorted, options, cluster.Failback, bag);
+        var checks = new CheckRows(bag);
+        foreach (var line in sorted.Checks) checks.Add(line);
+        var sections = new NodeSections(bag).Read(sorted.Nodes);
+        FloatingAddressCheck.Check(sections, resources, sorted.Resources, bag);
+        var alerts = Alerts(sorted, sections, resources, groups, bag);
+        var known = resources.ToImmutableSortedDictionary(r => r.Id, r => r);
+        var groupLists = new GroupLists(sections, known, sorted.Resources, groups, bag);
+        var nodes = new NodeReader(sections, known, sorted.Resources, groupLists, bag);
+        var definition = cluster with
+        {
+            ArbitrationAddresses = OutsideAddresses.Arbitrators(server, sections, resources),
+            LinkCheckAddresses = OutsideAddresses.Read(
+                server, ClusterKeys.LinkCheck, ClusterKeys.LinkCheckMax, isFatal: false, "write a literal IPv4 or IPv6 address, as that of the router", sections, resources),
+            UseRule = UseRule.Second,
+            GoesAlone = !OutsideAddresses.AreNoArbitrators(server),
+            Nodes = nodes.Read(),
+            Resources = resources,
+            Groups = groupLists.Housed,
+            Checks = checks.All,
+            Alerts = alerts.Rows,
+        };
+        definition = new UseReader(options, sorted.Resources, groups, checks, bag).Read(definition);
+        checks.ReportUnnamed();
+        nodes.ReportKept(definition);
+        if (definition.IsPair && !server.Has("initdead")) definition = definition with { Timing = definition.Timing with { InitDead = ConfigDefaults.PairInitDead } };
+        CatchUpCheck.Check(resources, local, sorted.Resources, bag);
+        definition = definition with { Replications = new ReplicationRows(definition, bag).Read(sorted.Replications) };
+        ReleaseCheck.Check(definition, sorted.Resources, bag);
+        DiskCheck.Check(definition, sorted.Resources, bag);
+        DatabaseCheck.Check(definition, sorted.Resources, options, bag);
+        AddressCount.Check(sections, definition, bag);
+        CheckSize(definition, bag);
+        return new CmConfigFile
+        {
+            Definition = bag.HasFatal ? null : definition,
+            Local = local,
+            Diagnostics = bag.Ordered(),
+            Sources = Positions.Collect(server, sections, sorted.Resources, checks, alerts),
+        };
+    }
+
+    /// <summary>Converts the line endings of classic Mac OS (CR) to LF.</summary>
+    public static string WithLineEnds(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return text.Contains('\n', StringComparison.Ordinal) ? text : text.Replace('\r', '\n');
+    }
+
+    /// <summary>Sections and lines as written, without comments; for programs that show the file instead of applying it.</summary>
+    public static ImmutableArray<CmSection> Cut(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return new CmLexer(new DiagnosticBag()).Cut(text);
+    }
+
+    /// <summary>The ports must differ, because one process listens on both by TCP.</summary>
+    private static void CheckPortsDiffer(KeyValues server, int tcpPort, int httpPort)
+    {
+        if (tcpPort != httpPort) return;
+        server.Bag.Fatal(server.PositionOf(server.Has("http_port") ? "http_port" : "tcpport"),
+            $"http_port and tcpport are both {tcpPort}", "give http_port a port of its own");
+    }
+
+    /// <summary>The log refuses a configuration that is too large.</summary>
+    private static void CheckSize(ClusterDefinition definition, DiagnosticBag bag)
+    {
+        if (definition.Nodes.Length > Limits.NodesMax) bag.Fatal(default, $"{definition.Nodes.Length} nodes are more than {Limits.NodesMax}", "split the cluster");
+        var slots = definition.Nodes.Sum(n => n.HomeResources.Length);
+        if (slots > Limits.SlotsMax) bag.Fatal(default, $"the nodes list {slots} resources, more than {Limits.SlotsMax}", "split the cluster");
+    }
+
+    private static ImmutableArray<ResourceDefinition> Resources(
+        SectionSorter sorted, OptionRows options, FailbackPolicy failback, DiagnosticBag bag)
+    {
+        var built = sorted.Resources.Rows
+            .Select(row => (Row: row, Resource: row.Read()))
+            .Select(r => (r.Row, options.Read(r.Row, r.Resource with { Failback = r.Resource.FailbackBy(failback) }))).ToImmutableArray();
+        return [.. IdentityCheck.Unique(built, sorted.Resources, bag)];
+    }
+
+    private static AlertReader Alerts(SectionSorter sorted, ImmutableArray<NodeSection> nodes, ImmutableArray<ResourceDefinition> resources, GroupRows groups, DiagnosticBag bag)
+    {
+        var names = nodes.Select(n => n.Id.Value)
+            .Concat(groups.Rows.Select(r => r.Group.Name))
+            .Concat(resources.SelectMany(r => new[] { r.Id.ToString(), r.Id.Nickname }));
+        var reader = new AlertReader(names.ToImmutableSortedSet(StringComparer.Ordinal), bag);
+        foreach (var line in sorted.Alerts) reader.Add(line);
+        return reader;
+    }
+}
+
+/// <summary>Result of reading one cm.cfg with <see cref="CmConfigReader"/>.</summary>
+public sealed record CmConfigFile
+{
+    /// <summary>The part that all nodes agree on. Null if no daemon may run with this file: there is no <c>[CM_SERVER]</c> or no usable <c>[CM_NODE]</c>,
+    /// or there is an error in ports, timing, membership or voters. For a lesser error, only the faulty part is left out.</summary>
+    public required ClusterDefinition? Definition { get; init; }
+
+    /// <summary>The part that only this node reads. Defaults replace invalid values.</summary>
+    public required LocalSettings Local { get; init; }
+
+    /// <summary>Every finding, by line and column; at most <see cref="CmLimits.DiagnosticsMax"/> and one more.</summary>
+    public required ImmutableArray<Diagnostic> Diagnostics { get; init; }
+
+    public required SourceMap Sources { get; init; }
+
+    public bool HasErrors => Diagnostics.Any(d => d.Severity == Severity.Error);
+}

@@ -1,0 +1,104 @@
+using System.Buffers;
+using System.Text.RegularExpressions;
+
+namespace Drcm.StateMachine.Configuration.Syntax;
+
+/// <summary>Finds secrets in a line by what stands before them: options of fence agents, parameters of OCF agents and
+/// mounts, words of commands, and parts of URLs. The line may be from cm.cfg, a comment in it, or a log.</summary>
+public static partial class SecretPlaces
+{
+    /// <summary>A part of a URL's path with so many characters is probably a token.</summary>
+    private const int TokenCharsMin = 20;
+
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase;
+
+    private const string Passwords = "(?<!by)pass(word|wd|phrase)?|pwd|secret|token";
+
+    /// <summary>Each place has one of these. Most lines have none, and need no pattern.</summary>
+    private static readonly SearchValues<string> Hints = SearchValues.Create(
+        ["=", "://", " -", "\t-", "--", "pass", "pwd", "secret", "token", "bearer", "authorization", "key:"],
+        StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>A comma belongs to a value unless another value or option follows it.</summary>
+    private const string InnerComma = """,(?![\s"]|$|[\w-]+=)""";
+
+    /// <summary>In doubled quotes, as inside a quoted value of cm.cfg; in quotes; or up to a blank.</summary>
+    private const string Value = """(""(?<secret>[^"]+)""|"(?<secret>[^"]*)"|'(?<secret>[^']*)'|"""
+        + $$"""["']?(?<secret>(\\\s|[^\s,"']|["'](?=\w)|{{InnerComma}})+))""";
+
+    /// <exception cref="RegexMatchTimeoutException">The line is too difficult.</exception>
+    public static IEnumerable<Range> In(string line)
+    {
+        if (!line.AsSpan().ContainsAny(Hints)) yield break;
+        if (Fence().Match(line) is { Success: true } fence)
+        {
+            foreach (Match option in FenceOption().Matches(line, fence.Index + fence.Length))
+            {
+                if (FenceDefinition.IsSecret(option.Value)) yield return RangeOf(option.Groups["secret"]);
+            }
+        }
+        foreach (Match named in Named().Matches(line)) yield return RangeOf(named.Groups["secret"]);
+        if (!line.Contains("://", StringComparison.Ordinal)) yield break;
+        foreach (Match account in Account().Matches(line)) yield return RangeOf(account.Groups["secret"]);
+        foreach (var range in Url().Matches(line).SelectMany(url => InUrl(url, IsWebhook(line)))) yield return range;
+    }
+
+    /// <summary>True for a row of <c>[CM_ALERTS]</c>, in which everything after the host of a URL is secret.</summary>
+    public static bool IsWebhook(string line) => Webhook().IsMatch(line);
+
+    /// <summary>The files that a line of cm.cfg names for passwords and secrets.</summary>
+    public static IEnumerable<string> FilesIn(string line) =>
+        SecretFile().Matches(line).Select(m => m.Groups["path"].Value.Trim());
+
+    private static IEnumerable<Range> InUrl(Match url, bool isWebhook)
+    {
+        if (url.Groups["secret"].Success) yield return RangeOf(url.Groups["secret"]);
+        var path = url.Groups["path"];
+        if (isWebhook && path.Length > 1) yield return (path.Index + 1)..(path.Index + path.Length);
+        if (isWebhook) yield break;
+        foreach (var part in PathPart().Matches(path.Value).Where(p => p.Length >= TokenCharsMin))
+            yield return (path.Index + part.Index)..(path.Index + part.Index + part.Length);
+    }
+
+    private static Range RangeOf(Group group) => group.Index..(group.Index + group.Length);
+
+    [GeneratedRegex(@"\bfence\s*=", Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Fence();
+
+    /// <summary>An option in quotes ends with its quote, any other at a comma.</summary>
+    [GeneratedRegex(
+        """(?<="\s*)[\w.-]+\s*=\s*(?<secret>([^"]|"")*)|(?<![\w.-])[\w.-]+\s*=\s*(?<secret>("([^"]|"")*"|[^,])*)""",
+        Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex FenceOption();
+
+    [GeneratedRegex(
+        $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
+        + $$"""|({{Passwords}})("\s*:\s*|:\s+){{Value}}|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
+        + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token))\s+{{Value}}|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
+        + $$"""|\b(mysql|mariadb)[\w-]*(\s+[^\s,]+){0,12}?\s+(?-i:-p){{Value}}"""
+        + $$"""|\b(redis|valkey)-cli(\s+[^\s,]+){0,12}?\s+(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
+        + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""
+        + $$"""|\bipmitool(\s+\S+){0,12}?\s+(?-i:-P)\s*{{Value}}"""
+        + $$"""|(passw|secret|token)(?![\w.-]*(file|script|path)=)[\w.-]{1,40}={{Value}}"""
+        + $$"""|([?&](auth|sig|signature)|_auth)={{Value}}""",
+        Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Named();
+
+    [GeneratedRegex(
+        $$"""://(([^/\s:@"']*:)?(?<secret>[^/\s"']*)@)?[^/\s"',?]*(?<path>([^\s,"']|{{InnerComma}})*)""",
+        Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Url();
+
+    /// <summary>A password with a slash or an apostrophe, which end the host elsewhere, or one at which a remark has cut the URL off. A port is none.</summary>
+    [GeneratedRegex("""://[\w.%-]+:(?!\d+([/',?]|$))((?<secret>[^\s"@]*[/'][^\s"@]*)@|(?<secret>[^\s"@/]+)$)""", Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Account();
+
+    [GeneratedRegex(@"[^/?&=]+", Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex PathPart();
+
+    [GeneratedRegex(@"\bwebhook""?\s*,", Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Webhook();
+
+    [GeneratedRegex(@"(secret|password)_file\s*=\s*(?<path>/[^,""#]+)", Options, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex SecretFile();
+}

@@ -1,0 +1,32 @@
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+
+namespace Drcm.StateMachine.Decisions.Drbd;
+
+/// <summary>A DRBD resource as a node sees it: for people, metrics and alerts.</summary>
+/// <param name="Slot">The file system on it.</param>
+/// <param name="Owner">The node that has the file system; null: none.</param>
+/// <param name="Copies">The nodes of the file system, in order of preference.</param>
+public sealed record DiskOutlook(string Disk, SlotId Slot, NodeId? Owner, ImmutableArray<DiskCopy> Copies)
+{
+    /// <summary>Wall clock of the entry by which the owner runs the file system; null: it does not.</summary>
+    public DateTimeOffset? MountedSince { get; init; }
+
+    /// <summary>The node that can continue only after <c>drcm drbd accept-loss</c>, because the newest copy is down; null: there is none.</summary>
+    public NodeId? Heir { get; init; }
+
+    /// <summary>Both copies were written while they were apart: facts for the choice, and the commands that keep one copy. Null: they were not.</summary>
+    public string? SplitBrain => SplitBrainText.Of(this);
+}
+
+/// <param name="Report">Null: the node is down, or the resource is not up there.</param>
+/// <param name="IsOutdated">The log says that the copy may lack writes.</param>
+/// <param name="WhyNot">Why the node may not take over, as a clause; null: it may, or it is the owner.</param>
+public sealed record DiskCopy(NodeId Node, DiskReport? Report, bool IsOutdated, string? WhyNot)
+{
+    /// <summary>The node was cut off as the owner, and is still primary: its last writes are frozen. It counts as down
+    /// until they are given up.</summary>
+    public bool IsFrozen { get; init; }
+
+    /// <summary>The last report of a node that is down, if it was <c>StandAlone</c> then. A split brain does not end with a host.</summary>
+    public DiskReport? LastAlone { get; init; }
+}

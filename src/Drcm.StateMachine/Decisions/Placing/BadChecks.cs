@@ -1,0 +1,51 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Decisions.Placing;
+
+/// <summary>The checks that are not good on each node: from the newest reports, or from the log for nodes without a report.</summary>
+internal sealed class BadChecks
+{
+    private readonly ImmutableSortedDictionary<string, CheckDefinition> _checks;
+    private readonly SortedDictionary<(NodeId Node, string Check), string> _bad = [];
+
+    public BadChecks(ClusterState state, LeaderView view)
+    {
+        _checks = Topology.Of(state.Definition!).Checks;
+        if (_checks.IsEmpty) return;
+        foreach (var node in state.Nodes.Values)
+        {
+            var known = CurrentReports.Of(view, node) is { } heard
+                ? heard.Report.Unfit.Select(u => (u.What, u.Why))
+                : node.Unfit.Select(u => (What: u.Key, u.Value.Why));
+            foreach (var (what, why) in known)
+            {
+                if (CheckDefinition.NicknameIn(what) is { } nickname && _checks.ContainsKey(nickname)) _bad[(node.Id, nickname)] = why;
+            }
+        }
+    }
+
+    public bool AreNone => _bad.Count == 0;
+
+    /// <summary>The weight of all checks of the unit that are not good on the node.</summary>
+    public int WeightOn(NodeId node, Unit unit)
+    {
+        var weight = 0;
+        foreach (var check in unit.Checks)
+        {
+            if (_bad.ContainsKey((node, check))) weight += _checks[check].Weight;
+        }
+        return weight;
+    }
+
+    /// <summary>The checks of the unit that are not good on the node, each with its reason.</summary>
+    public ImmutableArray<BadCheck> On(NodeId node, Unit unit) =>
+        [.. unit.Checks.Where(c => _bad.ContainsKey((node, c))).Select(c => new BadCheck(CheckDefinition.NameOf(c), _bad[(node, c)]))];
+}
+
+/// <param name="Name">As <c>check:haproxy</c>.</param>
+/// <param name="Why">A clause; empty: the node has not looked yet.</param>
+internal readonly record struct BadCheck(string Name, string Why)
+{
+    public string On(NodeId node) => Why.Length == 0 ? $"{node} does not know yet whether {Name} is good" : $"{Name} is bad on {node}: {Why}";
+}

@@ -1,0 +1,245 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Decisions.Placing;
+
+/// <summary>Which node can take which slot, and why others cannot. Each node is judged only once, because the answers are needed for thousands of slots.</summary>
+internal sealed class Board
+{
+    private readonly ClusterState _state;
+    private readonly Topology _topology;
+    private readonly Fitness[] _fitness;
+    private readonly bool[] _isReachable;
+    private readonly bool _isWaitingForFirstStart;
+    private readonly WorkingLinks _links;
+    private readonly BadChecks _checks;
+    private readonly Leftovers _left;
+    private readonly StaleCopies _stale;
+    private readonly LeaderView _view;
+
+    public Board(ClusterState state, LeaderView view)
+    {
+        Outsiders = new Outsiders(state, view);
+        _links = new WorkingLinks(state, view);
+        _left = new Leftovers(state, view);
+        _checks = new BadChecks(state, view);
+        Primaries = new Primaries(state, view);
+        (_view, _stale) = (view, new StaleCopies(state, view));
+        _topology = Topology.Of(state.Definition!);
+        var nodes = _topology.Definition.Nodes;
+        _fitness = new Fitness[nodes.Length];
+        _isReachable = new bool[nodes.Length];
+        _isWaitingForFirstStart = view.LeadingFor < _topology.Definition.Timing.InitDead;
+        for (var i = 0; i < nodes.Length; i++)
+        {
+            var known = state.Nodes.GetValueOrDefault(nodes[i].Id);
+            _fitness[i] = Judge(nodes[i], known);
+            // Before a daemon has read of its own start, it reports nothing that an earlier one has left running.
+            _isReachable[i] = known is not null && CurrentReports.Of(view, known) is { IsFresh: true } heard
+                && heard.Report.Applied >= known.StartedAt;
+        }
+        _state = state;
+    }
+
+    /// <summary>The same nodes and reports, after some slots have changed.</summary>
+    private Board(Board former, ClusterState state)
+    {
+        (_state, _topology, _fitness, _isReachable) = (state, former._topology, former._fitness, former._isReachable);
+        (_isWaitingForFirstStart, Outsiders) = (former._isWaitingForFirstStart, former.Outsiders);
+        (_links, _left, _checks, _view) = (former._links, former._left, former._checks, former._view);
+        Primaries = new Primaries(state, _view);
+        _stale = new StaleCopies(state, _view);
+    }
+
+    /// <summary>What runs without drcm.</summary>
+    public Outsiders Outsiders { get; }
+
+    public Primaries Primaries { get; }
+
+    public Board At(ClusterState state) => new(this, state);
+
+    /// <summary>The slots about which there may be something to decide, in ascending order.</summary>
+    public IEnumerable<SlotTopology> Unsettled()
+    {
+        if (Outsiders.HasOriginals || _state.Restless.Any(s => s.Stop is not null)) return _topology.InOrder;
+        return Doubtful().Where(s => SlotOf(s.Id) is { } topology && !IsSettled(topology, s))
+            .Select(s => SlotOf(s.Id)!.Unit).Distinct().SelectMany(u => u.Members).OrderBy(s => s.Id);
+    }
+
+    /// <summary>A slot at rest is settled unless something is wrong with its home node.</summary>
+    private IEnumerable<SlotState> Doubtful() => !_links.AreWhole || !_left.AreNone || !_checks.AreNone || _stale.HasOutdated
+        ? _state.Slots.Values
+        : _state.Restless.Concat(Enumerable.Range(0, _fitness.Length).Where(n => _fitness[n] != Fitness.Fit)
+            .SelectMany(n => _topology.AtHomeOn(Id(n))).Select(s => _state.Slots.GetValueOrDefault(s.Id))
+            .OfType<SlotState>());
+
+    private bool IsSettled(SlotTopology topology, SlotState slot) =>
+        slot.IsPlaced && slot.Owner == slot.Id.Home && slot.MoveTarget is null && !topology.UsesOthers
+        && !Primaries.IsMoving(topology.Unit) && slot.HeldIdentity == topology.Identity && Of(topology.Candidates[0], topology, slot) == Fitness.Fit;
+
+    /// <summary>The slot in the definition; null if it is not there.</summary>
+    public SlotTopology? SlotOf(SlotId id) => _topology.SlotOf(id);
+
+    public NodeId Id(int node) => _topology.Definition.Nodes[node].Id;
+
+    public NodeDefinition Defined(int node) => _topology.Definition.Nodes[node];
+
+    /// <summary>Position of a node among the slot's candidates; -1 if it is not listed.</summary>
+    public int CandidateOf(SlotTopology slot, NodeId node)
+    {
+        foreach (var candidate in slot.Candidates)
+        {
+            if (Id(candidate) == node) return candidate;
+        }
+        return -1;
+    }
+
+    public Fitness Of(int node, SlotTopology topology, SlotState slot)
+    {
+        var fitness = WithoutLinks(node, topology, slot);
+        if (fitness != Fitness.Fit) return fitness;
+        if (!Primaries.AreNone && Primaries.On(Id(node), topology, slot) is not null) return Fitness.Secondary;
+        if (!_topology.Follows.IsEmpty && LackOf(node, topology, slot) is not null) return Fitness.Deserted;
+        if (!_links.AreWhole && FaultOf(node, topology) is { } fault && HasBetter(node, topology, slot, fault)) return Fitness.Unlinked;
+        if (!_left.AreNone && _left.Has(Id(node), topology.Id) && HasCleaner(node, topology)) return Fitness.Unstopped;
+        if (_stale.HasLostDisk(Id(node), slot) && topology.Candidates.Any(other => other != node && CanServeAll(other, topology, out _))) return Fitness.Stale;
+        return !_checks.AreNone && IsOutdone(node, topology) ? Fitness.Outdone : Fitness.Fit;
+    }
+
+    /// <summary>Why the node cannot take the slot, whatever it runs together with; null: it can.</summary>
+    public Obstacle? Why(int node, SlotTopology topology, SlotState slot)
+    {
+        var fitness = Of(node, topology, slot);
+        if (fitness == Fitness.Fit) return null;
+        var link = fitness == Fitness.Unlinked && topology.Resource is IpAddressDefinition ip ? (ip.Link, FaultOf(node, topology)!.Value) : default((string, LinkFault)?);
+        return new Obstacle(fitness, Id(node), slot, fitness == Fitness.Deserted ? LackOf(node, topology, slot) : null, link)
+        {
+            Copy = fitness == Fitness.Stale ? _stale.On(Id(node), topology) : null,
+            Database = fitness == Fitness.Secondary ? Primaries.On(Id(node), topology, slot) : null,
+            Checks = fitness == Fitness.Outdone ? ChecksOf(node, topology) : [],
+        };
+    }
+
+    /// <summary>Why the node cannot take the slot, or something that runs together with it; null: it can take all.</summary>
+    public Obstacle? WhyAny(int node, SlotTopology topology, SlotState slot)
+    {
+        if (Why(node, topology, slot) is { } own) return own;
+        foreach (var member in topology.Unit.Members)
+        {
+            if (member.Id != slot.Id && CandidateOf(member, Id(node)) >= 0 && _state.Slots.TryGetValue(member.Id, out var other) && Why(node, member, other) is { } why) return why;
+        }
+        return null;
+    }
+
+    /// <summary>Whether the node is fit for everything that runs together with the slot.</summary>
+    /// <param name="isReady">The node must also be reachable for the leader, and may mount the file systems: running slots are given up only for such a node.</param>
+    public bool CanTakeAll(int node, Unit unit, bool isReady)
+    {
+        foreach (var member in unit.Members)
+        {
+            if (CandidateOf(member, Id(node)) != node || !_state.Slots.TryGetValue(member.Id, out var slot) || Of(node, member, slot) != Fitness.Fit) return false;
+            if (isReady && (!_isReachable[node] || Outsiders.Against(member, Id(node)) is not null)) return false;
+        }
+        return true;
+    }
+
+    /// <summary>A resource that the slot follows and that the node does not run, or fails to run; null: there is none.</summary>
+    private SlotState? LackOf(int node, SlotTopology topology, SlotState slot)
+    {
+        foreach (var followed in _topology.Follows.GetValueOrDefault(topology.Id, []))
+        {
+            // A slot without a node may also go where the resource is about to start.
+            if (!Serving(followed).Any(c => IsServing(node, c, slot.Phase is SlotPhase.Free or SlotPhase.Unknown))) return Serving(followed).MinBy(c => c.Owner == Id(node) ? 0 : 1);
+        }
+        return null;
+    }
+
+    private IEnumerable<SlotState> Serving(ResourceId resource) => Copies.Of(_state, resource).Where(s => !s.IsRetired);
+
+    private bool IsServing(int node, SlotState copy, bool orWill) => _topology.Slots.TryGetValue(copy.Id, out var topology)
+        && CandidateOf(topology, Id(node)) >= 0 && (copy.IsPlacedOn(Id(node)) || (orWill && copy.Phase == SlotPhase.Free)) && WithoutLinks(node, topology, copy) == Fitness.Fit;
+
+    /// <summary>Whether another node can take everything that runs together with the slot, and has stopped all of it.</summary>
+    private bool HasCleaner(int node, SlotTopology topology) => topology.Candidates.Any(other =>
+        other != node && CanServeAll(other, topology, out _) && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id)));
+
+    /// <summary>The fault that keeps clients from reaching the slot on a node; null: there is none.</summary>
+    public LinkFault? FaultOf(int node, SlotTopology topology) => _links.Of(Id(node), topology.Resource);
+
+    /// <summary>Whether another node has a better link for the slot. A running slot leaves a broken link only for one that works. A free slot goes where the
+    /// link is best.</summary>
+    private bool HasBetter(int node, SlotTopology topology, SlotState slot, LinkFault fault)
+    {
+        if (slot.IsPlacedOn(Id(node)) && fault == LinkFault.Unsettled) return false;
+        if (slot.IsPlaced && slot.Owner != Id(node)) return true;
+        foreach (var other in topology.Candidates)
+        {
+            if (other == node || !CanServeAll(other, topology, out var worst)) continue;
+            if (worst is null || (!slot.IsPlaced && worst == LinkFault.Unsettled && fault != LinkFault.Unsettled)) return true;
+        }
+        return false;
+    }
+
+    /// <summary>The checks of the slot, and of what runs together with it, that are not good on the node.</summary>
+    public ImmutableArray<BadCheck> ChecksOf(int node, SlotTopology topology) => _checks.On(Id(node), topology.Unit);
+
+    /// <summary>Whether more checks are good on another node that can take everything that runs together with the slot.</summary>
+    private bool IsOutdone(int node, SlotTopology topology)
+    {
+        var weight = _checks.WeightOn(Id(node), topology.Unit);
+        if (weight == 0) return false;
+        foreach (var other in topology.Candidates)
+        {
+            if (other == node || _checks.WeightOn(Id(other), topology.Unit) >= weight) continue;
+            if (CanServeAll(other, topology, out var worst) && worst is null && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id))) return true;
+        }
+        return false;
+    }
+
+    /// <summary>Whether the node can take everything that runs together with the slot, apart from faults of links.</summary>
+    /// <param name="worst">Worst fault of the links that these slots need; null: the links work.</param>
+    private bool CanServeAll(int node, SlotTopology topology, out LinkFault? worst)
+    {
+        worst = null;
+        foreach (var member in topology.Unit.Members)
+        {
+            if (CandidateOf(member, Id(node)) != node || !_state.Slots.TryGetValue(member.Id, out var slot) || WithoutLinks(node, member, slot) != Fitness.Fit || LackOf(node, member, slot) is not null) return false;
+            if (!Primaries.AreNone && Primaries.On(Id(node), member, slot) is not null) return false;
+            if (FaultOf(node, member) is { } fault && !(worst >= fault)) worst = fault;
+        }
+        return true;
+    }
+
+    private Fitness WithoutLinks(int node, SlotTopology topology, SlotState slot)
+    {
+        if (_fitness[node] != Fitness.Fit) return _fitness[node];
+        if (Maintenance.Bars(_state, Id(node), slot)) return Fitness.Maintained;
+        if (slot.Phase == SlotPhase.Unknown && slot.Owner == Id(node) && !slot.IsOccupied) return Fitness.Unstopped;
+        if (!slot.IsPlacedOn(Id(node)) && Outsiders.Original(topology) is not null) return Fitness.Yielding;
+        if (!_stale.AreNone && !slot.IsPlacedOn(Id(node)) && _stale.On(Id(node), topology) is not null) return Fitness.Stale;
+        // A takeover chooses by the rows, whatever has failed there before. Anywhere else, the slot would be of no use.
+        if (slot.Failures.IsEmpty || topology.IsOnlyReported || Primaries.IsAhead(Id(node), topology, slot)) return Fitness.Fit;
+        return slot.Failures.GetValueOrDefault(Id(node)) >= Math.Max(1, topology.Resource.MigrationThreshold)
+            ? Fitness.Failing
+            : Fitness.Fit;
+    }
+
+    /// <summary>Whether the first start of the cluster still waits for this node.</summary>
+    public bool IsAwaited(int node) => _isWaitingForFirstStart && _fitness[node] == Fitness.Pending;
+
+    private static Fitness Judge(NodeDefinition defined, NodeState? known) => known switch
+    {
+        _ when !defined.IsActive => Fitness.Inactive,
+        _ when defined.IsWitness => Fitness.Witness,
+        null => Fitness.NotConfigured,
+        { OriginalSince: not null } => Fitness.Original,
+        { Status: NodeStatus.Pending } => Fitness.Pending,
+        { Status: NodeStatus.Down } => Fitness.Down,
+        { Standby: StandbyKind.Operator } => Fitness.Standby,
+        { Standby: StandbyKind.Trouble } => Fitness.Troubled,
+        { Standby: StandbyKind.Shutdown } => Fitness.Leaving,
+        _ => Fitness.Fit,
+    };
+}

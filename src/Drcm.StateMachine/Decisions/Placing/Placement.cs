@@ -1,0 +1,174 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Steps;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Decisions.Placing;
+
+/// <summary>The one answer to "which node should run this, and why". First comes what a node can run at all
+/// (<see cref="Board"/>), then what an operator wants, then the home node, then the backups in their order.
+/// <see cref="MoveUnits"/> and <see cref="StartSlots"/> carry the answer out safely; explanations and alerts read
+/// it.</summary>
+internal readonly record struct Placement(ClusterState State, LeaderView View, Board Board)
+{
+    public static Placement Of(ClusterState state, LeaderView view) => new(state, view, new Board(state, view));
+
+    /// <summary>Where slots of a unit should be that a node runs.</summary>
+    public Placed OfRunning(Running running)
+    {
+        var (unit, owner) = (running.Unit, running.Owner);
+        if (Companions.Wanted(State, unit) is { } wanted)
+        {
+            if (wanted == owner) return new Placed(owner);
+            return IsReady(unit, wanted)
+                ? new Placed(wanted, Cause: new Cause(CauseCode.Operator, owner, wanted))
+                : new Placed(owner, $": {Hindrance(running) ?? $"{wanted}, where an operator wants {running.Them}, is not reachable"}"
+                    + $"; drcm resource move {ShellWords.Quoted(running.Names[0])} cancels that");
+        }
+        if (WhyLeave(unit, owner) is { } cause)
+        {
+            return Refuge(running) is { } other
+                ? new Placed(other, Cause: cause with { Target = other })
+                : new Placed(owner, $", although {CauseText.Clause(cause)}: "
+                    + (Hindrance(running) ?? WhyNoStandby(running) ?? $"no other node can run {running.All} now"));
+        }
+        if (owner == running.Home || !IsReady(unit, running.Home)) return new Placed(owner);
+        var homecoming = Homecoming.Of(State, View, Board, running);
+        return new Placed(homecoming.Cause is null ? owner : running.Home, homecoming.WhyNot(running), homecoming.Cause);
+    }
+
+    /// <summary>Where a slot should start that runs nowhere.</summary>
+    public Placed OfFree(SlotTopology topology, SlotState slot)
+    {
+        if (slot.ReservedFor is { } former)
+        {
+            return IsFit(topology, slot, former)
+                ? new Placed(former, $"{former} gets {slot.Id} back, which it had to release during the maintenance")
+                : new Placed(null, $"{slot.Id} waits for {former}, which had to release it during the maintenance");
+        }
+        var anchor = Companions.Anchor(State, topology);
+        if ((slot.Stop?.RestartOn ?? Companions.Wanted(State, topology.Unit)) is { } wanted
+            && (anchor ?? wanted) == wanted && IsFit(topology, slot, wanted))
+        {
+            return new Placed(wanted, slot.Stop is null
+                ? $"{slot.Id} goes to {wanted}, where an operator wants it"
+                : $"{slot.Id} starts on {wanted} again: an operator restarts it");
+        }
+        if (anchor is not { } there) return Choose(topology, slot);
+        return IsFit(topology, slot, there)
+            ? new Placed(there, Reason(topology, slot, there))
+            : new Placed(null, $"{slot.Id} stays stopped: the resources that it runs with are on {there}; "
+                + WhyNobody(topology, slot));
+    }
+
+    /// <summary>Why a unit should leave its node, even if no other node can take it; null: there is no reason.</summary>
+    public Cause? WhyLeave(Unit unit, NodeId owner)
+    {
+        foreach (var member in unit.Members)
+        {
+            var place = Board.CandidateOf(member, owner);
+            if (place < 0 || !State.Slots.TryGetValue(member.Id, out var slot)) continue;
+            if (Board.Why(place, member, slot)?.AsCause is { } cause)
+                return unit.IsSingle || cause.Of.Length > 0 ? cause : cause with { Of = member.Id.ToString() };
+        }
+        return null;
+    }
+
+    /// <summary>A sentence with the reason why each candidate cannot take the slot.</summary>
+    private string WhyNobody(SlotTopology topology, SlotState slot)
+    {
+        var board = Board;
+        var obstacles = topology.Candidates.Select(c => (Node: board.Id(c), Why: board.Why(c, topology, slot))).ToArray();
+        var isFailing = obstacles.Any(o => o.Why?.Code == Fitness.Failing);
+        return $"no node can run {slot.Id} now: {string.Join(", ", obstacles.Select(o => o.Why?.Clause("it") ?? $"{o.Node} can take it"))}"
+            + (isFailing ? $"; drcm resource clear {ShellWords.Quoted(slot.Id)} allows another try" : "");
+    }
+
+    /// <summary>The first node that can take the slot, and what runs together with it. If no node can take all of it,
+    /// the members go where each of them can run.</summary>
+    private Placed Choose(SlotTopology topology, SlotState slot)
+    {
+        var (board, unit) = (Board, topology.Unit);
+        var isForAll = !unit.IsSingle && topology.Candidates.Any(c => board.CanTakeAll(c, unit, isReady: false));
+        NodeId? first = null;
+        foreach (var candidate in topology.Candidates)
+        {
+            var node = board.Id(candidate);
+            if (first is null && board.IsAwaited(candidate))
+                return new Placed(null, $"{slot.Id} waits for {node}, which has not come up since the first start");
+            if (isForAll ? !board.CanTakeAll(candidate, unit, isReady: false) : board.Why(candidate, topology, slot) is not null)
+                continue;
+            if (Apart.Beside(State, slot.Id, node) is null && (first is null || CanStart(topology, node)))
+                return new Placed(node, Reason(topology, slot, node));
+            first ??= node;
+        }
+        return first is { } beside
+            ? new Placed(beside, Reason(topology, slot, beside))
+            : new Placed(null, WhyNobody(topology, slot));
+    }
+
+    /// <summary>Whether nothing delays the start of the slot on the node. A slot is not kept waiting only to be apart from
+    /// another one.</summary>
+    private bool CanStart(SlotTopology topology, NodeId node) =>
+        Board.Outsiders.Against(topology, node) is null && Companions.Missing(State, topology, node) is null
+        && Companions.Left(State, topology, node) is null;
+
+    private string Reason(SlotTopology topology, SlotState slot, NodeId chosen)
+    {
+        if (chosen == slot.Id.Home) return $"{slot.Id} goes to its home node {chosen}, which is up";
+        var (state, board) = (State, Board);
+        var passed = topology.Candidates.TakeWhile(c => board.Id(c) != chosen).Select(c =>
+            board.WhyAny(c, topology, slot)?.Clause(slot.Id)
+            ?? (Apart.Beside(state, slot.Id, board.Id(c)) is { } other
+                ? $"{board.Id(c)} runs {other}, which it avoids"
+                : null)).ToArray();
+        return passed.Contains(null) && Companions.Anchor(state, topology) == chosen
+            ? $"{slot.Id} goes to {chosen}: the resources that it runs with are there"
+            : $"{slot.Id} goes to {chosen}, its first backup that can run it: "
+                + string.Join(", ", passed.Select((why, i) => why ?? $"{board.Id(topology.Candidates[i])} can take it"));
+    }
+
+    /// <summary>The next node for slots that have to leave theirs.</summary>
+    public NodeId? Refuge(Running running)
+    {
+        var (self, board) = (this, Board);
+        var others = running.Slots[0].Candidates.Select(board.Id)
+            .Where(c => c != running.Owner && self.IsReady(running.Unit, c));
+        return Apart.First(State, running.Slots[0].Id, others);
+    }
+
+    private bool IsFit(SlotTopology topology, SlotState slot, NodeId node) =>
+        Board.CandidateOf(topology, node) is >= 0 and var place && Board.Of(place, topology, slot) == Fitness.Fit;
+
+    /// <summary>Whether the node can take all of the unit at once.</summary>
+    public bool IsReady(Unit unit, NodeId node) =>
+        Board.CandidateOf(unit.Members[0], node) is >= 0 and var place && Board.CanTakeAll(place, unit, isReady: true);
+
+    /// <summary>Why no other node can take over the databases of the unit; null: there are none.</summary>
+    public string? WhyNoStandby(Running running)
+    {
+        var (board, slot) = (Board, running.Slots[0]);
+        if (running.Unit.Databases.IsEmpty) return null;
+        var known = State.Slots[slot.Id];
+        var others = slot.Candidates.Where(c => board.Id(c) != running.Owner)
+            .Select(c => board.WhyAny(c, slot, known)?.Clause(slot.Id) ?? $"{board.Id(c)} is not reachable").Distinct();
+        return string.Join(", ", others) is { Length: > 0 } why ? why : null;
+    }
+
+    /// <summary>What would run twice if the unit moved, because another node has it without drcm; null: nothing would.</summary>
+    private string? Hindrance(Running running)
+    {
+        foreach (var member in running.Unit.Members)
+        {
+            if (Board.Outsiders.Against(member, default) is { } outsider)
+                return running.Unit.IsSingle ? $"{outsider}" : $"{member.Id.Resource} cannot move because {outsider}";
+        }
+        return null;
+    }
+}
+
+/// <param name="Node">The node that should run it; null: none can now.</param>
+/// <param name="Why">For a slot that runs nowhere: a sentence. For one that runs: what follows "it stays on n1", or
+/// empty if there is no reason to leave.</param>
+/// <param name="Cause">Why it leaves the node that runs it; null: it stays there, or runs nowhere.</param>
+internal readonly record struct Placed(NodeId? Node, string Why = "", Cause? Cause = null);

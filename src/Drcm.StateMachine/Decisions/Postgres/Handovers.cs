@@ -1,0 +1,106 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Decisions.Postgres;
+
+/// <summary>Planned moves of replicated databases. Slots that run together with one follow it: a standby takes over first.</summary>
+internal static class Handovers
+{
+    /// <summary>Lets the databases of a unit go to another node, if they are not there.</summary>
+    /// <param name="cause">Why; with the target.</param>
+    /// <param name="names">What moves, for the sentence.</param>
+    /// <returns>True: the slots have to wait until the first database is there. The others may follow later.</returns>
+    public static bool Order(Plan plan, Board board, Unit unit, Cause cause, string names)
+    {
+        var isAwaited = false;
+        foreach (var id in unit.Databases)
+        {
+            if (plan.State.Databases.GetValueOrDefault(id.Nickname) is not { } database || database.Seat == cause.Target) continue;
+            isAwaited |= id == unit.Databases[0];
+            Order(plan, board.Primaries.ReportOf(cause.Target!.Value, database.Name), database, cause, names);
+        }
+        return isAwaited;
+    }
+
+    /// <summary>After a takeover, the newest rows of two databases may be on different nodes. The first database decides where both belong.</summary>
+    public static void Gather(Plan plan, LeaderView view)
+    {
+        var board = plan.BoardOf(view);
+        if (board.Primaries.AreNone) return;
+        foreach (var topology in Topology.Of(plan.State.Definition!).Databases.Where(board.Primaries.IsToFollow))
+        {
+            var leading = plan.State.Databases[topology.Unit.Databases[0].Nickname];
+            if (plan.State.Databases.GetValueOrDefault(topology.Id.Resource.Nickname) is not { IsTakenOver: false } database || plan.IsMoving(database.Name)) continue;
+            // The first one is about to change its node itself.
+            if (leading is { IsTakenOver: true, Move: null } || plan.IsMoving(leading.Name)) continue;
+            if (Stops.By(plan.State, topology.Id) is not null || Maintenance.Covers(plan.State, topology.Id)) continue;
+            var (from, to) = (database.Last.Node, leading.Seat);
+            if (board.Primaries.WhyNot(database, to) is { } why)
+                plan.Refuse($"{topology.Id} waits: its primary is on {from}, and that of {leading.FullName} on {to}; {why}", topology.Id);
+            else
+                Order(plan, board.Primaries.ReportOf(to, database.Name), database, new Cause(CauseCode.Group, from, to, leading.FullName), database.FullName);
+        }
+    }
+
+    /// <summary>A node that has to stop its slots for good, for example because cm.cfg no longer lists it, hands its databases over first. Only a
+    /// node that shuts down does not wait for a standby that can take over.</summary>
+    /// <returns>True: the slot has to wait.</returns>
+    public static bool ComesFirst(Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause)
+    {
+        if (topology.Unit.Databases is not [var first, ..] || plan.State.Databases.GetValueOrDefault(first.Nickname) is not { } database || database.Seat != slot.Owner) return false;
+        if (cause.Code is not (CauseCode.Shutdown or CauseCode.Inactive or CauseCode.Witness or CauseCode.Unlisted or CauseCode.Retired)) return false;
+        if (slot.IsRetired && placement.Board.Primaries.WhyLeave(topology) is null) return GoToNewHome(plan, placement, topology, slot);
+        var running = slot.IsRetired ? new Running(topology.Unit, topology.Unit.Members, slot.Owner!.Value) : Running.With(plan.State, topology, slot);
+        if (placement.Refuge(running) is { } target) return Order(plan, placement.Board, topology.Unit, cause with { Target = target }, Words.List(running.Names));
+        if (cause.Code == CauseCode.Shutdown && database.Successors == database.List) return false;
+        plan.Refuse($"{slot.Id} stays on {cause.Owner}, although {CauseText.Why(cause, $"{first}")}: {placement.WhyNoStandby(running)}", slot.Id);
+        return true;
+    }
+
+    /// <summary>Ends moves that nothing asks for any more.</summary>
+    public static void Cancel(Plan plan, LeaderView view)
+    {
+        foreach (var database in plan.State.Databases.Values)
+        {
+            if (database is not { Move: { } move, IsTakenOver: false } || plan.IsMoving(database.Name)) continue;
+            plan.Emit(
+                new DatabaseMoveCancelled(database.Name, move.At),
+                $"{database.FullName} stays on {database.Last.Node}: there is no reason any more to move it to {move.Node}, or {move.Node} cannot take over");
+        }
+    }
+
+    /// <summary>The slots of the former home have to stop in any case, so the primary moves at the same time. If the new home cannot take over now,
+    /// the new slots begin where the primary is.</summary>
+    /// <returns>True: the retired slot has to wait.</returns>
+    private static bool GoToNewHome(Plan plan, Placement placement, SlotTopology heir, SlotState retired)
+    {
+        var (primaries, unit, owner, home) = (placement.Board.Primaries, heir.Unit, retired.Owner!.Value, heir.Id.Home);
+        if (owner == home || primaries.OfFormerHome(heir) is null || unit.Members.Any(m => Maintenance.Covers(plan.State, m.Id))) return false;
+        if (!placement.IsReady(unit, home) || primaries.WithArchiveBehind(unit, home) is not null) return false;
+        var names = Words.List(new Running(unit, unit.Members, owner).Names);
+        if (!primaries.IsArchiveUnknown(unit, home)) return Order(plan, placement.Board, unit, new Cause(CauseCode.Retired, owner, home, names), names);
+        plan.Refuse($"{retired.Id} stays on {owner} until that node has reported on the WAL archive", retired.Id);
+        return true;
+    }
+
+    private static void Order(Plan plan, CopyReport? target, DatabaseState database, Cause cause, string names)
+    {
+        var (name, node) = (database.FullName, cause.Target!.Value);
+        plan.KeepMoving(database.Name);
+        if (target is null || database.IsTakenOver) return;
+        if (database.Successors != database.List)
+            plan.Refuse($"{names} waits: the standbys of {name} are changing at this moment");
+        else if (database.Move?.Copy == target.Copy)
+            plan.Refuse($"{names} waits until {database.Last.Node} has handed {name} over to {node}");
+        else
+        {
+            plan.Emit(
+                new DatabaseMoveOrdered(database.Name, database.Last.At, node, target.Copy),
+                $"{CauseText.Why(cause, names)}: {database.Last.Node} hands {name} over to {node}");
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Decisions.Postgres;
+
+/// <summary>Decides about replicated databases: who is primary, and which standbys have to confirm commits
+/// (docs/internals/postgres.md).</summary>
+internal static class ReplicatedDatabases
+{
+    public static void Run(Plan plan, LeaderView view)
+    {
+        if (plan.State.Level < FeatureLevel.Third) return;
+        foreach (var slot in Topology.Of(plan.State.Definition!).Databases)
+        {
+            if (slot.Resource is PostgresDefinition postgres) Decide(plan, ViewOf(plan.State, view, slot, postgres), slot.Id);
+        }
+    }
+
+    public static void Run(Plan plan, AcceptRowLoss command)
+    {
+        var (state, name) = (plan.State, command.Database);
+        var slot = state.Definition is null ? null
+            : Topology.Of(state.Definition).Databases.FirstOrDefault(s => s.Resource is PostgresDefinition { Id: var id } && id.Nickname == name);
+        if (state.Level < FeatureLevel.Third) plan.Refuse(Upgrade.NeedsAll);
+        else if (slot?.Resource is not PostgresDefinition postgres) plan.Refuse(RefusalCode.NotFound, $"postgres:{name} is not configured");
+        else if (state.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot.Id);
+        else if (StopDatabase.WhyRefused(state, slot.Id) is { } stopped) plan.Refuse(stopped, slot.Id);
+        else
+        {
+            var (accepted, whyNot) = AcceptedLoss.Of(database, ViewOf(state, command.View, slot, postgres), command.Node, command.HeardBy);
+            if (accepted is null) plan.Refuse(whyNot, slot.Id);
+            else
+            {
+                plan.EmitTold(accepted.Event, accepted.Reason);
+                var others = slot.Candidates.Select(c => state.Definition!.Nodes[c].Id).Where(n => n != command.Node).ToArray();
+                if (plan.State.Databases != state.Databases && others.Length > 0) plan.Note(WhereKept(postgres, command.Node, others));
+            }
+        }
+    }
+
+    /// <summary>A sentence: where an operator finds the rows that are given up.</summary>
+    private static string WhereKept(PostgresDefinition postgres, NodeId chosen, NodeId[] others) =>
+        $"{Words.List(others)} will copy the data of {chosen}; the former data stay there for 7 days, "
+        + $"beside the data directory in {postgres.Cluster.TrimEnd('/').Split('/')[^1]}.replaced-DATE";
+
+    public static void Run(Plan plan, ReportStrayCopy command)
+    {
+        if (plan.State.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        else
+        {
+            plan.EmitTold(
+                new DatabaseCopySetAside(command.Database, command.Node),
+                $"the copy of postgres:{command.Database} on {command.Node} {Words.Clip(command.Why)}: "
+                    + "it counts for nothing, and is replaced; its data will be kept");
+        }
+    }
+
+    public static void Run(Plan plan, ReportDeletion command)
+    {
+        if (plan.State.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        else
+        {
+            plan.EmitTold(
+                new DatabaseDataDeleted(command.Database, command.Node, Words.Clip(command.Folder)),
+                $"{command.Node} has deleted former data of postgres:{command.Database}: {command.Folder}");
+        }
+    }
+
+    /// <summary>Rule 8: the recovered log may lack the promotion of a lost node. So rows are given up even if the last primary that it names is left.</summary>
+    public static void AfterRecovery(Plan plan, NodeId[] lost)
+    {
+        var definition = plan.State.Definition!;
+        foreach (var slot in Topology.Of(definition).Databases)
+        {
+            if (plan.State.Databases.GetValueOrDefault(slot.Id.Resource.Nickname) is { } database
+                && AcceptedLoss.BesideLastPrimary(database, [.. lost.Where(n => n == database.Last.Node || slot.Lists(definition, n))]) is { } accepted)
+                plan.Emit(accepted.Event, accepted.Reason);
+        }
+    }
+
+    /// <summary>What a node knows about each database. One that an operator has stopped is left out.</summary>
+    public static ImmutableArray<DatabaseOutlook> Look(ClusterState state, LeaderView view)
+    {
+        if (state.Definition is not { } definition) return [];
+        var found = ImmutableArray.CreateBuilder<DatabaseOutlook>();
+        foreach (var slot in Topology.Of(definition).Databases)
+        {
+            if (slot.Resource is PostgresDefinition postgres && Stops.By(state, slot.Id) is null)
+                found.Add(Look(state, ViewOf(state, view, slot, postgres), slot));
+        }
+        return found.DrainToImmutable();
+    }
+
+    private static DatabaseOutlook Look(ClusterState state, DatabaseView view, SlotTopology slot)
+    {
+        var name = slot.Id.Resource.Nickname;
+        var database = state.Databases.GetValueOrDefault(name);
+        return new DatabaseOutlook(
+            slot.Id, database, view, [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)],
+            database is not null && IsDecidableWithout(state, database.Last.Node),
+            database is null ? BeginDatabaseCommand.Missing(name) : WhyNoPrimary.Of(database, view));
+    }
+
+    private static bool IsDecidableWithout(ClusterState state, NodeId node) => Pairs.IsArmed(state)
+        || state.Voters.Count(v => v != node && state.Nodes.GetValueOrDefault(v)?.Status == NodeStatus.Up) >= state.Majority;
+
+    private static void Decide(Plan plan, DatabaseView view, SlotId slot)
+    {
+        var name = slot.Resource.Nickname;
+        if (plan.State.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot);
+        else if (database.MayBeWithdrawn && view.Of(database.Last.Node) is { HasGivenUp: true } first && first.Entry >= database.Promotions[0].At)
+            BeginDatabaseCommand.Withdraw(plan, database);
+        else if (StopDatabase.Holds(plan, database, view, slot)) return;
+        else if (DatabaseDecider.Next(database, view) is { } next) plan.Emit(next.Event, next.Reason);
+        else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why) plan.Refuse(why, slot);
+    }
+
+    private static DatabaseView ViewOf(ClusterState state, LeaderView view, SlotTopology slot, PostgresDefinition postgres)
+    {
+        // A node that cannot keep the primary gets it only if no other has the newest rows. The last primary may have left the list.
+        NodeId[] listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
+        NodeId[] all = state.Databases.TryGetValue(postgres.Id.Nickname, out var database) ? [.. listed.Union([database.Last.Node])] : listed;
+        NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>()
+            .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))
+            .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(postgres.Id.Nickname)))];
+        NodeId[] lost = [.. RecoveryState.StillLost(state)];
+        return new DatabaseView
+        {
+            Copies = [.. nodes.Select(n => CopyOf(view, n, postgres.Id.Nickname)).OfType<HeardCopy>()],
+            Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id)],
+            Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
+            WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, postgres.Id.Nickname) is null
+                && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == postgres.Id.ToString()) == true).Select(n => n.Id)],
+            Lost = [.. lost.Intersect(all)],
+            IsRestUp = nodes.All(n => n.Status == NodeStatus.Up || lost.Contains(n.Id)),
+            Needed = postgres.SyncCopies,
+            IsAlways = postgres.Sync == SyncMode.Always,
+            IsMaintained = Maintenance.Covers(state, slot.Id),
+            IsAlone = state.Pair is { IsSolo: true },
+            HasWatched = view.HasWatched,
+            TakeoverFor = view.TakeoverFor.GetValueOrDefault(database?.TakeoverAt ?? LogIndex.None),
+        };
+    }
+
+    private static HeardCopy? CopyOf(LeaderView view, NodeState node, string name) =>
+        CurrentReports.Of(view, node)?.Report.Databases.FirstOrDefault(d => d.Database == name) is { } report ? new HeardCopy(node.Id, report) : null;
+}

@@ -1,0 +1,104 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Model.Uses;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Decisions.Requests;
+
+/// <summary>Puts a new definition into force. Resources that it removes are stopped first (O14), and voters change one by one (O11).</summary>
+internal static class ConfigureCommand
+{
+    /// <param name="editedOn">Nodes whose edited cm.cfg contains the definition; none: an operator applied it.</param>
+    public static void Run(Plan plan, Configure command, ImmutableArray<NodeId> editedOn = default)
+    {
+        var state = plan.State;
+        command = ChosenRule.For(plan, command, !editedOn.IsDefaultOrEmpty);
+        if (WhyNot(state, command, editedOn, out var definition) is { } why)
+        {
+            plan.Refuse(IsInForce(state, command) ? RefusalCode.Unchanged : RefusalCode.Invalid, why);
+            return;
+        }
+        ImmutableArray<string> changes = state.Definition is { } current ? DefinitionChanges.Between(current, definition) : [];
+        foreach (var sentence in changes) plan.Note(sentence);
+        if (!EnableFeatures.Allow(plan, definition, command.Reports)) return;
+        plan.Emit(
+            new ClusterConfigured(command.Definition, command.File) { On = state.Level < FeatureLevel.Third ? "" : command.On },
+            $"{(state.Definition is null ? "first" : "new")} configuration{(editedOn.IsDefaultOrEmpty ? "" : $" from the edited cm.cfg of {Words.List(editedOn)}")}: "
+            + $"{definition.Nodes.Length} nodes, {Topology.Of(definition).Slots.Count} slots{VotersToChange(state, Topology.Of(definition))}"
+            + string.Concat(changes.Select(c => $"; {c}")));
+        if (state.Definition is { } former) FailureCounts.BeginAnew(plan, former);
+    }
+
+    private static string? WhyNot(ClusterState state, Configure command, ImmutableArray<NodeId> editedOn, out ClusterDefinition definition)
+    {
+        definition = DefinitionText.Read(command.Definition, out var fault)!;
+        if (IsInForce(state, command)) return "this configuration is in force already; if drcm status names a node with another cm.cfg, copy the file there and restart drcm";
+        if (definition is null) return $"the configuration cannot be read ({fault}); run 'drcm config check' on it";
+        if (!DefinitionPacking.Fit(command.Definition, command.File)) return "the configuration does not fit one entry of the log; list fewer resources or backups";
+        if (AssumedUses.Contradicted(definition) is { } user)
+            return $"{user} would never start: it counts as a user of a file system that starts after it; add {user}, with=none to [CM_OPTIONS]";
+        if (state.Definition is not { } current) return null;
+        if (state.Pair is { IsSolo: true } pair && !Topology.Of(definition).WantedVoters.SetEquals(Topology.Of(current).WantedVoters))
+        {
+            return $"{pair.Generation.Owner} is alone: the voters cannot change until the other node is back (or a new machine with the same nodename); "
+                + "apply the file then";
+        }
+        var isMoving = !editedOn.IsDefaultOrEmpty && !NodePlaces.AreSame(current, definition);
+        return (isMoving ? WhyNotMove(current, definition, editedOn) : DefinitionChanges.WhyNotWhileRunning(current, definition, state.Level))
+            ?? MaintenanceCommands.WhyNotUnlisted(state, Topology.Of(definition))
+            ?? WhyNotEndDatabase(state, current, definition)
+            ?? WhyNotOrphanDatabase(state, Topology.Of(definition))
+            ?? WhyNotUnmount(state, Topology.Of(current), Topology.Of(definition))
+            ?? Originals.WhyNotUnlisted(state, definition);
+    }
+
+    private static bool IsInForce(ClusterState state, Configure command) => state.Definition is not null
+        && state.DefinitionText == command.Definition && state.ConfigurationFile == command.File;
+
+    /// <summary>A database ends when its row gets another cluster or another nickname, and no rollback brings it back. That is mostly a typing
+    /// error.</summary>
+    private static string? WhyNotEndDatabase(ClusterState state, ClusterDefinition current, ClusterDefinition to) =>
+        (from row in current.Resources.OfType<PostgresDefinition>()
+         where state.Databases.ContainsKey(row.Id.Nickname) && !to.Resources.Any(r => r.Id == row.Id && r.Identity == row.Identity)
+         from next in to.Resources.OfType<PostgresDefinition>()
+         where next.Id == row.Id || next.Identity == row.Identity
+         select $"the row '{next.Id.Nickname}, {next.Cluster}' would stop {row.Id}, which runs as '{row.Id.Nickname}, {row.Cluster}' on {state.Databases[row.Id.Nickname].Last.Node}; "
+             + "correct it, or first apply a file without that row, then add the new one and run drcm postgres init").FirstOrDefault();
+
+    /// <summary>A row that no node lists would stop all servers, and their copies would count for nothing afterwards.</summary>
+    private static string? WhyNotOrphanDatabase(ClusterState state, Topology to) => state.Databases.Values
+        .Where(d => new ResourceId(ResourceKind.Postgres, d.Name) is var id && to.Resources.ContainsKey(id) && !to.SlotsOf(id).Any())
+        .Select(d => $"no node is the home of {d.FullName}, which runs on {d.Last.Node}; correct the keys of its [CM_NODE], or remove its row to end it").FirstOrDefault();
+
+    /// <summary>A file system is not unmounted below a resource that stays, unless the file says that this resource does without it.</summary>
+    private static string? WhyNotUnmount(ClusterState state, Topology from, Topology to)
+    {
+        foreach (var slot in state.Slots.Values)
+        {
+            if (slot.Id.Resource.Kind != ResourceKind.Filesystem || slot.Phase == SlotPhase.Free || to.Slots.ContainsKey(slot.Id) || LeavingDisks.HeirOf(from, to, slot.Id) is not null) continue;
+            ImmutableArray<ResourceId> users = [.. LeavingDisks.UsersOf(from, to, slot.Id).Select(u => u.Resource).Where(u => to.Resources[u].With.Length == 0)];
+            if (users.IsEmpty) continue;
+            var rows = users.Select(u => $"{u}, with={(to.Uses.TryGetValue(u, out var left) ? string.Join(' ', left) : FilesystemUses.None)}").ToArray();
+            return $"{Words.List(users)} still {(users.Length == 1 ? "uses" : "use")} {slot.Id.Resource}, which is not in the file; "
+                + $"write down what {(users.Length == 1 ? "it uses" : "they use")} from now on, in [CM_OPTIONS]: {Words.List(rows)}. Then {(users.Length == 1 ? "it stops" : "they stop")} before {slot.Id.Resource} is unmounted";
+        }
+        return null;
+    }
+
+    /// <summary>All nodes change their ports and addresses at the same time, so all of them have to know the new ones.</summary>
+    private static string? WhyNotMove(ClusterDefinition from, ClusterDefinition to, ImmutableArray<NodeId> readers)
+    {
+        if (NodePlaces.Exchanged(from, to) is { } node) return $"cm.cfg gives {node.Id} an address that another node has now; use two steps";
+        var missing = from.Nodes.Concat(to.Nodes).Select(n => n.Id).Distinct().Except(readers).ToImmutableArray();
+        return missing.IsEmpty ? null : $"udpport, tcpport and keep_alive_ip stay as they are until {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} read the edited cm.cfg, too";
+    }
+
+    /// <summary>Tells the operator that the voters change step by step (O11); empty: they stay the same.</summary>
+    private static string VotersToChange(ClusterState state, Topology next)
+    {
+        if (state.Voters.IsEmpty || next.WantedVoters.SetEquals(state.Voters)) return "";
+        return $"; the voters change one by one from {Words.List([.. state.Voters])} to {Words.List([.. next.WantedVoters])}";
+    }
+}

@@ -1,0 +1,92 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Postgres;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Decisions.Requests;
+
+/// <summary>Nodes that give their slots away: because an operator wants it, at a shutdown, or in trouble.</summary>
+internal static class Standbys
+{
+    public static void Set(Plan plan, SetStandby command)
+    {
+        if (Find(plan, command.Node) is not { } node) return;
+        var until = command.End?.Until;
+        var risks = MoveRisks.OfStandby(plan.State, LeaderView.Blind with { Reports = command.Reports }, node.Id);
+        if (node.Standby == StandbyKind.Operator && node.StandbyNote?.Until == until)
+            plan.Refuse(RefusalCode.Unchanged, $"{node.Id} stands by already");
+        else if (risks.Select(r => r.Refused(command.AcceptsGap)).FirstOrDefault(r => r is not null) is { } risky) plan.Refuse(risky);
+        else
+        {
+            plan.EmitTold(new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
+                $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
+                + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id)));
+            foreach (var risk in risks) risk.Warn(plan);
+        }
+    }
+
+    public static void Activate(Plan plan, Activate command)
+    {
+        if (Find(plan, command.Node) is not { } node) return;
+        switch (node.Standby)
+        {
+            case StandbyKind.None when node.DelaysFailback: AllowFailback(plan, node.Id); break;
+            case StandbyKind.None: plan.Refuse(RefusalCode.Unchanged, $"{node.Id} is active already"); break;
+            case StandbyKind.Shutdown: plan.Refuse($"{node.Id} is shutting down; it is active again when its daemon starts"); break;
+            case StandbyKind.Trouble: plan.Refuse($"{node.Id} has trouble of its own; it is active again some time after that has ended"); break;
+            case StandbyKind.Operator:
+                var again = Sentences.Unless(plan.State, node.Id, "it may run resources again");
+                plan.EmitTold(new NodeActivated(node.Id), $"an operator activated {node.Id}: {again}");
+                if (node.DelaysFailback) AllowFailback(plan, node.Id);
+                break;
+        }
+    }
+
+    private static void AllowFailback(Plan plan, NodeId node) => plan.EmitTold(
+        new NodeActivated(node), $"an operator activated {node}, which {Deaths.Often}: failback to it waits no longer");
+
+    /// <summary>A daemon that is shutting down hands its slots over first.</summary>
+    public static void AtShutdown(Plan plan, LeaderView view)
+    {
+        foreach (var node in plan.State.Nodes.Values)
+        {
+            if (node.Standby is not (StandbyKind.None or StandbyKind.Trouble)) continue;
+            if (CurrentReports.Of(view, node) is not { IsFresh: true, Report.IsLeaving: true }) continue;
+            plan.Emit(
+                new NodeStandby(node.Id, StandbyKind.Shutdown),
+                $"{node.Id} is shutting down; " + Sentences.Unless(
+                    plan.State, node.Id, "its resources move to other nodes until its daemon starts again"));
+        }
+    }
+
+    /// <summary>A node that reports trouble of its own (a full or read-only disk) hands its slots over in order, as long as it is reachable. It takes slots
+    /// again when it reports no more trouble.</summary>
+    public static void InTrouble(Plan plan, LeaderView view)
+    {
+        foreach (var node in plan.State.Nodes.Values)
+        {
+            if (CurrentReports.Of(view, node) is not { IsFresh: true } heard) continue;
+            var trouble = heard.Report.Trouble;
+            if (trouble.Length > 0 && node.Standby == StandbyKind.None)
+            {
+                plan.Emit(
+                    new NodeStandby(node.Id, StandbyKind.Trouble),
+                    $"{node.Id} has trouble of its own ({Words.Clip(trouble)}): "
+                    + Sentences.Unless(plan.State, node.Id, "its resources move to other nodes until that is over"));
+            }
+            else if (trouble.Length == 0 && node.Standby == StandbyKind.Trouble)
+            {
+                var again = Sentences.Unless(plan.State, node.Id, "it may run resources again");
+                plan.Emit(new NodeActivated(node.Id), $"{node.Id} has had no trouble for some time: {again}");
+            }
+        }
+    }
+
+    private static NodeState? Find(Plan plan, NodeId id)
+    {
+        if (plan.State.Nodes.TryGetValue(id, out var node)) return node;
+        plan.Refuse(RefusalCode.NotFound,
+            $"{id} is not a node of this cluster; its nodes are {Words.List([.. plan.State.Nodes.Keys])}");
+        return null;
+    }
+}

@@ -1,0 +1,30 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Decisions.Steps;
+
+/// <summary>Planned moves. What runs together moves together, and only to a node that is fit and reachable: the owner stops all of it first.</summary>
+internal static class MoveUnits
+{
+    public static void Run(Plan plan, LeaderView view)
+    {
+        var board = plan.BoardOf(view);
+        var before = plan.State.Slots;
+        foreach (var topology in board.Unsettled())
+        {
+            if (!before.TryGetValue(topology.Id, out var slot) || slot is { IsRetired: true } or { IsPlaced: false }) continue;
+            if (plan.State.Slots != before && plan.State.Slots[slot.Id].Phase != slot.Phase) continue;
+            if (Maintenance.Covers(plan.State, slot.Id) || !Running.IsFirst(plan.State, topology)) continue;
+            if (plan.IsFull) return;
+            Consider(plan, new Placement(plan.State, view, board), Running.With(plan.State, topology, slot));
+        }
+    }
+
+    private static void Consider(Plan plan, Placement placement, Running running)
+    {
+        var placed = placement.OfRunning(running);
+        if (placed.Cause is { } cause) plan.Revoke([.. running.Slots.Select(s => plan.State.Slots[s.Id])], cause, running.Names);
+        else if (placed.Why.Length > 0) plan.Refuse($"{running.Stay} on {running.Owner}{placed.Why}", [.. running.Slots.Select(s => s.Id)]);
+    }
+}

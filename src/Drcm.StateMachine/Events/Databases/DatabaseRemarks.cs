@@ -1,0 +1,38 @@
+namespace Drcm.StateMachine.Events.Databases;
+
+/// <summary>Names for what a node finds wrong around a copy that works. They are reported like everything else that it cannot serve.</summary>
+public static class DatabaseRemarks
+{
+    public const string ArchiveGap = "the archive may lack WAL of a former primary, so older backups cannot be rolled forward; take a new backup";
+
+    public const string ArchiveBehind = "over half of wal_keep_size waits for the archive, so a takeover may leave a gap in it; see PostgreSQL's log";
+
+    /// <summary>Ends the refusal of a move that may leave a gap. A drill has another remedy.</summary>
+    public const string AcceptGap = "and repeat the command. "
+        + "Or add --accept-gap to drcm resource move or drcm node standby, and take a new backup afterwards";
+
+    private const string OfArchive = "archive";
+    private const string OfSettings = "settings";
+    private const string OfPromotion = "promotion";
+
+    /// <summary>The WAL archive has a gap, or may get one.</summary>
+    public static string Archive(string database) => $"{OfArchive}:{database}";
+
+    /// <summary>Clients would find another server on this standby than on its primary.</summary>
+    public static string Settings(string database) => $"{OfSettings}:{database}";
+
+    /// <summary>A promotion of this copy has failed lately.</summary>
+    public static string Promotion(string database) => $"{OfPromotion}:{database}";
+
+    /// <summary>A clause; null: the name is that of something else.</summary>
+    public static string? Title(string node, string what) => what.Split(':', 2) switch
+    {
+        [OfArchive, var database] => $"backups of postgres:{database} are at risk",
+        [OfSettings, var database] => $"{node} would not serve postgres:{database} as its primary does",
+        [OfPromotion, var database] => $"{node} has failed to become the primary of postgres:{database}",
+        _ => null,
+    };
+
+    /// <summary>Whether the name is that of a database, or of a remark about it.</summary>
+    public static bool IsOfDatabase(string what) => what.Split(':', 2)[0] is "postgres" or OfArchive or OfSettings or OfPromotion;
+}

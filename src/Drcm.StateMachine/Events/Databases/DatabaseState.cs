@@ -1,0 +1,67 @@
+namespace Drcm.StateMachine.Events.Databases;
+
+/// <summary>The record of one database in the cluster's state. docs/internals/postgres.md has the rules.</summary>
+/// <param name="Name">Nickname of the database.</param>
+public sealed record DatabaseState(string Name)
+{
+    /// <summary>Promotions that are kept: a copy that is older gets a new base backup.</summary>
+    public const int PromotionsMax = 32;
+
+    /// <summary>The newest promotions, in order. The last one names the last primary.</summary>
+    public ImmutableArray<Promotion> Promotions { get; init; } = [];
+
+    /// <summary>Log index of the takeover that has begun and has no promotion yet; 0: there is none.</summary>
+    public LogIndex TakeoverAt { get; init; }
+
+    /// <summary>What the primary has to use as <c>synchronous_standby_names</c>.</summary>
+    public SyncList List { get; init; } = SyncList.Nobody;
+
+    /// <summary>Log index of the newest change of <see cref="List"/>.</summary>
+    public LogIndex ListAt { get; init; }
+
+    /// <summary>S: the copies that may replace the last primary. Each acknowledged row is on <see cref="SyncList.Needed"/> of
+    /// them.</summary>
+    public SyncList Successors { get; init; } = SyncList.Nobody;
+
+    /// <summary>Null: the primary stays where it is. After <see cref="TakeoverAt"/>, the node is preferred.</summary>
+    public PlannedMove? Move { get; init; }
+
+    /// <summary>An operator has given up rows, and the takeover that follows may lose them.</summary>
+    public bool IsLossAccepted { get; init; }
+
+    /// <summary>The last primary itself was chosen with that loss: the rows are those of a primary that this log does not know.</summary>
+    public bool IsLaterPrimaryGivenUp => IsLossAccepted && Successors.Copies.Contains(Last.Copy);
+
+    /// <summary>The newest promotion that has lost rows on purpose; null: there was none. Copies with another history are replaced, because
+    /// both histories can have the same timeline numbers (rule 7).</summary>
+    public Promotion? Loss { get; init; }
+
+    /// <summary>Nodes that were to become primary and did not serve, with the log index of that. Planned moves avoid them until their failures are
+    /// cleared.</summary>
+    public ImmutableSortedDictionary<NodeId, LogIndex> Failed { get; init; } = ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
+
+    /// <summary>An operator has stopped the database: no node runs a server, and the leader decides nothing.</summary>
+    public bool IsStopped { get; init; }
+
+    /// <summary>A member of S that does not exist: see <see cref="IsInDoubt"/>. An earlier release then counts only the last primary.</summary>
+    public const string Doubt = "drcm_doubt";
+
+    /// <summary>Rule 8: the other node of a pair may have acknowledged rows in a history that this log lacks. The takeover needs the answers of the
+    /// last primary and of all of S.</summary>
+    public bool IsInDoubt => Successors.Copies.Contains(Doubt);
+
+    /// <summary>Only the node with which the database began was ever promoted, so it has all rows.</summary>
+    public bool MayBeWithdrawn => Promotions[0].From.Position == long.MaxValue && Promotions.All(p => p.Node == Last.Node);
+
+    /// <summary>The last primary.</summary>
+    public Promotion Last => Promotions[^1];
+
+    /// <summary>The name of its resource, for sentences.</summary>
+    public string FullName => new ResourceId(ResourceKind.Postgres, Name).ToString();
+
+    /// <summary>A takeover has begun and has no promotion yet.</summary>
+    public bool IsTakenOver => TakeoverAt != LogIndex.None;
+
+    /// <summary>The node that has the primary, or is about to get it. What runs together with the database belongs there.</summary>
+    public NodeId Seat => IsTakenOver && Move is { } move ? move.Node : Last.Node;
+}

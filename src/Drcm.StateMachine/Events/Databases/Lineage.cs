@@ -1,0 +1,37 @@
+namespace Drcm.StateMachine.Events.Databases;
+
+/// <summary>Compares the WAL of a copy with the history of the database.</summary>
+public static class Lineage
+{
+    /// <summary>The smallest page of WAL with which PostgreSQL can be built.</summary>
+    private const int PageBytesMin = 1024;
+
+    /// <summary>Whether the primary has all WAL of the copy, so that the copy may receive the rest. PostgreSQL does not check that
+    /// before it confirms commits in the name of the copy.</summary>
+    /// <param name="history">The promotions so far, the newest last.</param>
+    public static bool Contains(ImmutableArray<Promotion> history, WalEnd end)
+    {
+        // A promotion that was not carried out is followed by another one from the same timeline: the last one counts.
+        var left = history.LastOrDefault(p => p.From.Timeline == end.Timeline);
+        if (left is not null) return end.Position <= left.From.Position;
+        return history.IsEmpty || end.Timeline > history[^1].From.Timeline;
+    }
+
+    /// <summary>Rule 9: whether the log knows the timeline of a copy, or has a promotion that can have begun it.</summary>
+    /// <param name="parent">The timeline before it; 0: unknown.</param>
+    public static bool Explains(ImmutableArray<Promotion> history, int timeline, int parent) =>
+        history.IsEmpty || parent == 0 || timeline <= history[0].From.Timeline || history.Any(p => p.From.Timeline == parent || p.From.Timeline == timeline);
+
+    /// <summary>Rule 9: whether the log has ordered this very copy to be the primary that it was. Another copy may have begun a timeline with the same
+    /// number, even at the same position.</summary>
+    /// <param name="used">The newest promotion that the copy has used.</param>
+    /// <param name="parent">The timeline before its own.</param>
+    public static bool HasPromoted(ImmutableArray<Promotion> history, string copy, LogIndex used, int timeline, int parent) =>
+        (history.LastOrDefault(p => p.From.Timeline == parent) is { } last && last.At == used && used != LogIndex.None && last.Copy == copy)
+        || (history[^1].Copy == copy && history[^1].From.Timeline == timeline);
+
+    /// <summary>Whether a new timeline lacks records that its copy had reported. WAL that ends within a record ends with a page, and the timeline
+    /// rightly begins before that record.</summary>
+    public static bool IsEarly(WalEnd fork, WalEnd reported) =>
+        reported.Position != long.MaxValue && fork.Timeline == reported.Timeline && fork.Position < reported.Position && reported.Position % PageBytesMin != 0;
+}

@@ -1,4 +1,0 @@
-namespace Drcm.StateMachine.KeepAlive;
-
-/// <summary>A node's newest report, and whether it is a recent one.</summary>
-public sealed record HeardReport(NodeReport Report, bool IsFresh);

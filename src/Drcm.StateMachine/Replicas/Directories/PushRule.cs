@@ -1,0 +1,42 @@
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Replicas.Directories;
+
+/// <summary>Decides which node may push which directory to which node, from the log and the lease.</summary>
+public static class PushRule
+{
+    /// <summary>Why this node may not push now.</summary>
+    /// <param name="lease">Time that is left of the node's lease.</param>
+    /// <returns>Null: it may, under the token of <paramref name="side"/>.</returns>
+    public static string? WhyNotPush(ActiveSide side, NodeId self, TimeSpan lease)
+    {
+        ArgumentNullException.ThrowIfNull(side);
+        if (side.Node is not { } active) return side.WhyNobody;
+        if (active != self) return $"{active} owns it, and pushes it";
+        return lease > TimeSpan.Zero ? null : $"{self} has no lease: it cannot know who owns it";
+    }
+
+    /// <summary>Why this node may not receive a push from the given node under the given token; null: it may.</summary>
+    public static string? WhyNotReceive(ActiveSide side, NodeId self, NodeId from, LogIndex token)
+    {
+        ArgumentNullException.ThrowIfNull(side);
+        if (side.Node is not { } active) return side.WhyNobody;
+        if (active == self) return $"{self} owns it itself (token {side.Token})";
+        if (active != from) return $"{active} owns it, not {from}";
+        return side.Token == token ? null : $"{from} pushes under token {token}, {self} knows of {side.Token}";
+    }
+
+    /// <summary>The other nodes that may own the resource and are up, in the order of the file.</summary>
+    public static ImmutableArray<NodeId> Targets(ClusterState state, ResourceId resource, NodeId self)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        if (state.Definition is not { } definition) return [];
+        return
+        [
+            .. definition.Nodes
+                .Where(n => n.Id != self && n is { IsActive: true, IsWitness: false } && (n.HomeResources.Contains(resource) || n.Backups.Any(b => b.Resource == resource)))
+                .Where(n => state.Nodes.GetValueOrDefault(n.Id)?.Status == NodeStatus.Up)
+                .Select(n => n.Id),
+        ];
+    }
+}

@@ -1,0 +1,65 @@
+namespace Drcm.StateMachine.Replicas.Directories;
+
+/// <summary>The statistics that rsync prints (<c>--stats</c>), and the meaning of its exit codes.</summary>
+/// <param name="Files">Regular files transferred.</param>
+/// <param name="Deleted">Number of files deleted on the receiving node.</param>
+/// <param name="Bytes">Size of the files transferred.</param>
+public sealed record RsyncOutput(long Files, long Deleted, long Bytes)
+{
+    /// <summary>Exit code if files disappeared while they were read: the directory is in use.</summary>
+    private const int Vanished = 24;
+
+    public string Text => $"{Files} files, {Bytes} bytes, {Deleted} deleted";
+
+    public static bool IsComplete(int? exitCode) => exitCode is 0 or Vanished;
+
+    /// <summary>Never fails: a number that is missing counts as 0.</summary>
+    public static RsyncOutput Read(string output)
+    {
+        ArgumentNullException.ThrowIfNull(output);
+        return new(Find("Number of regular files transferred:"), Find("Number of deleted files:"), Find("Total transferred file size:"));
+
+        long Find(string key)
+        {
+            foreach (var line in output.AsSpan().EnumerateLines())
+            {
+                if (!line.StartsWith(key, StringComparison.Ordinal)) continue;
+                var rest = line[key.Length..].TrimStart();
+                var end = 0;
+                while (end < rest.Length && char.IsAsciiDigit(rest[end])) end++;
+                return long.TryParse(rest[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
+            }
+            return 0;
+        }
+    }
+
+    /// <summary>Cause and remedy. The text has nothing that differs from run to run, because it becomes an event only when it changes.</summary>
+    /// <param name="exitCode">Exit code of an rsync run that was not complete.</param>
+    /// <param name="to"><c>user@address</c>.</param>
+    public static string Explain(int? exitCode, string output, string to, string directory)
+    {
+        ArgumentNullException.ThrowIfNull(output);
+        if (output.Contains(RsyncWords.Busy, StringComparison.Ordinal)) return "another push of the same directory is running there; the next push makes up for it";
+        if (output.Contains("Host key verification failed", StringComparison.Ordinal))
+            return $"the host key of {to} is not known; add the output of ssh-keyscan to /root/.ssh/known_hosts, after you have compared the key";
+        if (output.Contains("Permission denied (", StringComparison.Ordinal) || output.Contains("Too many authentication failures", StringComparison.Ordinal))
+            return $"{to} accepts no ssh key of root; add the public key to authorized_keys there";
+        if (output.Contains("Connection refused", StringComparison.Ordinal)) return $"no sshd answers for {to}; start it, or correct port";
+        if (output.Contains("timed out", StringComparison.OrdinalIgnoreCase) || output.Contains("No route to host", StringComparison.Ordinal) || exitCode == 30)
+            return $"{to} does not answer; check the network and its sshd";
+        if (output.Contains("flock: ", StringComparison.Ordinal) && output.Contains("cannot open", StringComparison.Ordinal))
+            return $"{to} may not open its lock; let the account be root or in cluster_group";
+        if (output.Contains("command not found", StringComparison.Ordinal) || output.Contains("failed to execute rsync", StringComparison.Ordinal) || exitCode is 126 or 127)
+            return $"rsync or flock is missing for {to}; install rsync and util-linux there";
+        if (output.Contains("No space left", StringComparison.Ordinal)) return $"the disk of {to} is full";
+        if (output.Contains("Permission denied", StringComparison.Ordinal)) return $"files under {directory} cannot be read here or written by {to}";
+        return $"rsync ended with {exitCode?.ToString(CultureInfo.InvariantCulture) ?? "a signal"}{LastLine(output)}";
+    }
+
+    private static string LastLine(string output)
+    {
+        var line = output.TrimEnd();
+        line = line[(line.LastIndexOf('\n') + 1)..].Trim();
+        return line.Length == 0 ? "" : $": {line}";
+    }
+}

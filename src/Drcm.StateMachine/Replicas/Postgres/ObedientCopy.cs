@@ -1,0 +1,44 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres;
+
+/// <summary>A copy for forecasts: it does at once what the log demands, and a standby has all rows, unless it is still being copied.</summary>
+public static class ObedientCopy
+{
+    /// <summary>Beyond every real position.</summary>
+    private const long AllWal = long.MaxValue / 2;
+
+    /// <summary><see cref="After"/> for a report of a running cluster. A primary hands over only when its target has all WAL,
+    /// however far behind the target's last report was.</summary>
+    public static CopyReport AfterCatchingUp(CopyReport own, DatabaseState? database, NodeId node)
+    {
+        var after = After(own, database, node);
+        return after.IsSilent && database is { Move: { } move } && move.Node == node
+            ? after with { End = Newest(after.End, database.Last.From) with { Position = Math.Max(after.End.Position, AllWal) } }
+            : after;
+    }
+
+    /// <summary>What the copy reports after it has obeyed.</summary>
+    /// <param name="own">Its last report.</param>
+    public static CopyReport After(CopyReport own, DatabaseState? database, NodeId node)
+    {
+        var order = CopyOrders.Of(database, node, own);
+        if (order is Promote) return After(own with { Used = order.Entry, Role = CopyRole.Primary }, database, node);
+        if (order is HandOver) return After(own with { Role = CopyRole.Standby }, database, node);
+        own = own with
+        {
+            Entry = order.Entry,
+            Role = order switch { Serve => CopyRole.Primary, StayStopped => CopyRole.Down, _ => CopyRole.Standby },
+            IsSilent = order is FallSilent && own.Copied is null,
+            Receipt = own.Copied is not null ? WalReceipt.Lost : order is Follow ? WalReceipt.Streaming : WalReceipt.Waiting,
+            IsInForce = order is Serve,
+            IsArchiveBehind = own.IsArchiveBehind && order is Serve,
+            Flushed = order is Serve serve ? [.. serve.List.Copies] : [],
+        };
+        return order is Serve or Follow ? own with { End = Newest(own.End, database!.Last.From) } : own;
+    }
+
+    /// <summary>The end of the WAL after a promotion, which begins a new timeline.</summary>
+    private static WalEnd Newest(WalEnd own, WalEnd fork) =>
+        own.Timeline > fork.Timeline ? own : fork with { Timeline = fork.Timeline + 1 };
+}

@@ -1,0 +1,33 @@
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+
+/// <summary>Rules 1 and 4: a primary that is gone, or that has stopped, is replaced, even if by itself.</summary>
+internal static class BeginTakeover
+{
+    public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
+    {
+        if ((view.IsMaintained && database.Move is null) || WhyReplaced(database, view) is not { } why) return null;
+        // Without successors that could answer, the last primary may still return as it is.
+        if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp))) return null;
+        return new ReasonedEvent(
+            new DatabaseTakeoverBegun(database.Name, database.Last.At), $"{why}: its standbys report how much they have");
+    }
+
+    /// <summary>A clause; null: the last primary serves, or is about to.</summary>
+    public static string? WhyReplaced(DatabaseState database, DatabaseView view)
+    {
+        var last = database.Last;
+        if (!view.Up.Contains(last.Node)) return $"{last.Node}, the primary of {database.FullName}, is down";
+        if (view.WithoutCopy.Contains(last.Node)) return $"{last.Node}, the primary of {database.FullName}, does not find its data";
+        if (view.Of(last.Node) is not { } report || report.Entry < last.At) return null;
+        if (report.IsUnable && view.Copies.Any(c => view.IsAble(c) && Succession.MayFollow(database, view.Copies, c)))
+            return report.IsHung ? $"PostgreSQL on {last.Node}, the primary of {database.FullName}, hangs" : $"{last.Node} cannot be the primary of {database.FullName} at present";
+        if (report.Copy != last.Copy) return $"{last.Node} has other data of {database.FullName} than when it was promoted";
+        if (report.Used != last.At || report.Role is not (CopyRole.Down or CopyRole.Standby)) return null;
+        return database.Move is { } move
+            ? $"{last.Node} has stopped {database.FullName}, so that {move.Node} takes over"
+            : $"PostgreSQL on {last.Node}, the primary of {database.FullName}, has stopped";
+    }
+}

@@ -1,0 +1,56 @@
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+
+/// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then the node whose last failure is oldest, then the order of the nodes.</summary>
+internal static class ChoosePrimary
+{
+    public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
+    {
+        var answers = Answers(database, view);
+        if (Best(database, view, answers) is not { } chosen || Awaited(database, view, answers, chosen).Length > 0) return null;
+        var (node, report) = chosen;
+        var list = ListOf(database, view, answers, chosen);
+        var rows = (database.IsLossAccepted && report.Copy != database.Last.Copy) || database.IsLaterPrimaryGivenUp || (!view.Lost.IsEmpty && database.Successors.IsNobody) ? "the newest rows that are left" : "every acknowledged row";
+        return new ReasonedEvent(
+            new DatabasePromoted(database.Name, database.TakeoverAt, node, report.Copy, report.End, list),
+            (database.Move is { } vain && vain.Node != node ? $"{vain.Node} did not take over, because {PlannedTarget.WhyPassedOver(database, view, answers, vain)}: " : "")
+                + $"{node} has {rows} of {database.FullName}; its commits wait for {list}");
+    }
+
+    /// <summary>A sentence; null: no promotion is held back for the target of a planned move.</summary>
+    public static string? WhyHeldBack(DatabaseState database, DatabaseView view)
+    {
+        if (database is not { IsTakenOver: true, Move: { } move }) return null;
+        var answers = Answers(database, view);
+        return Best(database, view, answers) is { } chosen && Awaited(database, view, answers, chosen) is [_, ..] awaited
+            ? $"{database.FullName} waits up to {Words.Seconds(PlannedTarget.AnswerTime)} for an answer from {Words.List(awaited)}, so that {move.Node} can take over"
+            : null;
+    }
+
+    /// <summary>Rule 4: a report counts for one takeover, and only after the replication has ended.</summary>
+    private static HeardCopy[] Answers(DatabaseState database, DatabaseView view) =>
+        [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];
+
+    private static HeardCopy? Best(DatabaseState database, DatabaseView view, HeardCopy[] answers) => answers.Where(view.IsAble)
+        .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End).ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
+        .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
+
+    /// <summary>Nodes that get time to answer before a planned move is given up for the chosen copy.</summary>
+    private static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen) =>
+        database.Move is { } move && move.Node != chosen.Node && view.TakeoverFor < PlannedTarget.AnswerTime
+            ? PlannedTarget.Awaited(database, view, answers, move)
+            : [];
+
+    private static SyncList ListOf(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen)
+    {
+        var own = chosen.Report;
+        var history = database.Promotions.Add(new Promotion(database.TakeoverAt, chosen.Node, own.Copy, own.End));
+        // A copy that has not reported may have WAL of its own, and would confirm what it does not have.
+        // After an accepted loss, all others are replaced.
+        var ready = view.ListOf(
+            answers.Where(a => a != chosen && !database.IsLossAccepted && view.IsLasting(a) && Lineage.Contains(history, a.Report.End)).Select(a => a.Report.Copy));
+        return view.IsAlways && ready.Needed < view.Needed ? SyncList.Closed : ready;
+    }
+}

@@ -1,0 +1,23 @@
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+
+/// <summary>The leader's next decision about a database. Pure: it follows from the record and the newest reports.</summary>
+public static class DatabaseDecider
+{
+    /// <returns>Null: nothing is to be decided now.</returns>
+    public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
+    {
+        if (AcceptedLoss.AfterRecovery(database, view) is { } accepted) return accepted;
+        if (MayOtherContinue(database, view)) return null;
+        return database.IsTakenOver
+            ? ChoosePrimary.Next(database, view)
+            : BeginTakeover.Next(database, view) ?? SecureSuccessors.Next(database, view) ?? ChooseList.Next(database, view);
+    }
+
+    /// <summary>Rule 8: of two nodes without a witness, the lost node may have continued alone earlier. Without successors, only the
+    /// last primary can do that. An operator may know that it has not.</summary>
+    internal static bool MayOtherContinue(DatabaseState database, DatabaseView view) =>
+        view is { IsAlone: true, HasWatched: false } && !database.Successors.IsNobody && !database.IsLossAccepted && !database.IsInDoubt;
+}

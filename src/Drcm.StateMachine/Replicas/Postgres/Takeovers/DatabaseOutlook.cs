@@ -1,0 +1,93 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+
+/// <summary>A replicated database as a node sees it: for people, metrics and alerts.</summary>
+/// <param name="Nodes">The nodes of the database, in order of preference.</param>
+/// <param name="IsDecidable">True if the other voters could still decide after the last primary's host has failed.</param>
+/// <param name="WhyNoPrimary">Why no node serves it although one should, with what would help; null: one does, or is about to.</param>
+public sealed record DatabaseOutlook(
+    SlotId Slot, DatabaseState? State, DatabaseView View, ImmutableArray<NodeId> Nodes, bool IsDecidable, string? WhyNoPrimary)
+{
+    /// <summary>The node that serves clients.</summary>
+    public NodeId? Primary => State is { } state && View.Serving(state) is not null ? state.Last.Node : null;
+
+    /// <summary>The copies that could replace the primary.</summary>
+    public IEnumerable<HeardCopy> Others => View.Copies.Where(c => c.Node != State?.Last.Node);
+
+    /// <summary>Nodes of which one takes over if the primary's host fails now, without losing an acknowledged row.</summary>
+    public IEnumerable<NodeId> Successors => Nodes.Where(n => WhyNotSuccessor(n) is null);
+
+    /// <summary>Nodes that are up, and have not said in the present takeover where their WAL ends.</summary>
+    public IEnumerable<NodeId> Awaited => State is { IsTakenOver: true, IsStopped: false } state
+        ? Nodes.Where(n => View.Up.Contains(n) && !(View.Of(n) is { IsSilent: true } report && report.Entry == state.TakeoverAt))
+        : [];
+
+    /// <summary>Why no node would take over if the primary's host failed now; null: one would, or there is no primary.</summary>
+    public string? WhyNoSuccessor
+    {
+        get
+        {
+            if (Primary is not { } primary || Successors.Any()) return null;
+            var others = Nodes.Where(n => n != primary).Select(n => $"{n} {WhyNotSuccessor(n)}").ToArray();
+            return others.Length == 0 ? $"{primary} is its only node" : string.Join(", ", others);
+        }
+    }
+
+    /// <summary>Why the primary acknowledges no commit, until a standby returns; null: it does, or is about to.</summary>
+    public string? WhyCommitsWait
+    {
+        get
+        {
+            if (Primary is not { } primary || !View.IsAlways || State!.List.IsNobody) return null;
+            NodeId[] others = [.. Nodes.Where(n => n != primary)];
+            string[] faults = [.. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}"];
+            return faults.Length > 0 && others.Length - faults.Length < View.Needed ? $"commits of {State.FullName} wait, because sync is always: {string.Join(", ", faults)}" : null;
+        }
+    }
+
+    /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
+    public bool IsHasty => Primary is { } primary && View.Of(primary)!.IsHasty;
+
+    /// <summary>WAL that the newest other copy lacks; null: there is none, or no primary. It is as old as the reports.</summary>
+    public long? Missing => Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
+
+    /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown.</summary>
+    public long? BehindOf(NodeId node) => State is { } state && node != state.Last.Node && View.Up.Contains(node) ? View.Behind(state, node) : null;
+
+    /// <summary>What speaks against this node if the primary's host fails now, as in "n2 is down"; null: nothing.</summary>
+    public string? WhyNotSuccessor(NodeId node)
+    {
+        if (State is null) return "has nothing to take over yet";
+        if (!View.Up.Contains(node)) return "is down";
+        if (node == State.Last.Node) return "is the last primary";
+        if (View.Of(node) is not { } report) return "has not reported its copy yet";
+        if (report.Copied is { } part) return $"still copies the data ({part} %)";
+        if (report.Role == CopyRole.Down) return "does not run PostgreSQL";
+        if (report.IsStray) return "has left the history of the database, and is replaced";
+        if (report.IsHung) return "does not answer";
+        if (IsStalled(report) && report.Receipt != WalReceipt.Lost) return $"confirms no WAL of {State.Last.Node}";
+        if (report.IgnoresSettings) return "has an error in its settings";
+        if (report.IsUnable) return "cannot be the primary at present";
+        if (!IsDecidable) return "has no majority of the voters then";
+        if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, Others.Where(c => View.IsUp(c) && !c.Report.IgnoresSettings))) return null;
+        return report.Receipt == WalReceipt.Lost ? $"does not receive from {State.Last.Node}" : "may lack the newest rows";
+    }
+
+    /// <summary>What the newest reports show against a copy, as in "n2 answers late", even if it could take over; null: nothing.</summary>
+    public string? FaultOf(NodeId node)
+    {
+        if (Primary is not { } primary || !View.Up.Contains(node) || View.Of(node) is not { } report) return null;
+        if (node == primary) return report.IsHung || report.IsLate ? "answers late, so clients may wait" : null;
+        if (report is { Copied: not null } or { Role: CopyRole.Down } or { IsStray: true } or { IsUnable: true }) return WhyNotSuccessor(node);
+        if (report.IsLate) return "answers late";
+        if (report.Receipt == WalReceipt.Lost) return $"does not receive from {primary}";
+        if (IsStalled(report)) return $"confirms no WAL of {primary}";
+        return View.Of(primary)!.Late.Contains(report.Copy) ? $"confirms the WAL of {primary} late" : null;
+    }
+
+    private bool IsStalled(CopyReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
+
+    private string? WhyNotConfirming(NodeId node) =>
+        !View.Up.Contains(node) || (View.Of(node) is { } report && (report.Receipt == WalReceipt.Lost || IsStalled(report))) ? WhyNotSuccessor(node) : null;
+}

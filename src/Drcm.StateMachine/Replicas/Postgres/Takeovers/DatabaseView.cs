@@ -1,0 +1,80 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+
+/// <summary>What the leader knows about one database, apart from its record in the log.</summary>
+public sealed record DatabaseView
+{
+    /// <summary>The newest report of each node that the database is configured for, in order of preference: the home node, then its
+    /// backups. A node that the leader has not heard is missing.</summary>
+    public ImmutableArray<HeardCopy> Copies { get; init; } = [];
+
+    /// <summary>Nodes of the database that are up according to the log.</summary>
+    public ImmutableSortedSet<NodeId> Up { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
+    /// <summary>Nodes that are about to stop their copy: the host shuts down, or cm.cfg no longer lists it. No commit should wait for them.</summary>
+    public ImmutableSortedSet<NodeId> Parting { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
+    /// <summary>Nodes that run, and have said for a while that they do not find their copy.</summary>
+    public ImmutableSortedSet<NodeId> WithoutCopy { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
+    /// <summary>How many standbys have to flush a commit.</summary>
+    public int Needed { get; init; } = 1;
+
+    /// <summary>Commits wait if there are fewer standbys (<c>sync=always</c>). Otherwise the primary continues with those that are
+    /// left.</summary>
+    public bool IsAlways { get; init; }
+
+    /// <summary>The database is in maintenance: no takeover begins.</summary>
+    public bool IsMaintained { get; init; }
+
+    /// <summary>Of two nodes without a witness, the leader continues alone (T1 to T6).</summary>
+    public bool IsAlone { get; init; }
+
+    /// <summary>The leader has watched its peer without a gap since both last voted (rule 8). A restart, a pause, and half
+    /// of D without an answer from the arbitrator are gaps.</summary>
+    public bool HasWatched { get; init; }
+
+    /// <summary>Nodes of the database without which an operator has recovered the cluster, and that have not returned.</summary>
+    public ImmutableSortedSet<NodeId> Lost { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
+    /// <summary>The nodes that the recovery has kept are up again.</summary>
+    public bool IsRestUp { get; init; }
+
+    /// <summary>How long the takeover has lasted, as far as this leader has seen.</summary>
+    public TimeSpan TakeoverFor { get; init; }
+
+    /// <summary>The list of these copies. Without slots, two of them could be one (<see cref="CopyName.HasSlot"/>).</summary>
+    public SyncList ListOf(IEnumerable<string> copies)
+    {
+        var all = copies.ToArray();
+        return SyncList.Of(all, all.All(CopyName.HasSlot) ? Needed : 1);
+    }
+
+    public CopyReport? Of(NodeId node) => Copies.FirstOrDefault(c => c.Node == node)?.Report;
+
+    /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown. It is as old as the reports.</summary>
+    public long? Behind(DatabaseState database, NodeId node) =>
+        Of(database.Last.Node) is { } last && last.Copy == database.Last.Copy && Of(node) is { } copy && copy.End.Timeline == last.End.Timeline
+            ? Math.Max(0, last.End.Position - copy.End.Position)
+            : null;
+
+    public bool IsUp(HeardCopy copy) => Up.Contains(copy.Node);
+
+    /// <summary>Commits may wait for the copy.</summary>
+    public bool IsLasting(HeardCopy copy) => IsUp(copy) && !Parting.Contains(copy.Node);
+
+    /// <summary>The copy could become primary now, if it has the rows.</summary>
+    public bool IsAble(HeardCopy copy) => IsUp(copy) && !copy.Report.IsUnable;
+
+    /// <summary>The report of the last primary if it serves clients and has read of its promotion; null: it does not.</summary>
+    public CopyReport? Serving(DatabaseState database)
+    {
+        var last = database.Last;
+        return !database.IsTakenOver && Up.Contains(last.Node) && Of(last.Node) is { Role: CopyRole.Primary } report
+            && report.Copy == last.Copy && report.Used == last.At ? report : null;
+    }
+}
+
+/// <summary>A node's newest report about its copy.</summary>
+public sealed record HeardCopy(NodeId Node, CopyReport Report);

@@ -1,0 +1,44 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+
+/// <summary>Whether the takeover of a planned move still waits for its target. Waiting only delays a promotion; rule 5 decides who may
+/// get it.</summary>
+internal static class PlannedTarget
+{
+    /// <summary>How long a target that is well may take to answer. It usually needs less than 0.1 s, but seconds on a busy host. Writes
+    /// pause meanwhile, and a move that is given up has interrupted the clients for nothing.</summary>
+    public static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>Nodes whose answers may still let the target take over: the target, or the standbys that rule 5 needs besides it.</summary>
+    /// <param name="answers">Reports of this takeover, which do not allow its promotion.</param>
+    public static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, PlannedMove move)
+    {
+        if (WhyUnfit(view, move) is not null) return [];
+        if (answers.FirstOrDefault(a => a.Node == move.Node) is not { } target) return [move.Node];
+        // The former primary is of no help: it has at least as much WAL as any standby that is ahead of the target.
+        HeardCopy[] open = [.. view.Copies.Where(c => database.Successors.Copies.Contains(c.Report.Copy) && view.IsUp(c)
+            && c.Report is { Role: CopyRole.Standby, Copied: null } && !answers.Any(a => a.Node == c.Node))];
+        return Succession.IsEnough(database, answers.Where(a => a.Report.End <= target.Report.End).Concat(open)) ? [.. open.Select(c => c.Node)] : [];
+    }
+
+    /// <summary>A clause: why another node is promoted.</summary>
+    public static string WhyPassedOver(DatabaseState database, DatabaseView view, HeardCopy[] answers, PlannedMove move)
+    {
+        if (WhyUnfit(view, move) is { } unfit) return $"it {unfit}";
+        var awaited = Awaited(database, view, answers, move);
+        if (awaited.Length == 0) return "it may lack the newest rows";
+        return $"{(awaited[0] == move.Node ? "it" : Words.List(awaited))} did not answer within {Words.Seconds(AnswerTime)}";
+    }
+
+    /// <summary>A clause about the target; null: it is well, or a new leader has no report from it yet.</summary>
+    /// <remarks>A server that is reported as down may only be stalled, and one that has ended is started again. Both get their time.</remarks>
+    private static string? WhyUnfit(DatabaseView view, PlannedMove move) => view.Of(move.Node) switch
+    {
+        _ when !view.Up.Contains(move.Node) => "is down or no longer listed",
+        _ when view.Parting.Contains(move.Node) => "is shutting down",
+        null => null,
+        { IsUnable: true } => "cannot be the primary at present",
+        var report => report.Copied is not null || report.Copy != move.Copy ? "is replacing its copy" : null,
+    };
+}

@@ -1,0 +1,27 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+
+/// <summary>Rule 5: who may be promoted, so that it has every acknowledged row.</summary>
+internal static class Succession
+{
+    /// <summary>Whether these copies include one that has every acknowledged row: the last primary, or so many members of S that one
+    /// of them has confirmed each row.</summary>
+    public static bool IsEnough(DatabaseState database, IEnumerable<HeardCopy> copies)
+    {
+        if (database.IsInDoubt)
+            return database.Successors.Copies.Remove(DatabaseState.Doubt).Add(database.Last.Copy).IsSubsetOf(copies.Select(c => c.Report.Copy));
+        var (members, needed) = (0, database.Successors.Copies.Count - database.Successors.Needed + 1);
+        foreach (var (node, report) in copies)
+        {
+            if (node == database.Last.Node && report.Copy == database.Last.Copy) return true;
+            if (database.Successors.Copies.Contains(report.Copy)) members++;
+        }
+        return !database.Successors.IsNobody && members >= needed;
+    }
+
+    /// <summary>Whether a copy has at least as much WAL as enough others.</summary>
+    /// <param name="answers">Reports of this takeover.</param>
+    public static bool MayFollow(DatabaseState database, IEnumerable<HeardCopy> answers, HeardCopy copy) =>
+        IsEnough(database, answers.Where(a => a.Report.End <= copy.Report.End));
+}

@@ -1,0 +1,29 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+
+/// <summary>Explains to an operator why no node takes over a database.</summary>
+internal static class WhyNoPrimary
+{
+    /// <summary>A sentence with what would help; null: a primary serves, or appears without help.</summary>
+    public static string? Of(DatabaseState database, DatabaseView view)
+    {
+        var why = database.IsTakenOver ? "its former primary has stopped" : BeginTakeover.WhyReplaced(database, view);
+        var (name, last) = (database.FullName, database.Last.Node);
+        if (why is null) return view.Serving(database) is { IsHung: true } ? $"PostgreSQL on {last}, the primary of {name}, hangs, and no standby can take over" : null;
+        if (view.IsMaintained && !database.IsTakenOver) return $"{name} has no primary and is in maintenance: {why}";
+        var remedy = AcceptedLoss.Remedy(database, view);
+        if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+            return $"{name} waits for the other node, which may have continued alone with newer rows{AcceptedLoss.Remedy(database, view, "that node")}";
+        if (DatabaseDecider.MayOtherContinue(database, view))
+            return $"{name} waits for {last}, which may have continued alone with newer rows: {why}{remedy}";
+        if (Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+        {
+            return view.Copies.Any(view.IsAble) ? null : $"{name} has no node that can be its primary at present: {why}";
+        }
+        return database.Successors.IsNobody
+            ? $"{name} waits for {last}, which alone has the newest rows: {why}{remedy}"
+            : $"{name} waits for {last}, or for more of {string.Join(", ", database.Successors.Copies)}: "
+                + $"only together they have every acknowledged row; {why}{remedy}";
+    }
+}

@@ -1,0 +1,106 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Views.Alerts;
+
+/// <summary>Runs on the leader and decides which steps of incidents are due. It measures how long incidents last. The log alone records which alerts were
+/// sent, so a new leader continues where the previous one stopped. The hours between two alerts are measured by the wall clock, because they are meant
+/// for people and nothing else depends on them. If that clock jumps, one more alert is sent, never one less.</summary>
+public sealed class AlertSchedule
+{
+    /// <summary>While an incident lasts, its alert is repeated after this time, as in the original.</summary>
+    public static TimeSpan Repeat { get; } = TimeSpan.FromHours(4);
+
+    /// <summary>An incident is over when it has been absent for this long; if it returns earlier, it is the same one.</summary>
+    public static TimeSpan RecoverAfter { get; } = TimeSpan.FromSeconds(30);
+
+    private readonly SortedDictionary<string, TimeSpan> _since = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, TimeSpan> _goneSince = new(StringComparer.Ordinal);
+
+    /// <summary>Resets the measured durations, because the leadership has changed.</summary>
+    public void Forget()
+    {
+        _since.Clear();
+        _goneSince.Clear();
+    }
+
+    /// <summary>The steps that are due now. The leader calls this every second.</summary>
+    /// <param name="now">Monotonic.</param>
+    /// <param name="wall">Wall clock.</param>
+    /// <returns>Sorted: critical first, then by key; at most <see cref="AlertState.IncidentsMax"/>.</returns>
+    public ImmutableArray<AlertNotice> Due(TimeSpan now, DateTimeOffset wall, ClusterState state, IncidentFacts facts)
+    {
+        if (state.Definition is not { Alerts: { IsEmpty: false } all }) return [];
+        ImmutableArray<AlertRow> rows = [.. all.Where(r => !AlertState.Of(state).IsDisabled(r.Label))];
+        var present = Incidents.Of(state, facts);
+        Measure(now, present, _since, i => i.Key);
+        var alerts = AlertState.Of(state);
+        var keys = present.Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
+        var gone = alerts.Incidents.Where(r => r.Value.IsOpen && !keys.Contains(r.Key)).Select(r => r.Key).ToImmutableArray();
+        Measure(now, gone, _goneSince, k => k);
+        IEnumerable<AlertNotice?> due =
+        [
+            .. present.Select(i => OfPresent(now, wall, state, alerts, rows, i)),
+            .. gone.Where(k => now - _goneSince[k] >= RecoverAfter).Select(k => Recovery(wall, state, alerts, k)),
+            .. alerts.Incidents.Where(r => IsOrphaned(state, r.Value)).Select(r => Again(state, r.Key, r.Value)),
+        ];
+        return
+        [
+            .. due.OfType<AlertNotice>().DistinctBy(n => n.Key).OrderByDescending(n => n.Severity).ThenBy(n => n.Key, StringComparer.Ordinal)
+                .Take(AlertState.IncidentsMax),
+        ];
+    }
+
+    private AlertNotice? OfPresent(TimeSpan now, DateTimeOffset wall, ClusterState state, AlertState alerts, ImmutableArray<AlertRow> rows, Incident incident)
+    {
+        var known = alerts.Incidents.GetValueOrDefault(incident.Key);
+        if (incident.Since == default)
+        {
+            var since = known is { IsOpen: true } ? known.Since : wall - (now - _since[incident.Key]);
+            incident = incident with { Since = since };
+        }
+        var number = (known?.Number ?? 0) + 1;
+        if (IsSilenced(wall, state, incident)) return null;
+        ImmutableArray<string> labels = [.. rows.Where(incident.IsFor).Select(r => r.Label)];
+        if (labels.IsEmpty) return null;
+        if (known is { IsOpen: true })
+            return (wall - known.At).Duration() >= Repeat ? incident.Notice(AlertStep.Repeated, number, labels) : null;
+        if (now - _since[incident.Key] < Incident.HoldOf(incident.Kind)) return null;
+        // During maintenance, the operator expects warnings; critical incidents are still reported.
+        return IsExpected(state, incident.Subject) && incident.Severity < AlertSeverity.Critical ? null : incident.Notice(AlertStep.Opened, number, labels);
+    }
+
+    /// <summary>Whether the node or slot with the problem is in maintenance.</summary>
+    private static bool IsExpected(ClusterState state, string subject) =>
+        SlotId.TryParse(subject, out var slot) ? Maintenance.Covers(state, slot) : Maintenance.Covers(state, new NodeId(subject));
+
+    /// <summary>The notice that the incident is over. It goes to all recipients of the incident's alerts, unless they are silenced.</summary>
+    private static AlertNotice Recovery(DateTimeOffset wall, ClusterState state, AlertState alerts, string key)
+    {
+        var record = alerts.Incidents[key];
+        var incident = Recoveries.Of(state, key, record);
+        return incident.Notice(AlertStep.Recovered, record.Number + 1, IsSilenced(wall, state, incident) ? [] : [.. record.Told]);
+    }
+
+    private static bool IsSilenced(DateTimeOffset wall, ClusterState state, Incident incident) =>
+        state.Level >= FeatureLevel.Third
+            ? AlertState.Of(state).IsSilenced(incident.Names)
+            : AlertState.Of(state).IsSilenced(wall, incident.Names);
+
+    /// <summary>True if the node that had to send the alert is down, or has restarted and lost it. The leader then sends the alert: a recipient may get
+    /// it twice, but no alert is lost.</summary>
+    private static bool IsOrphaned(ClusterState state, IncidentRecord record) =>
+        !record.Owed.IsEmpty
+        && (!state.Nodes.TryGetValue(record.By, out var node) || node.Status != NodeStatus.Up || node.Incarnation != record.Incarnation);
+
+    private static AlertNotice Again(ClusterState state, string key, IncidentRecord record) => Recoveries.Known(state, key, record).Notice(record.Step, record.Number + 1, [.. record.Owed]);
+
+    private static void Measure<T>(TimeSpan now, ImmutableArray<T> present, SortedDictionary<string, TimeSpan> since, Func<T, string> key)
+    {
+        var keys = present.Select(key).ToImmutableSortedSet(StringComparer.Ordinal);
+        foreach (var gone in since.Keys.Where(k => !keys.Contains(k)).ToArray()) since.Remove(gone);
+        foreach (var name in keys) since.TryAdd(name, now);
+    }
+}

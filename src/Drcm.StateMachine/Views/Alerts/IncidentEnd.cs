@@ -1,0 +1,33 @@
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Views.Alerts;
+
+/// <summary>An incident that is over: what the log had of it, and what the state has now.</summary>
+internal sealed record IncidentEnd(ClusterState State, string Subject, IncidentRecord Record)
+{
+    public NodeState? Node { get; } = State.Nodes.GetValueOrDefault(new NodeId(Subject));
+
+    public SlotState? Slot { get; } = SlotId.TryParse(Subject, out var slot) ? State.Slots.GetValueOrDefault(slot) : null;
+
+    /// <summary>Nothing more is known than that it is over.</summary>
+    public Ended AsItWas => new(Record.What);
+
+    public Ended Gone => Node is null && Slot is null ? new($"{Subject} has left the configuration") : AsItWas;
+
+    /// <summary>Null: the slot does not run.</summary>
+    public Ended? Runs =>
+        Slot is { Phase: SlotPhase.Started } slot ? new($"{slot.Id.Resource} runs on {slot.Owner}", slot.Reason) : null;
+
+    /// <summary>Null: no operator has stopped the slot.</summary>
+    public Ended? StoppedByOperator => Slot is { } slot && Stops.By(State, slot.Id) is not null
+        ? new($"an operator has {slot.Id.Resource} stopped")
+        : null;
+
+    /// <param name="what">What is true of the resource now.</param>
+    public Ended Of(string what) => Slot is { } slot ? new($"{slot.Id.Resource} {what}") : AsItWas;
+}
+
+/// <param name="What">A clause that can be the subject of a mail.</param>
+/// <param name="Why">The reason, if the log has one.</param>
+internal sealed record Ended(string What, string Why = "");

@@ -1,0 +1,143 @@
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.Alerts;
+
+/// <summary>Everything that a kind of incident is, apart from how it is found (<see cref="Incidents"/>).</summary>
+/// <param name="Severity">Decides which rows of <c>[CM_ALERTS]</c> want it.</param>
+/// <param name="Hold">Seconds that an incident has to last before it is reported. If the cluster repairs it within that
+/// time, only the audit history has it.</param>
+/// <param name="Help">What to do.</param>
+/// <param name="Over">How it ended.</param>
+internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<IncidentNames, AlertHelp> Help,
+    Func<IncidentEnd, Ended> Over)
+{
+    private const AlertSeverity Critical = AlertSeverity.Critical;
+    private const AlertSeverity Warning = AlertSeverity.Warning;
+
+    /// <summary>Long enough for the takeover, so that one message contains a death and its result, or for drcm to stop
+    /// a copy.</summary>
+    private const int Takeover = 10;
+
+    public static IncidentRow Of(IncidentKind kind) => kind switch
+    {
+        IncidentKind.NodeDown => new(Warning, Takeover,
+            n => new($"Is the host on, and its network up? Start it, or drcmd on it (systemctl status drcm): "
+                + $"{n.Subject} rejoins by itself and takes its resources back.",
+                [$"drcm why {n.Quoted}", $"drcm events tail --node {n.Quoted} --since 1h"]),
+            e => e.Node switch
+            {
+                { Status: NodeStatus.Up } node => new($"{e.Subject} is up again", node.Reason),
+                { } node when !Incidents.IsMissed(e.State, node.Id) => new($"the cluster does without {e.Subject}"),
+                _ => e.Gone,
+            }),
+        IncidentKind.NodeTrouble => new(Warning, 5,
+            n => new($"Free space on the disk of {n.Subject}, or repair it (df -h, dmesg). It takes its "
+                + "resources back by itself.",
+                [$"drcm why {n.Quoted}", $"ssh {n.Subject} drcm status"]),
+            e => e.Node is { } node ? new($"{e.Subject} has no trouble any more", node.Reason) : e.AsItWas),
+        IncidentKind.NotRunning => new(Critical, 30,
+            n => new("Correct the cause: a node that is down, or a script that fails (its output is in "
+                + "log_dir). Then let drcm try again.",
+                [$"drcm why {n.Resource}", $"drcm events tail --resource {n.Resource} --since 1h",
+                    $"drcm resource clear {n.Resource}"]),
+            e => e.Runs ?? e.StoppedByOperator ?? e.Gone),
+        IncidentKind.Unknown => new(Critical, 5,
+            n => new(n.IsFilesystem
+                ? "If somebody has mounted it by hand, unmount it on the node that the reason names; nothing else "
+                    + "has to be done. If drcm could not unmount it there, unmount it, then clear it with --stopped. "
+                    + "If that host is off, check that yourself, then confirm it."
+                : "If that host is on, stop the resource there by hand, then clear it with --stopped. If the host is "
+                    + "off, check that yourself, then confirm it.",
+                [$"drcm why {n.Resource}", $"drcm resource clear {n.Quoted} --stopped", "drcm node confirm-down NODE"]),
+            e => e.Runs ?? e.Gone),
+        IncidentKind.Failing => new(Warning, 5,
+            n => new("Its script fails. The reason shows the end of its output; log_dir has all of it. Correct "
+                + "the cause, then clear the failures.",
+                [$"drcm events tail --resource {n.Resource} --since 1h", $"drcm resource clear {n.Resource}"]),
+            e => e.Runs ?? e.Gone),
+        IncidentKind.FencingFailed => new(Critical, 5,
+            n => new($"Switch {n.Subject} off by hand, check that it is off, and confirm it. Then the other "
+                + "nodes take over.",
+                [$"drcm why {n.Quoted}", $"drcm node confirm-down {n.Quoted}"]),
+            e => e.AsItWas),
+        IncidentKind.Flapping => new(Warning, 0,
+            n => n.IsSlot
+                ? new("The history has the cause of each move. Put a node that keeps failing on standby.",
+                    [$"drcm audit --resource {n.Resource} --since 2h"])
+                : new($"Put {n.Subject} on standby until you know the reason. Its resources stay on the other nodes.",
+                    [$"drcm audit --node {n.Quoted} --since 2h", $"drcm node standby {n.Quoted}"]),
+            e => new($"{e.Subject} has been stable for some time")),
+        IncidentKind.NoBackup => new(Warning, Takeover,
+            n => new("Bring the other nodes back before this one fails as well; nothing has to be done on the "
+                + "node itself.", ["drcm status", $"drcm why {n.Quoted}"]),
+            e => new($"what runs on {e.Subject} has a backup again, or runs elsewhere")),
+        IncidentKind.NoStandby => new(Warning, Takeover,
+            n => new("Bring the standbys that the reason names back before the primary fails as well. They catch up by "
+                + "themselves.", ["drcm postgres status", $"drcm events tail --resource {n.Resource} --since 1h"]),
+            e => e.Of("has a standby again that can take over")),
+        IncidentKind.SplitBrain => new(Critical, 5,
+            n => new("Decide which copy has the data that you need, and save the other one first if you need any of it. "
+                + "The reason has the commands for each.", ["drcm status", $"drcm events tail --resource {n.Resource} --since 1d"]),
+            e => e.Of("has one history again")),
+        IncidentKind.NoSpareVoter => new(Warning, Takeover,
+            _ => new("Bring the missing voter back before another one fails; restart no other node until then.",
+                ["drcm status"]),
+            _ => new("the cluster survives the loss of a voter again")),
+        IncidentKind.Solo => new(Critical, Takeover,
+            n => new("Bring the other node back: it copies the log and takes its resources home.",
+                ["drcm status", $"drcm why {n.Quoted}"]),
+            _ => new("both nodes vote again")),
+        IncidentKind.Conflict => new(Critical, 0,
+            n => new($"Check what ran on both: jobs may have run twice, and data written on {n.Subject} in that "
+                + "time exists only there. Then find out why the nodes could not reach each other; a witness "
+                + "prevents this.",
+                ["drcm events tail --type quorum.conflict", "drcm audit --since 1d",
+                    $"ssh {n.Subject} drcm log inspect"]),
+            _ => new("there has been one history for an hour")),
+        IncidentKind.NotUpgraded => new(Warning, Takeover,
+            n => new($"Install drcm on {n.Subject} and start it. Or stop the DataReel Cluster Manager there, "
+                + "check that its resources are stopped, and confirm it. Then the other nodes take over.",
+                ["drcm status", $"drcm node confirm-down {n.Quoted}"]),
+            e => new($"{e.Subject} no longer runs the DataReel Cluster Manager", e.Node?.Reason ?? "")),
+        IncidentKind.Foreign => new(Critical, Takeover,
+            n => new("Stop it on the node that the reason names, and disable its start at boot there (systemctl "
+                + "disable). If two nodes wrote the same data, check the data before you rely on it.",
+                [$"drcm why {n.Resource}", $"drcm events tail --resource {n.Resource} --since 1h"]),
+            e => e.Of("no longer runs anywhere without drcm")),
+        IncidentKind.LinkLost => new(Warning, Takeover,
+            n => new("Check the cable, the card and the switch port. The addresses return by themselves when "
+                + "the link works again.", [$"drcm why {n.Quoted}", "drcm status"]),
+            e => e.Node is null ? e.AsItWas : new($"the links of {e.Subject} work again")),
+        IncidentKind.Unreachable => new(Critical, 30,
+            n => new("All nodes that can run this address have lost their link: check the switch. Nothing has "
+                + "to be done on the nodes.", [$"drcm why {n.Resource}", "drcm status"]),
+            e => e.Of("can be reached by clients again")),
+        IncidentKind.CheckBad => new(Warning, Takeover,
+            n => new("Mend what the reason names. What needs a bad check runs on other nodes until then.",
+                ["drcm status", $"drcm events tail --node {n.Quoted} --since 1h"]),
+            e => e.Node is null ? e.AsItWas : new($"the checks of {e.Subject} are good again")),
+        IncidentKind.ChecksBad => new(Critical, Takeover,
+            n => new("Mend what the reason names on one of its nodes: it moves there by itself.",
+                [$"drcm why {n.Resource}", "drcm status"]),
+            e => e.Of("is where its checks are good again")),
+        IncidentKind.Claimed => new(Critical, 5,
+            n => new("Find the machine with that MAC address (the switch knows its port) and give it another IP "
+                + "address. Clients may reach either machine until then.",
+                [$"drcm why {n.Resource}", $"drcm events tail --resource {n.Resource} --since 1h"]),
+            e => e.Of("is no longer disturbed")),
+        IncidentKind.Disturbed => new(Warning, 5,
+            n => new("Change the setting that the reason names, on all nodes that can run the address.",
+                [$"drcm why {n.Resource}", $"drcm events tail --resource {n.Resource} --since 1h"]),
+            e => e.Of("is no longer disturbed")),
+        IncidentKind.Undelivered => new(Warning, 0,
+            n => new("Check the mail server, address or program of that row, then test it.",
+                [$"drcm alerts test {n.Subject}", "drcm alerts list"]),
+            e => new($"alerts to {e.Subject} arrive again")),
+        IncidentKind.NoQuorum => new(Critical, 30,
+            _ => new("Bring hosts or links back: the cluster continues by itself within seconds. Nothing "
+                + "exclusive runs on a node that is cut off, and nothing is taken over.",
+                ["drcm status", "drcm ping"]),
+            e => e.AsItWas),
+        IncidentKind.Test => new(Warning, 0, _ => new("Nothing.", ["drcm alerts list"]), e => e.AsItWas),
+    };
+}

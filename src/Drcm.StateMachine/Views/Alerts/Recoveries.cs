@@ -1,0 +1,24 @@
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.Alerts;
+
+/// <summary>Rebuilds incidents from their records in the log, when the state no longer shows them.</summary>
+public static class Recoveries
+{
+    /// <summary>The incident as it was raised.</summary>
+    internal static Incident Known(ClusterState state, string key, IncidentRecord record)
+    {
+        var (kind, subject) = IncidentKinds.Split(key);
+        return new Incident(kind, subject, record.Since, record.What, record.Why, NamesOf(state, subject));
+    }
+
+    /// <summary>The incident with a text about how it ended.</summary>
+    internal static Incident Of(ClusterState state, string key, IncidentRecord record)
+    {
+        var (kind, subject) = IncidentKinds.Split(key);
+        var (what, why) = IncidentRow.Of(kind).Over(new IncidentEnd(state, subject, record));
+        return new Incident(kind, subject, record.Since, what, why.Length == 0 ? $"It was: {record.What}." : $"It was: {record.What}. Now: {why}.", NamesOf(state, subject));
+    }
+
+    private static ImmutableArray<string> NamesOf(ClusterState state, string subject) => SlotId.TryParse(subject, out var slot) ? Incidents.NamesOf(state, slot) : [subject];
+}

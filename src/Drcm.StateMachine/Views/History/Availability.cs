@@ -1,0 +1,48 @@
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Views.History;
+
+/// <summary>Which slots and groups give their clients no answer at present.</summary>
+public static class Availability
+{
+    /// <summary>Names of slots and groups, as in <see cref="ClientNeed.Subject"/>.</summary>
+    /// <param name="reported">What owners report about slots that do not run as they should.</param>
+    public static HashSet<string> Unavailable(ClusterState state, IReadOnlyDictionary<SlotId, SlotReport> reported)
+    {
+        var down = state.Slots.Values.Where(s => IsDown(s, reported)).Select(s => s.Id).Concat(CutOff(state));
+        return Around(state, reported, down).Where(s => s.IsUnavailable).Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
+    }
+
+    /// <summary>The given slots, and the slots and groups that need them. Nothing else changes with them.</summary>
+    internal static IEnumerable<(string Name, bool IsUnavailable)> Around(
+        ClusterState state, IReadOnlyDictionary<SlotId, SlotReport> reported, IEnumerable<SlotId> slots)
+    {
+        var cutOff = CutOff(state).ToHashSet();
+        var (bySlot, bySubject) = ClientNeeds.Indexed(state.Definition);
+        return slots.SelectMany(s => bySlot[s].Select(n => n.Subject).Append($"{s}")).Distinct(StringComparer.Ordinal)
+            .Select(name => (name, (SlotId.TryParse(name, out var slot) && Lacks(slot))
+                || bySubject[name].Any(n => Lacks(n.Slot) && (!n.IsCopy || IsBeside(state, n)))));
+
+        bool Lacks(SlotId id) => cutOff.Contains(id) || (state.Slots.TryGetValue(id, out var slot) && IsDown(slot, reported));
+    }
+
+    /// <summary>Slots that are served over an interface that does not work.</summary>
+    internal static IEnumerable<SlotId> CutOff(ClusterState state) => LinkTrouble.Of(state).SelectMany(t => t.Served);
+
+    private static bool IsDown(SlotState slot, IReadOnlyDictionary<SlotId, SlotReport> reported) =>
+        !slot.IsRetired && !Runs(slot, reported.GetValueOrDefault(slot.Id));
+
+    /// <summary>An address, a disk or a crontab works until it is stopped, which takes no time.</summary>
+    private static bool Runs(SlotState slot, SlotReport? report) => slot.Phase switch
+    {
+        SlotPhase.Started => !slot.IsInRepair && report is null or { Phase: RunPhase.Started, Halt: null },
+        SlotPhase.Revoked => !ClientNeeds.Answers(slot.Id.Resource.Kind),
+        _ => false,
+    };
+
+    private static bool IsBeside(ClusterState state, ClientNeed need) =>
+        SlotId.TryParse(need.Subject, out var subject) && state.Slots.GetValueOrDefault(subject)?.Owner is { } owner
+        && state.Slots[need.Slot].Owner == owner;
+}

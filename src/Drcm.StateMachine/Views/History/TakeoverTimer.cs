@@ -1,0 +1,81 @@
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.History;
+
+/// <summary>Measures how long slots have no owner that runs them, from the committed events and this node's own clock. The clocks of other nodes do not
+/// matter. The result is for metrics only: no decision reads it. Pure; single-threaded.</summary>
+public sealed class TakeoverTimer
+{
+    private readonly record struct Loss(AuditCause Cause, NodeId From, TimeSpan Since);
+
+    /// <summary>Has at most one entry for each slot of the state.</summary>
+    private readonly Dictionary<SlotId, Loss> _losses = [];
+    private ClusterState _before = ClusterState.Empty;
+
+    /// <summary>Forgets the takeovers in progress, because the projection has jumped or the next entries are old ones.</summary>
+    public void Skip(ClusterState state)
+    {
+        _before = state;
+        _losses.Clear();
+    }
+
+    /// <summary>Processes one committed entry.</summary>
+    /// <param name="state">The state after the entry.</param>
+    /// <param name="heardAgo">Time since the newest keep-alive of a node; null if none arrived.</param>
+    /// <returns>The moves that this entry completed.</returns>
+    public ImmutableArray<Move> Applied(TimeSpan now, ClusterState state, ImmutableArray<AppliedEvent> events, Func<NodeId, TimeSpan?> heardAgo)
+    {
+        var moves = ImmutableArray.CreateBuilder<Move>();
+        foreach (var applied in events)
+        {
+            if (!applied.IsEffective) continue;
+            switch (applied.Event.Event)
+            {
+                case NodeDown e:
+                    Lose(e.Node, AuditCause.Death, now - (heardAgo(e.Node) ?? TimeSpan.Zero));
+                    break;
+                case NodeFenced e:
+                    Lose(e.Node, AuditCause.Fenced, now);
+                    break;
+                case NodeStarted e when HasNewBoot(e):
+                    Lose(e.Node, AuditCause.Reboot, now);
+                    break;
+                case SlotRevoked e when state.Slots.TryGetValue(e.Slot, out var slot) && slot.Owner is { } owner:
+                    _losses.TryAdd(e.Slot, new Loss(AuditCauses.OfRevoked(applied.Event), owner, now));
+                    break;
+                case ResourceStarted e:
+                    End(now, state, e.Slot, moves);
+                    break;
+                case ClusterConfigured:
+                    foreach (var gone in _losses.Keys.Where(s => !state.Slots.ContainsKey(s)).ToArray()) _losses.Remove(gone);
+                    break;
+            }
+        }
+        _before = state;
+        return moves.ToImmutable();
+    }
+
+    private bool HasNewBoot(NodeStarted e) => _before.Nodes.TryGetValue(e.Node, out var node) && node.BootId.Length > 0 && node.BootId != e.BootId;
+
+    /// <summary>A slot that was already being stopped when its owner died keeps its earlier cause and time.</summary>
+    private void Lose(NodeId node, AuditCause cause, TimeSpan since)
+    {
+        foreach (var slot in _before.Slots.Values)
+        {
+            if (slot.Owner == node) _losses.TryAdd(slot.Id, new Loss(cause, node, since));
+        }
+    }
+
+    private void End(TimeSpan now, ClusterState state, SlotId id, ImmutableArray<Move>.Builder moves)
+    {
+        if (!_losses.Remove(id, out var loss) || !state.Slots.TryGetValue(id, out var slot) || slot.Owner is not { } owner || owner == loss.From) return;
+        moves.Add(new Move(id.Resource.Kind, loss.Cause, owner == id.Home, now - loss.Since));
+    }
+}
+
+/// <summary>A slot runs again, on a different node than before.</summary>
+/// <param name="IsFailback">True if the slot runs on its home node; otherwise the move is a takeover.</param>
+/// <param name="Duration">Time until this node learned of the start. It begins with the newest keep-alive of an owner that died, or else with the event
+/// that took the slot from its owner.</param>
+public readonly record struct Move(ResourceKind Kind, AuditCause Cause, bool IsFailback, TimeSpan Duration);

@@ -1,0 +1,330 @@
+using System.Text.Json.Serialization;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.StateMachine.Views.Status;
+
+/// <summary>The cluster as one node sees it, for <c>drcm status</c>. Assignments come from that node's projection of the log. The lease, and the times of
+/// received keep-alives, are the node's own.</summary>
+/// <param name="At">Wall clock of the answering node.</param>
+public sealed record ClusterStatus(
+    DateTimeOffset At,
+    ClusterLine Cluster,
+    ImmutableArray<NodeLine> Nodes,
+    ImmutableArray<SlotLine> Slots,
+    ImmutableArray<CounterLine> Counters)
+{
+    /// <summary>True if the answering node is a witness: it runs nothing, and so needs no lease.</summary>
+    [JsonIgnore]
+    public bool IsOfWitness => Nodes.Any(n => n.Name == Cluster.Node && n.IsWitness);
+
+    /// <summary>Nodes because of which the newest features cannot be used; empty if there are none.</summary>
+    public ImmutableArray<BehindLine> UpgradeWaitsFor { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Peers that the answering node refused recently, or that refused it.</summary>
+    public ImmutableArray<RefusedLine> Refused { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Events up to this index are no longer on the answering node; a snapshot has their result. 0 if the node has all events.</summary>
+    public long HistoryBeginsAfter { get; init; }
+
+    /// <summary>Each <c>keep_alive_ip</c> of the answering node that is on no interface of its host.</summary>
+    public ImmutableArray<string> MissingAddresses { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Why the answering node takes no part in the log now, because its disk refuses writes; null if it takes part.</summary>
+    public string? LogTrouble { get; init; }
+
+    /// <summary>What a node with an empty spool waits for before it joins a cluster or starts a new one; null if it does not wait.</summary>
+    public string? LogWaiting { get; init; }
+
+    /// <summary>What protects the answering node, one line for each <see cref="Protector"/>; empty from an older daemon.</summary>
+    public ImmutableArray<ProtectionLine> Protection { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Privileges that the host refuses to the answering node. Empty if none of them matters, or from an older daemon.</summary>
+    public ImmutableArray<RefusalLine> Without { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>The answering node's own trouble, for which its slots are handed over; null if there is none.</summary>
+    public string? Trouble { get; init; }
+
+    /// <summary>Resources that could not be stopped on the answering node, even if another node owns them now.</summary>
+    public ImmutableArray<UnstoppedLine> Unstopped { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Exclusive file systems that nodes have mounted without drcm, from the reports that the answering node has received.</summary>
+    public ImmutableArray<MountLine> Mounts { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Services that run without drcm on nodes that they are not assigned to.</summary>
+    public ImmutableArray<ForeignLine> Foreign { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Interfaces for floating addresses that do not work.</summary>
+    public ImmutableArray<LinkLine> Links { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>What nodes cannot serve at present: checks that are bad.</summary>
+    public ImmutableArray<UnfitLine> Unfit { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Replicated databases. One that an operator has stopped is left out.</summary>
+    public ImmutableArray<DatabaseLine> Databases { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>DRBD resources of file systems.</summary>
+    public ImmutableArray<DiskLine> Disks { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>What <see cref="Health"/> finds in the other fields. Null until <see cref="Judged"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Finding>? Findings { get; init; }
+
+    /// <summary>With its findings, for programs that cannot derive them.</summary>
+    public ClusterStatus Judged() => this with { Findings = Health.Of(this).Findings };
+
+    /// <summary>What operators want until somebody ends it: standbys, moves, stops, maintenance and silences.</summary>
+    public ImmutableArray<WishLine> Wishes { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>What programs and machines outside of drcm do to floating addresses.</summary>
+    public ImmutableArray<DisturbanceLine> Disturbances { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Incidents, rows and silences of [CM_ALERTS]; null if there are no rows, or from an older daemon.</summary>
+    public AlertsStatus? Alerts { get; init; }
+
+    /// <summary>What the cluster survives as it is configured, and what helps most; null from an older daemon.</summary>
+    public Survival? Survival { get; init; }
+
+    /// <summary>How the answering node fences the other nodes, and what failed. Empty if no other node has a <c>fence</c>, or from an older
+    /// daemon.</summary>
+    public ImmutableArray<FenceLine> Fencing { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Set if the cluster was recovered without some hosts, of which this node may be one; null if it was not, or from an older
+    /// daemon.</summary>
+    public RecoveryLine? Recovery { get; init; }
+
+    /// <summary>The answering node's auth key; null from an older daemon.</summary>
+    public KeyLine? Key { get; init; }
+}
+
+/// <param name="Generation">The generation that the recovery started.</param>
+/// <param name="On">The node that started the generation.</param>
+/// <param name="At">Time of the recovery; null if it is not known here.</param>
+/// <param name="By">The operator, with the reason given; empty if not known here.</param>
+/// <param name="IsLeftBehind">True if the answering node is one of the lost hosts. It runs nothing until its spool is erased.</param>
+/// <param name="Missing">Nodes that have not come back with a new spool.</param>
+/// <param name="SpoolDir">The spool of the answering node.</param>
+public sealed record RecoveryLine(
+    long Generation, string On, DateTimeOffset? At, string By, bool IsLeftBehind, ImmutableArray<MissingNode> Missing, string SpoolDir);
+
+/// <param name="RefusedMs">Milliseconds since the answering node last refused this node, because of its old spool or an old auth key; null if it did
+/// not.</param>
+public sealed record MissingNode(string Node, double? RefusedMs);
+
+/// <param name="Version">Release of the node's daemon; null if the node is not reachable.</param>
+public sealed record BehindLine(string Node, string? Version);
+
+/// <param name="Resource"><c>kind:nickname</c>.</param>
+/// <param name="Detail">Message of its newest failed stop.</param>
+/// <param name="HasNewRow">True if cm.cfg now has another row for the resource than at its start. The resource can be stopped with the new row.</param>
+public sealed record UnstoppedLine(string Resource, string Detail, bool HasNewRow);
+
+/// <param name="Filesystem"><c>filesystem:nickname</c>; only <c>filesystem:</c> if the node has too many to name them.</param>
+/// <param name="Point">Where it is mounted.</param>
+public sealed record MountLine(string Node, string Filesystem, string Point);
+
+/// <param name="Slot"><c>service:nickname@home</c>.</param>
+/// <param name="Remedy">How to end that, for example <c>on n2: systemctl stop postgresql</c>, and what else to do.</param>
+public sealed record ForeignLine(string Node, string Slot, string Remedy);
+
+/// <param name="Node">The node on which the disturbance was noticed.</param>
+/// <param name="Slot"><c>ip:nickname@home</c>.</param>
+/// <param name="Detail">Cause and remedy, as a clause.</param>
+public sealed record DisturbanceLine(string Node, string Slot, AddressTrouble Trouble, string Detail, DateTimeOffset Since);
+
+/// <param name="Link">The interface, or several of which one is enough: <c>eth0|eth1</c>.</param>
+/// <param name="Problem">A clause: <c>eth1 of n1 has no carrier</c>.</param>
+/// <param name="Remedy">A clause.</param>
+/// <param name="Slots">Slots that still run there, because no other node has a working link.</param>
+public sealed record LinkLine(string Node, string Link, string Problem, string Remedy, DateTimeOffset Since, ImmutableArray<string> Slots);
+
+/// <param name="What">As <c>check:haproxy</c>.</param>
+/// <param name="Why">A clause.</param>
+/// <param name="Slots">Slots that need it and run there all the same, because no other node is better.</param>
+public sealed record UnfitLine(string Node, string What, string Why, DateTimeOffset Since, ImmutableArray<string> Slots);
+
+/// <param name="Fingerprint">SHA-256 of the key that is sent, in hex.</param>
+/// <param name="RotatesTo">SHA-256 of the new key while a rotation is in progress; null if there is none.</param>
+/// <param name="Step">Current step of the rotation: <c>accept_both</c>, <c>send_new</c> or <c>retire_old</c>; <c>done</c> if there is none.</param>
+public sealed record KeyLine(string Fingerprint, string? RotatesTo, string Step);
+
+/// <param name="Address">Address of the refused peer.</param>
+/// <param name="Node">The configured node with that address; null if there is none.</param>
+/// <param name="Reason">What differs: the key, or the protocol version, with the versions of both.</param>
+/// <param name="AgoMs">Milliseconds since the last refusal.</param>
+public sealed record RefusedLine(string Address, string? Node, string Reason, double AgoMs);
+
+/// <param name="Node">The node that answers.</param>
+/// <param name="Version">Release of its daemon.</param>
+/// <param name="HasQuorum">True if a majority of the voters is connected, as this node sees it.</param>
+/// <param name="Leader">Null if none is known.</param>
+/// <param name="LeaderChanges">Leadership changes that this daemon has seen since its start.</param>
+/// <param name="Applied">Version of this node's projection.</param>
+/// <param name="StateDigest">Digest of the projection; nodes at the same version show the same.</param>
+/// <param name="ConfigMatches">True if this node's cm.cfg is the configuration in force; null while there is none in the log.</param>
+/// <param name="LeaseRemainingMs">Milliseconds until this node's lease ends; 0: no lease. A witness has one only while it leads.</param>
+/// <param name="DeadAfterMs">D in milliseconds, 0 before the first configuration.</param>
+public sealed record ClusterLine(
+    string Node,
+    string Version,
+    bool HasQuorum,
+    string? Leader,
+    long Term,
+    long LeaderChanges,
+    long Applied,
+    string StateDigest,
+    bool? ConfigMatches,
+    bool InMaintenance,
+    double LeaseRemainingMs,
+    double DeadAfterMs)
+{
+    /// <summary>Level of the features that the cluster uses; 0 from an older daemon.</summary>
+    public int FeatureLevel { get; init; }
+
+    /// <summary>Null if the cluster is no pair.</summary>
+    public PairLine? Pair { get; init; }
+}
+
+/// <summary>Two nodes without a witness.</summary>
+/// <param name="Generation">The generation that the answering node uses; 0 for the first one.</param>
+/// <param name="Owner">The node that started the generation alone; null if there is none.</param>
+/// <param name="IsAlone">True while the owner continues alone.</param>
+/// <param name="MayGoAlone">True if each node may continue alone after it has made sure that its peer is gone.</param>
+/// <param name="Arbitrators">The addresses of the arbitrators.</param>
+/// <param name="Lost">The node whose generation lost against this one after both had continued alone; null if there is none.</param>
+public sealed record PairLine(long Generation, string? Owner, bool IsAlone, bool MayGoAlone, string Arbitrators, string? Lost = null)
+{
+    /// <summary>Why the answering node may start nothing now, with the remedy; null if it may.</summary>
+    public string? WhyNotAlone { get; init; }
+}
+
+/// <param name="Since">When <paramref name="Status"/> changed; null if it never did.</param>
+/// <param name="Reason">The sentence of the event that set the status.</param>
+/// <param name="Epoch">Log index of the node's newest <c>node.up</c>.</param>
+/// <param name="HeardMs">Milliseconds since the newest keep-alive from this node; null if none arrived, and for the answering node itself.</param>
+/// <param name="Applied">Applied index in the node's newest report; null without a report.</param>
+/// <param name="IsVoter">True if the node counts for leases and deaths now.</param>
+/// <param name="ConfigMatches">True if the node's cm.cfg is the configuration in force; null without a report.</param>
+public sealed record NodeLine(
+    string Name,
+    string Hostname,
+    string Address,
+    NodeStatus Status,
+    StandbyKind Standby,
+    bool IsActive,
+    bool IsWitness,
+    bool IsVoter,
+    DateTimeOffset? Since,
+    string Reason,
+    long Incarnation,
+    long Epoch,
+    double? HeardMs,
+    long? Applied,
+    bool? ConfigMatches)
+{
+    /// <summary>The paths to a node with several addresses. Empty for other nodes, and for the answering node.</summary>
+    public ImmutableArray<PathLine> Paths { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Release of the node's daemon in its newest report; null without a report.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>True if the node's release does not know features that the cluster uses. The node is then refused.</summary>
+    public bool IsTooOld { get; init; }
+
+    /// <summary>True if the node's host runs the DataReel Cluster Manager.</summary>
+    public bool RunsOriginal { get; init; }
+
+    /// <summary>True if the configuration makes the node a voter. <see cref="IsVoter"/> follows, one voter at a time.</summary>
+    public bool ShallVote { get; init; } = IsVoter;
+
+    /// <summary>True if the node died again and again, so that nothing fails back to it.</summary>
+    public bool DelaysFailback { get; init; }
+
+    /// <summary>When that ends if the node stays up; null if it is not up, or if failback does not wait.</summary>
+    public DateTimeOffset? FailbackWaitsUntil { get; init; }
+}
+
+/// <param name="From">Address of the answering node.</param>
+/// <param name="To">Address of the peer.</param>
+/// <param name="HeardMs">Milliseconds since the newest message over this path; null: none yet.</param>
+/// <param name="IsAlive">True if <paramref name="HeardMs"/> is less than D.</param>
+public sealed record PathLine(string From, string To, double? HeardMs, bool IsAlive);
+
+/// <param name="Slot"><c>kind:nickname@home</c>.</param>
+/// <param name="Owner">Null if there is none.</param>
+/// <param name="Token">Log index of the newest assignment; 0: never assigned.</param>
+/// <param name="Failures">Failures counted against a node for this slot.</param>
+/// <param name="LastFailure">Empty if there was none since the last clear.</param>
+/// <param name="Backups">Nodes that may take it over, in file order.</param>
+/// <param name="Description">What the resource is: address and interface, service name, mount.</param>
+public sealed record SlotLine(
+    string Slot,
+    string Kind,
+    string Nickname,
+    string Home,
+    string? Owner,
+    SlotPhase Phase,
+    long Token,
+    DateTimeOffset? Since,
+    string Reason,
+    ImmutableArray<FailureLine> Failures,
+    string LastFailure,
+    bool IsExclusive,
+    bool IsRetired,
+    string? MoveTarget,
+    ImmutableArray<string> Backups,
+    string Description)
+{
+    /// <summary>A node that is listed for the slot and runs the DataReel Cluster Manager. It may run the slot, so no other node starts it. Null if there
+    /// is no such node, or if the slot runs in this cluster.</summary>
+    public string? LeftTo { get; init; }
+
+    /// <summary><c>group:nickname</c>; null if the slot is in no group.</summary>
+    public string? Group { get; init; }
+
+    /// <summary>Position in the start order of its group, from 1; 0 if the slot is in no group.</summary>
+    public int GroupPlace { get; init; }
+
+    /// <summary>True if the slot does not run, because it failed: its owner tries to start it again.</summary>
+    public bool IsFailing { get; init; }
+
+    /// <summary>The resource that has to run on the owner before this one can start, <c>kind:nickname</c>; null if the slot waits for none.</summary>
+    public string? WaitsFor { get; init; }
+
+    /// <summary>Why the slot is degraded although it runs, or empty if its OCF agent gives no reason; null if it is not degraded.</summary>
+    public string? Degraded { get; init; }
+
+    /// <summary>Why the slot does not run on its owner, although drcm neither stopped it nor starts it again; null if it runs or is about to.</summary>
+    public Halt? Halted { get; init; }
+
+    /// <summary>True if the slot runs, as far as its owner knows.</summary>
+    [JsonIgnore]
+    public bool IsRunning => this is { Phase: SlotPhase.Started, IsFailing: false, Halted: null };
+
+    /// <summary>The node, slot or group whose maintenance covers the slot; null if there is none, or only that of the whole cluster.</summary>
+    public string? MaintainedWith { get; init; }
+
+    /// <summary>True if the slot fails back only by hand, so that a backup node is as good as the home node.</summary>
+    public bool StaysAway { get; init; }
+
+    /// <summary>The slot that an operator has stopped, <c>kind:nickname@home</c>, and that keeps this one stopped: this slot itself, or one that it
+    /// starts after. Null if there is none.</summary>
+    public string? StoppedWith { get; init; }
+
+    /// <summary>The resource on the home node that this slot avoids (<c>apart</c>), so that it does not fail back; null if there is none.</summary>
+    public string? ApartFrom { get; init; }
+}
+
+public sealed record FailureLine(string Node, int Count)
+{
+    /// <summary>True if the node has failed the slot so often that it does not get it, until the failures are cleared or forgotten.</summary>
+    public bool IsBarred { get; init; }
+}
+
+/// <summary>A counter of this daemon since its start.</summary>
+/// <param name="Name">What is counted: <c>datagrams_rejected</c>, <c>connections_rejected</c>.</param>
+/// <param name="Reason">Why; empty if the counter has no reasons.</param>
+public sealed record CounterLine(string Name, string Reason, long Count);

@@ -1,0 +1,36 @@
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.Status;
+
+/// <summary>What the newest reports show against a database. The log and the alerts get only what has lasted, but the status must not call the
+/// database healthy until then.</summary>
+internal static class DatabaseDoubts
+{
+    public static IEnumerable<string> Of(DatabaseOutlook seen, ClusterState state)
+    {
+        var (name, nickname) = (seen.Slot.Resource.ToString(), seen.Slot.Resource.Nickname);
+        if (seen.Primary is not { } primary)
+        {
+            var awaited = seen.Awaited.Any() ? $"; the takeover has no answer of {string.Join(", ", seen.Awaited)}" : "";
+            if (seen.WhyNoPrimary is null) yield return $"{name} has no confirmed primary at this moment{awaited}";
+            yield break;
+        }
+        foreach (var node in seen.Nodes.Where(n => !IsLogged(state, n, name)))
+        {
+            // That there is no successor is a finding of its own, with the reason of each standby.
+            if (seen.FaultOf(node) is { } fault && (node == primary || seen.WhyNoSuccessor is null))
+                yield return $"{node}, {(node == primary ? "the primary" : "a standby")} of {name}, {fault}";
+        }
+        var archive = DatabaseRemarks.Archive(nickname);
+        if (!IsLogged(state, primary, archive) && OfArchive(seen.State!, seen.View.Of(primary)!) is { } why) yield return UnfitNode.ProblemOf(primary.Value, archive, why);
+    }
+
+    private static bool IsLogged(ClusterState state, NodeId node, string what) => state.Nodes.GetValueOrDefault(node)?.Unfit.ContainsKey(what) == true;
+
+    private static string? OfArchive(DatabaseState database, CopyReport primary) =>
+        primary.Archive is { GapBefore: > 0 } mark && mark.At == database.Last.At ? DatabaseRemarks.ArchiveGap
+        : primary.IsArchiveBehind ? DatabaseRemarks.ArchiveBehind
+        : null;
+}

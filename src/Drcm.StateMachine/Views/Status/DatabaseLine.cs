@@ -1,0 +1,102 @@
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.Status;
+
+/// <summary>A replicated database as the answering node sees it.</summary>
+/// <param name="Database"><c>postgres:nickname</c>.</param>
+/// <param name="Primary">The node that serves clients; null if there is none.</param>
+/// <param name="Sync">What commits do when too few standbys are left.</param>
+/// <param name="SyncCopies">How many copies have to store a commit, if so many are there.</param>
+/// <param name="Needed">How many of the copies with <see cref="CopyLine.IsAwaited"/> have to store a commit before it is acknowledged.</param>
+/// <param name="IsListInForce">True if the primary has proved that its commits wait for these copies.</param>
+/// <param name="Successors">Nodes of which one takes over if the primary's host fails now, without losing an acknowledged row.</param>
+/// <param name="Missing">Bytes of WAL that the newest other copy lacks; null if there is none.</param>
+/// <param name="WhyNoPrimary">Why no node serves the database, with what would help; null if one does, or is about to.</param>
+/// <param name="WhyNoSuccessor">Why no node would take over now, as a clause; null if one would, or if there is no primary.</param>
+public sealed record DatabaseLine(
+    string Database,
+    string? Primary,
+    SyncMode Sync,
+    int SyncCopies,
+    int Needed,
+    bool IsListInForce,
+    ImmutableArray<string> Successors,
+    long? Missing,
+    string? WhyNoPrimary,
+    string? WhyNoSuccessor,
+    ImmutableArray<CopyLine> Copies)
+{
+    /// <summary>True if the database waits for <c>drcm postgres init</c>.</summary>
+    public bool IsNew { get; init; }
+
+    /// <summary>True if a setting lets commits of some clients end before a standby has them.</summary>
+    public bool IsHasty { get; init; }
+
+    /// <summary>Why the primary acknowledges no commit; null if it does.</summary>
+    public string? WhyCommitsWait { get; init; }
+
+    /// <summary>The node to which the primary prepares a handover; null if there is none.</summary>
+    public string? MovesTo { get; init; }
+
+    /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They raise no alert.</summary>
+    public ImmutableArray<string> Doubts { get => field.IsDefault ? [] : field; init; } = [];
+
+    public static DatabaseLine Of(DatabaseOutlook seen, ClusterState state)
+    {
+        var (database, view) = (seen.State, seen.View);
+        return new DatabaseLine(
+            seen.Slot.Resource.ToString(), seen.Primary?.Value, view.IsAlways ? SyncMode.Always : SyncMode.Available, view.Needed,
+            database?.List.Needed ?? 0, seen.Primary is { } primary && view.Of(primary) is { IsInForce: true } report && report.Entry == database!.ListAt,
+            [.. seen.Successors.Select(n => n.Value)], seen.Missing, seen.WhyNoPrimary, seen.WhyNoSuccessor,
+            [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))])
+        {
+            IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
+            MovesTo = database?.Move?.Node.Value,
+        };
+    }
+}
+
+/// <summary>One copy of a database.</summary>
+/// <param name="Copy">Name of the copy, which is also its <c>application_name</c>; null if its node has not reported it.</param>
+/// <param name="Role">What PostgreSQL does there; null if the node has not reported it.</param>
+/// <param name="IsAwaited">True if the copy is in <c>synchronous_standby_names</c> of the primary.</param>
+/// <param name="Position">Timeline and end of its WAL, as in <c>2:0/3000148</c>; empty if it is unknown.</param>
+/// <param name="Behind">Bytes of WAL that it lacks; null if that is unknown, and for the primary.</param>
+/// <param name="Unreplayed">Bytes of WAL that it has, but that queries do not see yet.</param>
+/// <param name="DelayMs">How old the data are that queries see, in milliseconds; null if that is unknown, and for the primary.</param>
+/// <param name="Copied">Per cent of the data that it has received, while all of it is copied; otherwise null.</param>
+/// <param name="Note">What keeps it from taking over, or what is wrong with it; empty if there is nothing.</param>
+public sealed record CopyLine(
+    string Node,
+    string? Copy,
+    CopyRole? Role,
+    bool IsAwaited,
+    string Position,
+    long? Behind,
+    long Unreplayed,
+    long? DelayMs,
+    int? Copied,
+    string Note)
+{
+    internal static CopyLine Of(DatabaseOutlook seen, NodeId node, ClusterState state)
+    {
+        var report = seen.View.Up.Contains(node) ? seen.View.Of(node) : null;
+        return new CopyLine(
+            node.Value, report?.Copy, report?.Role, report is not null && seen.State?.List.Copies.Contains(report.Copy) == true,
+            report is { End.Timeline: > 0 } ? report.End.ToString() : "", seen.BehindOf(node),
+            report is { Replayed: > 0 } ? Math.Max(0, report.End.Position - report.Replayed) : 0,
+            report?.DelayMs, report?.Copied, NoteOn(seen, node, state));
+    }
+
+    private static string NoteOn(DatabaseOutlook seen, NodeId node, ClusterState state)
+    {
+        if (state.Nodes[node] is { Status: NodeStatus.Up } known && known.Unfit.TryGetValue(seen.Slot.Resource.ToString(), out var problem))
+            return problem.Why;
+        if (node == seen.Primary) return seen.FaultOf(node) ?? "";
+        var unlike = state.Nodes[node].Unfit.GetValueOrDefault(DatabaseRemarks.Settings(seen.Slot.Resource.Nickname));
+        return seen.WhyNotSuccessor(node) ?? seen.FaultOf(node) ?? (seen.Awaited.Contains(node) ? "has not answered in the takeover" : null)
+            ?? (unlike is null ? "" : $"differs from the primary: {unlike.Why}");
+    }
+}

@@ -1,0 +1,102 @@
+using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
+using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+/// <summary>Findings about the cluster as a whole, and about the answering node's part in it.</summary>
+internal static class ClusterFindings
+{
+    public static IEnumerable<Finding> OfJoining(ClusterStatus status)
+    {
+        var self = status.Cluster.Node;
+        if (status.Nodes.IsEmpty)
+        {
+            yield return new(Critical, "not-configured", [],
+                "The cluster has no configuration in its log yet: a majority of the voters must be running first");
+        }
+        if (!status.MissingAddresses.IsEmpty)
+        {
+            yield return new(status.Cluster.HasQuorum ? Degraded : Critical, "address-missing", [self],
+                $"{self} has a keep_alive_ip that is on no interface: {Names(status.MissingAddresses)}",
+                "bring the interface up, or correct cm.cfg. drcmd uses the address as soon as it is there");
+        }
+        if (status.Recovery is { IsLeftBehind: true } left)
+        {
+            yield return new(Critical, "left-behind", [self],
+                $"The cluster was recovered without this host, {self}, in generation {left.Generation} on {left.On}: "
+                + "it runs nothing and takes no part",
+                $"To bring it back: stop drcmd here, erase {left.SpoolDir}, copy cm.cfg and .auth from {left.On}, "
+                + "start drcmd; it joins as a new node");
+        }
+    }
+
+    public static IEnumerable<Finding> OfQuorum(ClusterStatus status)
+    {
+        if (Majority(status) is { } majority) yield return majority;
+        if (status.Cluster.Pair is { Lost: { } lost } pair)
+        {
+            yield return new(pair.IsAlone ? Critical : Good, "conflict", [lost],
+                $"CONFLICT: {lost} and {pair.Owner} both continued alone, and may have owned the same resources",
+                $"check what was written on {lost} meanwhile; see drcm events tail --type quorum.conflict");
+        }
+        if (status.Recovery is { Missing: { IsEmpty: false } missing } recovery)
+        {
+            ImmutableArray<string> all = [.. missing.Select(m => m.Node)];
+            ImmutableArray<string> back = [.. missing.Where(m => m.RefusedMs is not null).Select(m => m.Node)];
+            yield return new(Degraded, "recovered", all,
+                $"The cluster was recovered without {Names(all)}: keep the old hosts off the network until their spool "
+                + $"is erased ({recovery.SpoolDir}); then they join as new nodes"
+                + (back.IsEmpty ? "" : $". {Names(back)} {(back.Length == 1 ? "is" : "are")} back with the old spool, and refused"));
+        }
+    }
+
+    public static IEnumerable<Finding> OfKeysAndAlerts(ClusterStatus status)
+    {
+        foreach (var refused in status.Refused.Where(r => r.Node is not null).OrderBy(r => r.Node, StringComparer.Ordinal))
+        {
+            yield return new(Degraded, "refused", [refused.Node!],
+                $"{status.Cluster.Node} and {refused.Node} ({refused.Address}) refuse each other: {refused.Reason}");
+        }
+        if (status.Key is { RotatesTo: not null } key)
+        {
+            yield return new(Degraded, "key-rotation", [], $"The auth key is being rotated (step {key.Step})",
+                "drcm auth rotate shows what it waits for");
+        }
+        foreach (var row in status.Alerts?.Rows.Where(r => r.FailingSince is not null) ?? [])
+        {
+            var (tried, test) = ($"{row.FailedOn} tried: {row.Failure}", $"run drcm alerts test {row.Label}");
+            yield return row.IsDisabled
+                ? new(Degraded, "undelivered", [],
+                    $"Alerts to {row.Label} are disabled, because the receiver refused all further ones ({tried})",
+                    $"to enable them, {test}")
+                : new(Degraded, "undelivered", [], $"Alerts to {row.Label} do not arrive, {tried}", $"correct that, then {test}");
+        }
+    }
+
+    /// <summary>Why the answering node is not part of a majority; null: it is.</summary>
+    private static Finding? Majority(ClusterStatus status)
+    {
+        var (cluster, self) = (status.Cluster, status.Cluster.Node);
+        var hasLease = cluster.LeaseRemainingMs > 0;
+        return cluster switch
+        {
+            { HasQuorum: false, Pair.WhyNotAlone: { } whyNot } => new(Critical, "no-quorum", [],
+                $"No quorum: {(hasLease ? $"{self} keeps its resources" : "nothing exclusive runs here")}, and it does "
+                + $"not continue alone: {whyNot}"),
+            _ when !status.Nodes.IsEmpty && status.Nodes.All(node => node.Name != self) =>
+                new(cluster.HasQuorum ? Degraded : Critical, "removed", [self],
+                    $"The configuration in force does not name this node, {self}: it runs nothing and only copies the log",
+                    "Stop drcm here, or add the node again with drcm config apply"),
+            { HasQuorum: false } => new(Critical, "no-quorum", [],
+                $"No quorum: {self} reaches no majority of the voters, so nothing is started or moved"
+                + (hasLease || status.IsOfWitness ? "" : $", and {self} has released what is exclusive"),
+                "bring nodes or links back"
+                + (status.LogWaiting is null ? ". If most hosts are lost for good: drcm cluster recover" : "")),
+            { Pair: { IsAlone: true, WhyNotAlone: { } stopped } } when !hasLease =>
+                new(Critical, "solo", [self], $"{self} is alone and runs nothing exclusive now: {stopped}"),
+            { Pair: { IsAlone: true, Owner: { } alone } } => new(Critical, "solo", [alone],
+                $"{alone} continues alone, and no node is left to take over from it", "bring the other node back"),
+            _ => null,
+        };
+    }
+}

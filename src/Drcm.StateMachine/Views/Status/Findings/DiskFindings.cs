@@ -1,0 +1,75 @@
+using Drcm.StateMachine.Decisions.Drbd;
+using Drcm.StateMachine.Replicas.Drbd;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+/// <summary>What an operator has to know about DRBD resources.</summary>
+internal static class DiskFindings
+{
+    public static IEnumerable<Finding> Of(ClusterStatus status)
+    {
+        foreach (var line in status.Disks)
+        {
+            if (line.SplitBrain is { } split) yield return new(HealthLevel.Critical, "split-brain", [line.Slot], split);
+            foreach (var copy in line.Copies.Where(c => c.IsFrozen))
+            {
+                yield return new(HealthLevel.Degraded, "frozen-writes", [copy.Node, line.Slot],
+                    $"{copy.Node} has frozen writes to {line.Disk} that were never acknowledged",
+                    $"reset that host (DRBD 9.1.7: drbdadm secondary --force {line.Disk} there). "
+                    + $"If the host that has the disk now is StandAlone then, run drbdadm connect {line.Disk} there");
+            }
+            foreach (var copy in line.Copies.Where(c => c.Synchronised is not null))
+            {
+                yield return new(HealthLevel.Degraded, "synchronising", [copy.Node, line.Slot],
+                    $"DRBD copies {line.Disk} to {copy.Node}: {copy.Synchronised} % is there, and "
+                    + $"{Words.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then");
+            }
+            if (line.Differing is { } bytes)
+            {
+                yield return new(HealthLevel.Degraded, "copies-differ", [line.Slot], $"the copies of {line.Disk} differ in {Words.Size(bytes)}, although DRBD calls both current",
+                    $"DRBD copies these parts from the primary when it connects again. On the secondary: drbdadm disconnect {line.Disk}; drbdadm connect {line.Disk}");
+            }
+            if (IsApartAtRest(line))
+            {
+                yield return new(HealthLevel.Degraded, "copies-apart", [line.Slot],
+                    $"the copies of {line.Disk} are not connected, so only one would get new writes",
+                    $"check the network of DRBD; drbdadm status {line.Disk} shows when they connect");
+            }
+            if (line.NeedsAcceptLoss is { } heir)
+            {
+                yield return new(HealthLevel.Degraded, "outdated-copy", [heir, line.Slot], $"{heir} cannot take over {line.Disk}: its copy may lack the newest writes",
+                    "Bring back the host or disk that has them. "
+                    + $"If it is lost for good, give them up: {DiskLoss.Command(line.Disk, heir)}");
+            }
+            foreach (var copy in line.Copies.Where(c => IsPrimaryByHand(status, line, c)))
+            {
+                yield return new(HealthLevel.Degraded, "foreign", [copy.Node, line.Slot],
+                    $"{copy.Node} is primary of {line.Disk} without drcm, so no other node can mount it", $"on {copy.Node}: drbdadm secondary {line.Disk}");
+            }
+            foreach (var copy in line.Copies.Where(c => c.Node != line.NeedsAcceptLoss && IsOnlyOutdated(status, line, c)))
+            {
+                yield return new(HealthLevel.Degraded, "outdated-copy", [copy.Node, line.Slot], $"{copy.Node} cannot take over {line.Disk}: {copy.WhyNot}",
+                    $"DRBD copies the writes as soon as it connects; drbdadm status {line.Disk} on both hosts shows whether it does");
+            }
+        }
+    }
+
+    /// <summary>The disk on which a file system is; null: it is on none.</summary>
+    public static DiskLine? Under(ClusterStatus status, MountLine mount) => status.Disks.FirstOrDefault(d => d.Slot.StartsWith($"{mount.Filesystem}@", StringComparison.Ordinal));
+
+    /// <summary>Without a primary, no copy becomes outdated.</summary>
+    private static bool IsApartAtRest(DiskLine line) => line is { Owner: null, SplitBrain: null }
+        && line.Copies.All(c => c is { WhyNot: null, Connection: not (null or DrbdPeer.Connected) });
+
+    /// <summary>A mount without drcm has a finding of its own. So has a primary that may not take over, such as one with frozen writes.</summary>
+    private static bool IsPrimaryByHand(ClusterStatus status, DiskLine line, DiskCopyLine copy) => copy is { IsPrimary: true, WhyNot: null } && copy.Node != line.Owner
+        && !line.Copies.Any(c => c.Node == line.Owner && c.IsPrimary) && !status.Mounts.Any(m => m.Node == copy.Node && Under(status, m)?.Disk == line.Disk);
+
+    /// <summary>The node is up and finds no fault with its own copy, as after a cut of the replication link.</summary>
+    private static bool IsOnlyOutdated(ClusterStatus status, DiskLine line, DiskCopyLine copy) => line.SplitBrain is null && copy is { State: not null, WhyNot: not null, Synchronised: null }
+        && !status.Unfit.Any(u => u.Node == copy.Node && u.What == DrbdSource.NameOf(line.Disk));
+
+    /// <summary>True if the findings above say more about it.</summary>
+    public static bool Cover(ClusterStatus status, UnfitLine unfit) => status.Disks.Any(d =>
+        DrbdSource.NameOf(d.Disk) == unfit.What && (d.SplitBrain is not null || d.NeedsAcceptLoss == unfit.Node || d.Copies.Any(c => c.Node == unfit.Node && c.Synchronised is not null)));
+}

@@ -1,0 +1,76 @@
+using Drcm.StateMachine.State;
+using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+public enum HealthLevel
+{
+    Good,
+
+    /// <summary>All resources run, but the cluster cannot tolerate as many failures as it should, or something is moving right now.</summary>
+    Degraded,
+
+    /// <summary>A resource runs nowhere, or nothing could be moved.</summary>
+    Critical,
+}
+
+/// <summary>The cluster's health: its findings, the worst first. They follow from a status alone, so the status of a
+/// daemon of an earlier release is judged in the same way.</summary>
+public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
+{
+    /// <summary>One plain sentence for each finding.</summary>
+    public IReadOnlyList<string> Sentences => [.. Findings.Select(finding => finding.Text)];
+
+    public static Health Of(ClusterStatus status)
+    {
+        ImmutableArray<Finding> findings = [.. All(status).OrderByDescending(finding => finding.Severity)];
+        if (findings is [{ Severity: > HealthLevel.Good } worst, ..]) return new Health(worst.Severity, findings);
+        var active = status.Nodes.Count(node => node.IsActive);
+        var running = status.Slots.Where(slot => slot is { StoppedWith: null, Halted: null }).ToList();
+        var atHome = running.All(slot => slot.Owner == slot.Home) ? " at home" : "";
+        var healthy = $"Healthy: {Count(active, "node")} up, {Count(running.Count, "resource")} running{atHome}";
+        return new Health(HealthLevel.Good, [new Finding(HealthLevel.Good, "healthy", [], healthy), .. findings]);
+    }
+
+    /// <summary>The findings about a node or a slot, also those about the slot's group.</summary>
+    public static ImmutableArray<Finding> About(ClusterStatus status, string subject)
+    {
+        var group = status.Slots.FirstOrDefault(slot => slot.Slot == subject)?.Group;
+        return [.. Of(status).Findings.Where(finding => finding.Subjects.Any(s => s == subject || s == group))];
+    }
+
+    /// <summary>The health of the cluster in one line.</summary>
+    public static string Summary(ClusterStatus status)
+    {
+        var active = status.Nodes.Where(node => node.IsActive).ToList();
+        var slots = status.Slots.Where(slot => !slot.IsRetired).ToList();
+        var running = slots.Count(slot => slot.IsRunning);
+        var away = slots.Count(slot => slot.IsRunning && slot.Owner != slot.Home);
+        var word = Of(status).Level switch
+        {
+            HealthLevel.Good => "HEALTHY",
+            HealthLevel.Degraded => "DEGRADED",
+            HealthLevel.Critical => "CRITICAL",
+        };
+        // The log of such a node may be old, and others may have released or taken over what it names.
+        if (!status.Cluster.HasQuorum && active.Count > 0) return $"{word}: no quorum, so {status.Cluster.Node} does not know which nodes are up and what they run";
+        return $"{word}: {active.Count(node => node.Status == NodeStatus.Up)} of {Count(active.Count, "node")} up, {running} of {Count(slots.Count, "resource")} running"
+            + (away > 0 ? $", {away} of them on a backup node" : "");
+    }
+
+    /// <summary>The slot continues on a node that is down, because drcm has left it running there.</summary>
+    public static bool IsLeft(ClusterStatus status, SlotLine slot) =>
+        slot.Phase is SlotPhase.Assigned or SlotPhase.Started
+        && status.Nodes.Any(node => node.Name == slot.Owner && node.Status == NodeStatus.Down);
+
+    private static IEnumerable<Finding> All(ClusterStatus status) => status.Recovery is { IsLeftBehind: true }
+        ? ClusterFindings.OfJoining(status)
+        :
+        [
+            .. ClusterFindings.OfJoining(status), .. ClusterFindings.OfQuorum(status), .. NodeFindings.Of(status),
+            .. MountFindings.Of(status), .. ReachFindings.OfCopies(status), .. ReachFindings.OfLinks(status),
+            .. UnfitFindings.Of(status), .. ReachFindings.OfDisturbances(status), .. DatabaseFindings.Of(status),
+            .. DiskFindings.Of(status), .. SlotFindings.Of(status), .. HaltFindings.Of(status),
+            .. ProtectionFindings.Of(status), .. ClusterFindings.OfKeysAndAlerts(status), .. WishFindings.Of(status),
+        ];
+}

@@ -1,0 +1,42 @@
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+/// <summary>Findings about exclusive file systems that are mounted without drcm.</summary>
+internal static class MountFindings
+{
+    public static IEnumerable<Finding> Of(ClusterStatus status)
+    {
+        foreach (var mount in status.Mounts)
+        {
+            var owner = status.Slots.FirstOrDefault(s => IsOf(mount, s) && s.Owner is not null && !IsOccupied(status, s))?.Owner;
+            var place = mount.Point.Length > 0 ? $"on {mount.Point}" : "with others";
+            ImmutableArray<string> subjects = [mount.Node, .. FindingWords.Slots(status, s => IsOf(mount, s))];
+            var has = $"{mount.Node} has {mount.Filesystem} mounted {place}";
+            var disk = DiskFindings.Under(status, mount);
+            // On DRBD, the host stays primary after the unmount.
+            var release = disk is null ? Remedy(mount) : $"{Remedy(mount)} && drbdadm secondary {disk.Disk}";
+            yield return owner switch
+            {
+                null => new(HealthLevel.Critical, "unknown", subjects, $"{has}, not by drcm, so no other node mounts it", release),
+                _ when owner == mount.Node => new(HealthLevel.Good, "foreign", subjects, $"{has} as well, not by drcm",
+                    $"before it can move to another node, {Remedy(mount)}"),
+                _ when disk?.Copies.Any(c => c.Node == owner && c is { State: not null, IsPrimary: false }) == true => new(HealthLevel.Critical, "unknown", subjects,
+                    $"{mount.Node} is primary of {disk.Disk} without drcm, and has {mount.Filesystem} mounted {place}, so {owner} cannot mount it",
+                    $"stop what uses it there, then run {release}"),
+                _ => new(HealthLevel.Critical, "unknown", subjects,
+                    $"{mount.Filesystem} is mounted twice, which destroys it: {owner} has it by drcm, {mount.Node} {place} without",
+                    $"{Remedy(mount)} at once, then check the file system"),
+            };
+        }
+    }
+
+    /// <summary>True if the slot waits because of such a mount. Then the sentence about the mount is enough.</summary>
+    public static bool IsOccupied(ClusterStatus status, SlotLine slot) =>
+        slot.Phase is SlotPhase.Unknown or SlotPhase.Free && status.Mounts.Any(m => IsOf(m, slot) && (slot.Owner is null || slot.Owner == m.Node));
+
+    private static bool IsOf(MountLine mount, SlotLine slot) => slot.Slot.StartsWith($"{mount.Filesystem}@", StringComparison.Ordinal);
+
+    private static string Remedy(MountLine mount) => Outsider.Mount(new NodeId(mount.Node), mount.Point).Remedy;
+}

@@ -1,0 +1,111 @@
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Text;
+using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
+using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+/// <summary>Findings about nodes: their release, whether they are up, their file and their vote.</summary>
+internal static class NodeFindings
+{
+    public static IEnumerable<Finding> Of(ClusterStatus status)
+    {
+        var lost = status.Recovery?.Missing.Select(m => m.Node).ToHashSet() ?? [];
+        return [.. Releases(status), .. Presence(status, lost), .. Votes(status, lost)];
+    }
+
+    private static IEnumerable<Finding> Releases(ClusterStatus status)
+    {
+        foreach (var node in NodesWith(status, n => n.RunsOriginal))
+        {
+            var left = Slots(status, slot => slot.LeftTo == node);
+            // Without a quorum, a confirmation is not possible.
+            yield return new(Degraded, "not-upgraded", [node, .. left],
+                $"{node} still runs the DataReel Cluster Manager"
+                + (left.IsEmpty ? "" : $", and may run {Names(left)}: no other node starts {It(left)}"),
+                status.Cluster.HasQuorum ? Outsider.Original(new NodeId(node)).Remedy : $"upgrade {node} to drcm");
+        }
+        foreach (var node in status.Nodes.Where(n => n.IsTooOld))
+        {
+            yield return new(Degraded, "too-old", [node.Name],
+                $"{node.Name} runs drcm {node.Version}, which does not know features that the cluster uses, and is refused",
+                "upgrade drcm there");
+        }
+        if (status.UpgradeWaitsFor is { IsEmpty: false } behind)
+        {
+            yield return new(Good, "upgrading", [.. behind.Select(b => b.Node)],
+                "An upgrade is under way: new features wait for "
+                + Names([.. behind.Select(b => $"{b.Node} ({b.Version ?? "not reachable"})")]),
+                "upgrade drcm there, or take the node out of the configuration");
+        }
+    }
+
+    /// <summary>The remedy for nodes that are down. The log has no shutdown of a node that an operator has put on standby.</summary>
+    private static string HowToStart(StandbyKind standby, int nodes) => standby switch
+    {
+        StandbyKind.Shutdown => "drcmd was stopped there, so start it again",
+        StandbyKind.Operator => "start drcmd there, and first the host if that is off",
+        _ => $"start {(nodes == 1 ? "its host" : "their hosts")} and drcmd there",
+    };
+
+    private static IEnumerable<Finding> Presence(ClusterStatus status, HashSet<string> lost)
+    {
+        var self = status.Cluster.Node;
+        var missed = status.Nodes.Where(n => IsActive(n) && n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name));
+        foreach (var alike in missed.GroupBy(n => n.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? n.Standby : StandbyKind.None))
+        {
+            ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
+            yield return Several("node-down", down, "down", HowToStart(alike.Key, down.Length));
+        }
+        foreach (var node in status.Nodes.Where(n => n is { IsActive: true, DelaysFailback: true }))
+        {
+            var until = node.FailbackWaitsUntil is { } end ? $" (until {TimeText.Short(end, status.At)})" : "";
+            yield return new(Degraded, "flapping", [node.Name],
+                $"{node.Name} {Deaths.Often}, so nothing fails back before it {Deaths.Quiet}{until}",
+                $"{Deaths.EndingCommand(node.Name)} ends the wait");
+        }
+        if (Active(n => n.Status == NodeStatus.Pending) is { IsEmpty: false } pending)
+            yield return Several("node-pending", pending, "not yet up", "start drcmd there");
+        foreach (var node in status.Nodes.Where(n => IsActive(n) && n is { Status: NodeStatus.Up, Standby: StandbyKind.Trouble }))
+        {
+            if (node.Name != self || status.Trouble is null)
+                yield return new(Degraded, "node-trouble", [node.Name], node.Reason, "run drcm status there to see what to do");
+        }
+        if (Active(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.Shutdown }) is { IsEmpty: false } leaving)
+            yield return Several("node-leaving", leaving, "shutting down", "the next start of drcmd there ends that");
+        // A node that has left the cluster receives no more reports about the files of the others.
+        if (status.Nodes.Any(n => n.Name == self) && Active(n => n.ConfigMatches == false && !IsUnwritten(n)) is { IsEmpty: false } differing)
+        {
+            yield return new(Degraded, "file-differs", differing,
+                $"The cm.cfg of {Names(differing)} differs from the configuration in force",
+                "'drcm config diff' there shows how. 'drcm config apply FILE' brings it into force, 'drcm config restore' undoes the edit");
+        }
+
+        // That is no edit, and to apply the file would undo a change.
+        bool IsUnwritten(NodeLine node) => status.Unfit.Any(u => u.Node == node.Name && HostFault.Of(u.What) is { Kind: HostFaultKind.Unwritten });
+
+        ImmutableArray<string> Active(Func<NodeLine, bool> which) => NodesWith(status, n => IsActive(n) && which(n));
+    }
+
+    private static IEnumerable<Finding> Votes(ClusterStatus status, HashSet<string> lost)
+    {
+        // A node that is not up has a finding of its own, and waiting does not help there.
+        if (NodesWith(status, n => n is { ShallVote: true, IsVoter: false, Status: NodeStatus.Up } && !lost.Contains(n.Name)) is { IsEmpty: false } coming)
+        {
+            yield return new(Degraded, "voters-change", coming,
+                $"{Names(coming)} {(coming.Length == 1 ? "has" : "have")} no vote yet", "a node gets its vote when it has copied the log, one node at a time");
+        }
+        if (NodesWith(status, n => !n.ShallVote && n.IsVoter) is { IsEmpty: false } going)
+        {
+            yield return new(Degraded, "voters-change", going,
+                $"{Names(going)} still {(going.Length == 1 ? "votes" : "vote")}, against the configuration", "voters change one at a time");
+        }
+    }
+
+    private static bool IsActive(NodeLine node) => node is { IsActive: true, RunsOriginal: false };
+
+    private static Finding Several(string code, ImmutableArray<string> nodes, string what, string remedy) =>
+        new(Degraded, code, nodes, $"{Count(nodes.Length, "node")} {what}: {Names(nodes)}", remedy);
+}

@@ -1,0 +1,133 @@
+using Drcm.StateMachine.State;
+using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
+using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
+using static Drcm.StateMachine.Configuration.Syntax.ShellWords;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+/// <summary>Findings about resources that do not run, or not at home.</summary>
+internal static class SlotFindings
+{
+    public static IEnumerable<Finding> Of(ClusterStatus status) => [.. Unreleased(status), .. Down(status), .. Running(status)];
+
+    private static IEnumerable<Finding> Unreleased(ClusterStatus status)
+    {
+        var self = status.Cluster.Node;
+        var unknown = Slots(status, s => s.Phase == SlotPhase.Unknown && !MountFindings.IsOccupied(status, s));
+        if (!unknown.IsEmpty)
+            yield return Several(LevelOf(status, unknown), "unknown", unknown, "in an unknown state", WayOut(status, unknown[0]));
+        foreach (var stuck in status.Unstopped.Where(u => !unknown.Any(slot => IsOf(u, slot))))
+        {
+            yield return new(Degraded, "not-stopped", [self], $"{self} could not stop {stuck.Resource} ({stuck.Detail})",
+                WayOut(stuck.Resource, stuck, self));
+        }
+        if (Slots(status, s => s.Phase == SlotPhase.Releasing) is { IsEmpty: false } releasing)
+        {
+            yield return Several(LevelOf(status, releasing), "not-running", releasing,
+                "waiting for the end of the release time of the node that went down");
+        }
+    }
+
+    private static IEnumerable<Finding> Down(ClusterStatus status)
+    {
+        var nowhere = Grouped(status, s => s is { Phase: SlotPhase.Free, IsRetired: false, LeftTo: null, StoppedWith: null }
+            && !MountFindings.IsOccupied(status, s));
+        if (!nowhere.IsEmpty)
+        {
+            yield return Several(Critical, "not-running", nowhere, "running nowhere",
+                $"drcm why {Quoted(nowhere[0])} shows what keeps {It(nowhere)} from starting");
+        }
+        if (Grouped(status, s => s.IsFailing) is { IsEmpty: false } failing)
+        {
+            yield return Several(Critical, "not-running", failing,
+                $"not running, but tried again on {(failing.Length == 1 ? "its node" : "their nodes")}",
+                $"correct what drcm why {Quoted(failing[0])} shows");
+        }
+        foreach (var waiting in status.Slots.Where(s => IsHeldUp(status, s)).GroupBy(s => s.WaitsFor!, s => s.Slot, StringComparer.Ordinal))
+            yield return Several(Critical, "not-running", [.. waiting], $"not running, because {waiting.Key} has to run first");
+        var moving = Grouped(status, s => s is { Phase: SlotPhase.Assigned or SlotPhase.Revoked, IsFailing: false, Halted: null }
+            && !IsHeldUp(status, s));
+        if (!moving.IsEmpty) yield return Several(Degraded, "moving", moving, "starting or stopping");
+    }
+
+    private static IEnumerable<Finding> Running(ClusterStatus status)
+    {
+        if (Away(status, staysAway: false).RemoveRange(WishFindings.Moved(status), StringComparer.Ordinal) is { IsEmpty: false } away)
+            yield return Several(Degraded, "away", away, "on a backup node", $"drcm why {Quoted(away[0])} shows what brings {It(away)} home");
+        if (Away(status, staysAway: true) is { IsEmpty: false } kept)
+        {
+            var home = status.Slots.First(s => s.Slot == kept[0] || s.Group == kept[0]).Home;
+            yield return Several(Good, "stays-away", kept, "on a backup node, to stay there (failback = manual)",
+                $"drcm resource move {Quoted(kept[0])} {home} brings {(kept.Length == 1 ? "it" : "the first one")} home");
+        }
+        foreach (var left in status.Slots.Where(s => Health.IsLeft(status, s)).GroupBy(s => s.Owner!, s => s.Slot))
+        {
+            yield return Several(Degraded, "left-running", [.. left], $"left running on {left.Key}, where drcm was stopped",
+                $"No other node starts {It([.. left])}, even if {left.Key} fails: start drcm there, or switch {left.Key} "
+                + $"off and run drcm node confirm-down {Quoted(left.Key)}");
+        }
+        if (WithoutBackup(status) is { IsEmpty: false } last)
+        {
+            // Another member of the group may be the one that has failed there.
+            var whole = Quoted(status.Slots.FirstOrDefault(s => s.Slot == last[0])?.Group ?? last[0]);
+            yield return Several(Degraded, "no-backup", last, "that no other node can take now, after too many failures there",
+                $"correct what drcm why {whole} shows, then run drcm resource clear {whole}");
+        }
+        if (status.Slots.Where(s => s.Degraded is not null).ToArray() is { Length: > 0 } degraded)
+        {
+            yield return new(Degraded, "degraded", [.. degraded.Select(s => s.Slot)],
+                $"{Count(degraded.Length, "resource")} running, but degraded as "
+                + $"{(degraded.Length == 1 ? "its agent reports" : "their agents report")}: "
+                + Names([.. degraded.Select(s => s.Degraded!.Length > 0 ? $"{s.Slot} ({s.Degraded})" : s.Slot)]));
+        }
+        if (Grouped(status, s => s is { Phase: SlotPhase.Started, ApartFrom: not null }) is { IsEmpty: false } apart)
+            yield return Several(Good, "apart", apart, "on a backup node, apart from what runs at home (apart = …)");
+    }
+
+    private static Finding Several(HealthLevel level, string code, ImmutableArray<string> slots, string what, string remedy = "") =>
+        new(level, code, slots, $"{Count(slots.Length, "resource")} {what}: {Names(slots)}", remedy);
+
+    private static ImmutableArray<string> Away(ClusterStatus status, bool staysAway) =>
+        Grouped(status, s => s is { IsRunning: true, ApartFrom: null } && s.StaysAway == staysAway && s.Owner != s.Home);
+
+    /// <summary>Nobody misses a resource that has left the configuration.</summary>
+    private static HealthLevel LevelOf(ClusterStatus status, ImmutableArray<string> slots) =>
+        status.Slots.Any(s => !s.IsRetired && slots.Contains(s.Slot, StringComparer.Ordinal)) ? Critical : Degraded;
+
+    /// <summary>The resource that has to run first is not about to start: it has failed, or is not on that node.</summary>
+    private static bool IsHeldUp(ClusterStatus status, SlotLine slot) => slot.WaitsFor is { } first && !status.Slots.Any(other =>
+        $"{other.Kind}:{other.Nickname}" == first && other.Owner == slot.Owner && other is { IsFailing: false, Phase: not SlotPhase.Unknown });
+
+    /// <summary>Slots that all their other nodes that are up have failed too often, or whose group they have.</summary>
+    private static ImmutableArray<string> WithoutBackup(ClusterStatus status)
+    {
+        var barred = status.Slots.SelectMany(s => s.Failures.Where(f => f.IsBarred).Select(f => (s.Group ?? s.Slot, f.Node))).ToHashSet();
+        return barred.Count == 0 ? [] : Grouped(status, slot =>
+        {
+            var others = NodesWith(status, n => n.Status == NodeStatus.Up && n.Name != slot.Owner
+                && (n.Name == slot.Home || slot.Backups.Contains(n.Name)));
+            return slot.Phase == SlotPhase.Started && !others.IsEmpty && others.All(n => barred.Contains((slot.Group ?? slot.Slot, n)));
+        });
+    }
+
+    private static bool IsOf(UnstoppedLine line, string slot) => slot.StartsWith($"{line.Resource}@", StringComparison.Ordinal);
+
+    /// <summary>How to end an unknown state: on the node that may still run the slot, or without that node.</summary>
+    private static string WayOut(ClusterStatus status, string slot)
+    {
+        // A confirmation would not help, and the finding about the disk has the remedy.
+        if (status.Disks.Any(d => d.Slot == slot && d.NeedsAcceptLoss is not null)) return "";
+        var owner = status.Nodes.FirstOrDefault(n => n.Name == status.Slots.First(s => s.Slot == slot).Owner);
+        return owner is null or { Status: NodeStatus.Up } || owner.HeardMs <= status.Cluster.DeadAfterMs || owner.Name == status.Cluster.Node
+            ? WayOut(slot, status.Unstopped.FirstOrDefault(u => IsOf(u, slot)))
+            : $"start {owner.Name}, or switch it off and run drcm node confirm-down {Quoted(owner.Name)}";
+    }
+
+    /// <param name="on">The node where the stop failed; null: the owner, to which the commands go by default.</param>
+    private static string WayOut(string resource, UnstoppedLine? local, string? on = null)
+    {
+        var (command, there) = ($"drcm resource clear {Quoted(resource)}", on is null ? "" : $" --on {Quoted(on)}");
+        return $"when it is stopped there, run {command} --stopped{there}"
+            + (local is { HasNewRow: true } ? $"; to stop it with its new row, run {command} --with-new-row{there}" : "");
+    }
+}

@@ -1,0 +1,31 @@
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+/// <summary>Findings about what nodes cannot serve.</summary>
+internal static class UnfitFindings
+{
+    public static IEnumerable<Finding> Of(ClusterStatus status)
+    {
+        foreach (var line in status.Unfit.Where(line => !DiskFindings.Cover(status, line)))
+        {
+            var fault = HostFault.Of(line.What);
+            var problem = UnfitNode.ProblemOf(line.Node, line.What, line.Why);
+            if (!line.Slots.IsEmpty)
+            {
+                yield return new(HealthLevel.Critical, "checks-bad", [line.Node, .. line.Slots],
+                    $"{problem}. No other node is better, so {FindingWords.Names(line.Slots)} "
+                    + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there");
+            }
+            // The node reports at once that its file is in force again, and this finding ends later.
+            else if (fault?.Kind != HostFaultKind.Edit || status.Nodes.Any(n => n.Name == line.Node && n.ConfigMatches == false))
+            {
+                yield return new(fault?.Kind == HostFaultKind.File ? HealthLevel.Good : HealthLevel.Degraded, "check-bad", [line.Node],
+                    fault is null || problem.StartsWith(line.Node, StringComparison.Ordinal) ? problem : Capital(problem));
+            }
+        }
+    }
+
+    /// <summary>A name such as <c>check:web</c> stays as it is.</summary>
+    private static string Capital(string clause) => clause.Split(' ')[0].Contains(':', StringComparison.Ordinal) ? clause : char.ToUpperInvariant(clause[0]) + clause[1..];
+}

@@ -1,0 +1,58 @@
+using System.Text.Json.Serialization;
+
+namespace Drcm.StateMachine.Views.Status;
+
+/// <summary>A request to a node about replicated directories.</summary>
+/// <param name="Name">sync_run: the row. sync_begin, sync_end: the list of the scripts, as in <c>NAME_sync_list.sh</c>.</param>
+/// <param name="DryRun">sync_run: only report what would be done.</param>
+/// <param name="Overwrite">sync_run, sync_begin, sync_end: overwrite changes that only the other node has.</param>
+/// <param name="Primary">sync_begin, sync_end: nodename, hostname or address of the primary node.</param>
+/// <param name="Backup">sync_begin, sync_end: the same for the backup node.</param>
+/// <param name="Token">sync_end: from the answer to sync_begin.</param>
+public sealed record SyncRequest(
+    string Name = "", bool DryRun = false, bool Overwrite = false, string Primary = "", string Backup = "", long Token = 0);
+
+/// <summary>Result of one push, as the owner reports it to the leader.</summary>
+public sealed record PushedReport(string Name, string Slot, long Token, string From, string To, bool IsComplete, string Detail);
+
+/// <summary>One replicated directory and one node that it is pushed to, as the answering node knows them.</summary>
+/// <param name="Follows">The resource whose owner pushes the directory: <c>kind:nickname</c>.</param>
+/// <param name="Mode"><c>mirror</c> or <c>copy</c>.</param>
+/// <param name="Owner">Null if there is none; see <paramref name="Detail"/>.</param>
+/// <param name="Token">Token of the pushing owner; 0: no node pushes.</param>
+/// <param name="To">The node that receives the directory; null if the answering node does not push it.</param>
+/// <param name="Result"><c>complete</c>, <c>refused</c>, <c>failed</c> or <c>ended</c>; <c>never</c> if there was no push since the daemon's start;
+/// <c>idle</c> if another node has to push.</param>
+/// <param name="Detail">How much was pushed, why nothing was, or which node pushes.</param>
+/// <param name="At">When that push ended.</param>
+/// <param name="CompleteAgoMs">Milliseconds since the newest complete push.</param>
+/// <param name="Copy">Newest token whose changes the answering node's own copy contains; 0 if there is none.</param>
+public sealed record SyncLine(
+    string Name,
+    string Follows,
+    string Directory,
+    string Mode,
+    string? Owner,
+    long Token,
+    string? To,
+    string Result,
+    string Detail,
+    DateTimeOffset? At,
+    double? CompleteAgoMs,
+    long Copy);
+
+/// <summary>The answer to a script that asks whether it may push.</summary>
+/// <param name="Side">Role of the answering node: <c>primary</c> or <c>backup</c>.</param>
+/// <param name="Active">The node that runs the service now: <c>primary</c>, <c>backup</c> or <c>none</c>.</param>
+/// <param name="MayPush">True if the answering node may push to the other node.</param>
+/// <param name="WhyNot">Why the node may not push, in one sentence.</param>
+/// <param name="PeerLock">File that the receiving rsync has to lock with flock(1), on the other node.</param>
+/// <param name="OwnLock">File that the pushing rsync has to lock, on this node.</param>
+public sealed record SyncGrant(
+    string Side,
+    string Active,
+    bool MayPush,
+    string WhyNot,
+    long Token,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string PeerLock = "",
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string OwnLock = "");

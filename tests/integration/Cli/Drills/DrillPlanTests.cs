@@ -1,0 +1,86 @@
+using Drcm.Cli.Changing.Drills;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Cli.Drills;
+
+/// <summary>When a drill is refused. Its only resource runs at home on n1, and would move to n2.</summary>
+public sealed class DrillPlanTests
+{
+    private const string Web = "ip:web@n1";
+
+    private static readonly ClusterStatus Healthy = FakeDaemon.Status with
+    {
+        Nodes = [.. FakeDaemon.Status.Nodes.Select(n => n with { Status = NodeStatus.Up })],
+        Slots = [FakeDaemon.Status.Slots[0] with { Owner = "n1", Failures = [] }],
+        Protection = [],
+    };
+
+    private static readonly ForecastAnswer Moves =
+        new([], [], [], [], [new ForecastOwnerLine(Web, "n1", "n2")], HasQuorum: true, IsSettled: true, 0);
+
+    [Fact]
+    public async Task Plan_HealthyCluster_NeedsNoForce() =>
+        Assert.Empty((await PlanAsync(Healthy, Moves)).Refusals(isForced: false));
+
+    [Fact]
+    public async Task Plan_NodeIsDown_IsRefusedUnlessForced()
+    {
+        var plan = await PlanAsync(Healthy with { Nodes = FakeDaemon.Status.Nodes }, Moves);
+
+        Assert.StartsWith("1 node down: n3", Assert.Single(plan.Refusals(isForced: false)), StringComparison.Ordinal);
+        Assert.Empty(plan.Refusals(isForced: true));
+    }
+
+    [Theory]
+    [InlineData("No quorum")]
+    [InlineData("n1 is on standby already")]
+    [InlineData("n1 runs no resource")]
+    [InlineData("Maintenance is on")]
+    [InlineData("No resource of n1 would move")]
+    [InlineData("A drill needs a standby that ends: older nodes")]
+    [InlineData("The moves and --hold would take")]
+    public async Task Plan_NothingCouldBeRehearsed_IsRefusedEvenIfForced(string why)
+    {
+        var (status, forecast) = why switch
+        {
+            "No quorum" => (Healthy with { Cluster = Healthy.Cluster with { HasQuorum = false } }, Moves),
+            "n1 is on standby already" =>
+                (Healthy with { Nodes = [.. Healthy.Nodes.Select(n => n with { Standby = StandbyKind.Operator })] },
+                    Moves),
+            "n1 runs no resource" => (Healthy with { Slots = FakeDaemon.Status.Slots }, Moves),
+            "Maintenance is on" => (Healthy with { Cluster = Healthy.Cluster with { InMaintenance = true } }, Moves),
+            "No resource of n1 would move" =>
+                (Healthy, Moves with { Owners = [new ForecastOwnerLine(Web, "n1", "n1")] }),
+            "The moves and --hold would take" => (Healthy, Moves with { LastsMs = 3_600_000 }),
+            _ => (Healthy, Moves with { Refused = ["older nodes"] }),
+        };
+
+        var plan = await PlanAsync(status, forecast);
+
+        Assert.StartsWith(why, Assert.Single(plan.Refusals(isForced: true)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Plan_MoveMayLeaveAGapInTheArchive_IsRefusedWithTheRemedyOfADrill()
+    {
+        const string why = "a move may leave a gap. Make the archive work, ";
+
+        var plan = await PlanAsync(Healthy, Moves with { Refused = [why + DatabaseRemarks.AcceptGap] });
+
+        Assert.Equal(
+            $"The standby is refused: {why}and repeat the drill. A drill accepts no gap, also with --force.",
+            Assert.Single(plan.Refusals(isForced: true)));
+    }
+
+    private static Task<DrillPlan> PlanAsync(ClusterStatus status, ForecastAnswer forecast)
+    {
+        var options =
+            new DrillOptions("n1", [], TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromMinutes(10), IsForced: false);
+        return DrillPlan.MakeAsync(status, options, _ => Task.FromResult(forecast));
+    }
+}

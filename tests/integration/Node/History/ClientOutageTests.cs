@@ -1,0 +1,187 @@
+using System.Text.Json.Nodes;
+using Drcm.Node.History.AuditTool;
+using Drcm.Node.History.LogTool;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events;
+using Xunit;
+using static Drcm.Integration.Tests.Node.History.ShopLog;
+
+namespace Drcm.Integration.Tests.Node.History;
+
+/// <summary>Outages as clients feel them, in <c>drcm audit</c> and in the sums of the metrics.</summary>
+public sealed class ClientOutageTests : IDisposable
+{
+    private const int End = 1000;
+
+    private readonly AuditFile _file = new();
+    private ShopLog _log = new();
+
+    public void Dispose() => _file.Dispose();
+
+    [Fact]
+    public void Outages_GroupMoves_AddressIsOutAsLongAsItsService()
+    {
+        MoveShop(100);
+
+        Assert.Equal(
+            [$"{Jobs} 100-131 standby", "group:shop 100-130 standby service:shop@n1",
+                $"{Address} 100-130 standby {Service}", $"{Service} 100-130 standby"],
+            Outages());
+        Assert.Equal([30, 30, 30], Sums("group:shop", Address, Service));
+    }
+
+    [Fact]
+    public void Outages_OwnerDies_BeginWithItsSilenceAndEndWithTheService()
+    {
+        _log.At(100, new NodeDown(new NodeId("n1"), _log.State.Nodes[new NodeId("n1")].Round, [new("n2"), new("n3")]));
+        _log.Start(101, Address, "n2");
+        _log.Start(120, Service, "n2");
+
+        Assert.Equal([$"{Address} 98.5-120 death"], Outages("--resource=ip:shop"));
+        Assert.Equal([21.5, 21.5], Sums("group:shop", Address));
+    }
+
+    [Fact]
+    public void Outages_RepairOnThisNode_LastsFromTheFailedMonitorToTheStart()
+    {
+        _log.Fail(100, Service);
+        _log.Fail(103, Service, "start");
+        _log.Fail(200, Service);
+
+        var outages = Outages("--resource=ip:shop", () => Ran(
+            ("watch", "failed", 97, 98), ("watch", "failed", 99, 100), ("start", "failed", 100, 103),
+            ("start", "succeeded", 104, 110), ("start", "succeeded", 200, 202)));
+
+        Assert.Equal([$"{Address} 200-202 repair {Service}", $"{Address} 97-110 repair {Service}"], outages);
+    }
+
+    [Fact]
+    public void Outages_RepairsWithTheirEndInTheLog_AreKnownToEveryNode()
+    {
+        _log = new ShopLog(FeatureLevel.Third);
+        _log.Fail(100, Service);
+        _log.Fail(103, Service, "start");
+        _log.Repair(110, Service);
+        _log.Fail(990, Service);
+
+        Assert.Equal(
+            [$"{Address} 100-110 repair {Service}", $"{Address} 990- repair {Service}"], Outages("--resource=ip:shop"));
+        Assert.Equal([20, 20], Sums("group:shop", Address));
+    }
+
+    [Fact]
+    public void Outages_RepairWhoseEndIsUnknown_IsListedAsThat()
+    {
+        _log.Fail(100, Mail);
+
+        Assert.Equal([$"{Mail} 100-100 repair at least"], Outages());
+        Assert.Contains("unknown  repair", Print("--outages"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Outages_RepairsFailUntilItMoves_BeginWithTheFirstFailure()
+    {
+        _log.Fail(100, Mail);
+        _log.Fail(105, Mail, "start");
+        _log.Fail(110, Mail, "start");
+        _log.Revoke(110, CauseCode.Failures, Mail);
+        _log.Stop(111, Mail);
+        _log.Start(115, Mail, "n2");
+
+        Assert.Equal([$"{Mail} 100-115 failures"], Outages());
+    }
+
+    [Fact]
+    public void Outages_CrontabOrCopyOnAnotherNodeFails_NothingElseIsOut()
+    {
+        _log.Fail(100, Jobs);
+        _log.Fail(200, "service:proxy@n2");
+        _log.Fail(300, "service:proxy@n1");
+
+        Assert.Equal(
+            [Jobs, $"{Proxy} 300", "service:proxy@n1 300", "service:proxy@n2 200"],
+            Outages().Select(o => o.StartsWith(Jobs, StringComparison.Ordinal) ? Jobs : o.Split('-')[0]));
+    }
+
+    [Fact]
+    public void Outages_GroupIsDissolved_OnlyThoseOfItsTimeAreShared()
+    {
+        _log.Fail(100, Service);
+        _log.Configure(
+            200, Text.Replace("ip:shop, service:shop, cron:shop", "service:shop, cron:shop", StringComparison.Ordinal)
+            .Replace("addrs = proxy", "addrs = proxy, shop", StringComparison.Ordinal));
+        _log.Fail(300, Service);
+
+        Assert.Equal([$"{Address} 100-100 repair {Service} at least"], Outages("--resource=ip:shop"));
+    }
+
+    [Fact]
+    public void Outages_FileOfAnEarlierRelease_IsReadAndGetsItsGroupsAtTheNextStart()
+    {
+        MoveShop(100);
+
+        Assert.Equal(
+            [$"{Address} 111-112 standby"], Outages("--resource=ip:shop", () => _file.Change("drop table needs")));
+        Assert.Equal([$"{Address} 100-130 standby {Service}"], Outages("--resource=ip:shop"));
+    }
+
+    [Fact]
+    public void Summary_WithAGroup_ShowsItWithoutBeingAsked()
+    {
+        MoveShop(100);
+        _file.Project(_log.Entries);
+
+        Assert.Matches(@"\ngroup:shop +96\.997 % +30\.0 s +1 ", Print());
+        Assert.Matches(@"\ngroup:shop .* 30\.0 s +standby", Print("--outages", "--resource=group:shop"));
+        var refused = Assert.Throws<UsageException>(() => Print("--resource=group:shpo"));
+        Assert.EndsWith("did you mean group:shop?", refused.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>The service takes 10 s to stop and 18 s to start; the address is away for one second.</summary>
+    private void MoveShop(int at)
+    {
+        _log.Revoke(at, CauseCode.Standby, Address, Service, Jobs);
+        _log.Stop(at, Jobs);
+        _log.Stop(at + 10, Service);
+        _log.Stop(at + 11, Address);
+        _log.Start(at + 12, Address, "n2");
+        _log.Start(at + 30, Service, "n2");
+        _log.Start(at + 31, Jobs, "n2");
+    }
+
+    private double[] Sums(params string[] names) =>
+        [.. names.Select(n => _log.Timer.Read(TimeSpan.FromSeconds(End))[n].TotalSeconds)];
+
+    private void Ran(params (string Action, string Outcome, int From, int To)[] runs) =>
+        _file.Change(string.Concat(runs.Select(r =>
+        "insert into script_runs (at_ms, resource, action, token, outcome, duration_ms, output) values "
+        + $"({Zero.AddSeconds(r.To).ToUnixTimeMilliseconds()}, 'service:shop', '{r.Action}', {_log[Service].Token}, "
+        + $"'{r.Outcome}', {(r.To - r.From) * 1000}, '');")));
+
+    /// <summary>Each outage as "slot from-until cause because_of", sorted.</summary>
+    /// <param name="change">Changes the file after the log is in it.</param>
+    private string[] Outages(string option = "--json", Action? change = null)
+    {
+        _file.Project(_log.Entries);
+        change?.Invoke();
+        var report = JsonNode.Parse(Print("--outages", "--json", option))!;
+        return [.. report["outages"]!.AsArray().Concat(report["groups"]!.AsArray()).Select(o => Line(o!))
+            .Order(StringComparer.Ordinal)];
+
+        static string Line(JsonNode o) =>
+            $"{o["slot"]} {Second(o["from"])}-{Second(o["until"])} {o["cause"]} {o["because_of"]}".TrimEnd()
+            + ((bool)o["is_exact"]! ? "" : " at least");
+
+        static string Second(JsonNode? at) =>
+            at is null ? "" : ((DateTimeOffset)at - Zero).TotalSeconds.ToString(CultureInfo.InvariantCulture);
+    }
+
+    private string Print(params string[] words)
+    {
+        using var output = new StringWriter();
+        var arguments =
+            AuditArguments.Parse(["--since=2026-01-01T00:00:01Z", .. words.Distinct()], Zero.AddSeconds(End));
+        AuditReports.Print(_file.Path, arguments, output);
+        return output.ToString();
+    }
+}

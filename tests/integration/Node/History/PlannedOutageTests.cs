@@ -1,0 +1,79 @@
+using Drcm.Consensus;
+using Drcm.Node.History.AuditTool;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.History;
+
+/// <summary>When the outage of a planned move begins. An application answers nobody while it stops.</summary>
+public sealed class PlannedOutageTests : IDisposable
+{
+    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(30);
+
+    private readonly AuditFile _file = new();
+    private readonly RealisticLog _log = new RealisticLog(1, 7) { StopTime = StopTime }.Grow(120, TimeSpan.FromMinutes(30));
+
+    public void Dispose() => _file.Dispose();
+
+    [Fact]
+    public void Outages_SlowStops_IncludeTheStop()
+    {
+        _file.Project(_log.Entries);
+
+        var planned = Outages().Where(o => o.IsPlanned).ToArray();
+
+        Assert.NotEmpty(planned);
+        Assert.All(planned, o => Assert.InRange(o.Length(_log.At), StopTime, StopTime + TimeSpan.FromSeconds(1)));
+    }
+
+    [Fact]
+    public void Outages_StopScriptsRanHere_BeginWithTheScripts()
+    {
+        _file.Project(_log.Entries);
+        _file.Change("""
+            insert into script_runs (at_ms, resource, action, token, outcome, duration_ms, output)
+            select until_ms, substr(slot, 1, instr(slot, '@') - 1), 'stop', token, 'succeeded', 10000, '' from ownership where until_cause in ('standby', 'failback')
+            """);
+
+        var planned = Outages().Where(o => o.IsPlanned).ToArray();
+
+        Assert.All(planned, o => Assert.InRange(o.Length(_log.At), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(11)));
+    }
+
+    [Fact]
+    public void Outages_OwnerIsStillStopping_HasBegun()
+    {
+        var slot = _log.State.Slots.Values.First(s => s.Phase == SlotPhase.Started);
+        var revoked = Next(0, new SlotRevoked(slot.Id, slot.Token));
+
+        _file.Project([.. _log.Entries, revoked]);
+
+        Assert.Equal(_log.At, Assert.Single(Outages(), o => o.Until is null).From);
+        using var history = AuditQueries.Open(_file.Path);
+        Assert.False(OwnerAt.Of(history, $"{slot.Id}", revoked.Index)!.IsRunning);
+    }
+
+    [Fact]
+    public void Outages_StopFails_BeginsWithTheStop()
+    {
+        var slot = _log.State.Slots.Values.First(s => s.Phase == SlotPhase.Started);
+        var incarnation = _log.State.Nodes[slot.Owner!.Value].Incarnation;
+
+        _file.Project([.. _log.Entries, Next(0, new SlotRevoked(slot.Id, slot.Token)), Next(1, new ResourceUnknown(slot.Id, slot.Token, incarnation, "it hangs"))]);
+
+        Assert.Equal(_log.At, Assert.Single(Outages(), o => o.Until is null).From);
+    }
+
+    private OutageRow[] Outages()
+    {
+        using var history = AuditQueries.Open(_file.Path);
+        var span = history.Span(DateTimeOffset.UnixEpoch, _log.At + TimeSpan.FromDays(1));
+        return [.. history.Slots().SelectMany(s => history.Outages(s, span))];
+    }
+
+    /// <summary>An entry after the end of the log.</summary>
+    private CommittedEntry Next(int place, ClusterEvent happened) => new(
+        _log.Entries[^1].Index + 1 + place, 1,
+        EventCodec.Encode(new EventBatch(_log.At + (StopTime * place), "node:n1", [new ReasonedEvent(happened, "an operator wants it elsewhere")])));
+}

@@ -1,0 +1,147 @@
+using Drcm.Consensus.Transport;
+using Drcm.Integration.Tests.Node.Host.Scripts;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Native;
+using Drcm.Node.Host.Scripts;
+using Drcm.Node.Replicas.Directories;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+using Drcm.TestHosts;
+using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Directories;
+
+/// <summary>Pushes by the lists of the old scripts, between two nodes without daemons: their direction, and the last push before a move.</summary>
+public sealed class ListPushTests : IDisposable
+{
+    private static readonly NodeId A = new("a");
+    private static readonly NodeId B = new("b");
+    private static readonly ResourceId Web = new(ResourceKind.Ip, "web");
+    private static readonly ResourceId Jobs = new(ResourceKind.Cron, "jobs");
+    private static readonly CopyName List = new("testfs", IsList: true);
+    private static readonly SyncRequest Request = new("testfs", Primary: "a", Backup: "b");
+
+    private static readonly ClusterDefinition Definition = CmConfigReader.Read("""
+        [CM_SERVER]
+        [CM_CRONTABS]
+        jobs, /etc/drcm/crontabs/jobs, /etc/cron.d, /etc/drcm/resources/crontab.sh
+        [CM_IPADDRS]
+        web, 192.0.2.9, 24, eth0, /etc/drcm/resources/ipv4addr.sh
+        [CM_NODE]
+        nodename = a
+        hostname = a
+        keep_alive_ip = 192.0.2.1
+        node_floating_ip_addrs = web
+        node_crontabs = jobs
+        [CM_NODE]
+        nodename = b
+        hostname = b
+        keep_alive_ip = 192.0.2.2
+        node_backup_floating_ip_addrs = a:web
+        node_backup_crontabs = a:jobs
+        """).Definition!;
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly Wire _wire = new();
+    private readonly CopyHistory _ownBook;
+    private readonly CopyHistory _otherBook;
+    private readonly Replicator _replicator;
+    private ClusterState _state = State(SlotPhase.Started);
+    private int _looks;
+
+    public ListPushTests()
+    {
+        _ownBook = new CopyHistory(_directory.Make("a"));
+        _otherBook = new CopyHistory(_directory.Make("b"));
+        var runner = new ScriptRunner();
+        var gates = new PushGates(_directory["a"], "");
+        _replicator = new Replicator(A, _ownBook, gates, TimeProvider.System, NullLogger<Replicator>.Instance);
+        _ = new PushReceiver(B, _wire, _otherBook, new PushGates(_directory["b"], ""), Look);
+        _replicator.Connect(
+            Look, (_, _) => Task.FromResult(true), new PushReceiver(A, new Wire { Other = _wire }, _ownBook, gates, Look), null!,
+            new ListScripts(
+                A, _directory.Root, runner, new StartedGroups(_directory.Root, isSameBoot: false), new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System)));
+        _replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));
+
+        Task<ClusterState> Look()
+        {
+            Interlocked.Increment(ref _looks);
+            return Task.FromResult(_state);
+        }
+    }
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    public void Dispose()
+    {
+        _replicator.Dispose();
+        _directory.Dispose();
+    }
+
+    [Fact]
+    public async Task Begin_OtherSideHasWhatNeverCame_RefusedUntilAnOperatorGivesItUp()
+    {
+        _otherBook.Writing(List, new LogIndex(5));
+
+        var refused = await AskAsync(ControlProtocol.SyncBegin, Request);
+        Assert.False(refused.MayPush);
+        Assert.Equal("b has changes from token 5 that a lacks; compare the two copies, then overwrite that one with SYNC_OVERWRITE=yes sync_testfs.sh", refused.WhyNot);
+
+        Assert.True((await AskAsync(ControlProtocol.SyncBegin, Request with { Overwrite = true })).MayPush);
+        Assert.True((await AskAsync(ControlProtocol.SyncEnd, Request with { Overwrite = true, Token = 7 })).MayPush);
+        Assert.True((await AskAsync(ControlProtocol.SyncBegin, Request)).MayPush);
+    }
+
+    /// <summary>An address and a crontab move back to their home node. Neither moves before both are stopped and the list has been pushed once.</summary>
+    [Fact]
+    public async Task HandOver_AllOfAPairMoves_OnePushForWhichEverythingWaits()
+    {
+        Directory.CreateDirectory(_directory["file_system_sync"]);
+        _directory.Write("file_system_sync/sync_testfs.sh", $"#!/bin/sh\necho $DRCM_ACTION $DRCM_TOKEN >>{_directory["pushed"]}\n", isProgram: true);
+        await AskAsync(ControlProtocol.SyncBegin, Request);
+        _state = State(SlotPhase.Revoked);
+
+        var before = _looks;
+        var jobs = _replicator.HandOverAsync(Stop(Jobs, 6), Test);
+        await Wait.UntilAsync(() => jobs.IsCompleted || Volatile.Read(ref _looks) >= before + 4, Test);
+        Assert.False(jobs.IsCompleted || File.Exists(_directory["pushed"]), "pushed while the address was still there");
+        await _replicator.HandOverAsync(Stop(Web, 7), Test);
+        await jobs;
+
+        Assert.Equal("push 7\n", await File.ReadAllTextAsync(_directory["pushed"], Test));
+    }
+
+    private static ActionRequest Stop(ResourceId resource, long token) =>
+        new(1, ActionKind.Stop, Definition.Resources.First(r => r.Id == resource), new SlotId(resource, A), new LogIndex(token), "");
+
+    private async Task<SyncGrant> AskAsync(string command, SyncRequest request) =>
+        Assert.Single(await _replicator.AnswerAsync(command, request, Posix.EffectiveUser(), Test)) is { Grant: { } grant } ? grant : throw new InvalidOperationException("refused");
+
+    private static ClusterState State(SlotPhase phase) => new()
+    {
+        Definition = Definition,
+        Nodes = new[] { A, B }.ToImmutableSortedDictionary(n => n, n => new NodeState { Id = n, Status = NodeStatus.Up }),
+        Slots = new[] { (Web, 7L), (Jobs, 6L) }.ToImmutableSortedDictionary(
+            s => new SlotId(s.Item1, A), s => new SlotState { Id = new SlotId(s.Item1, A), Phase = phase, Owner = A, Token = new LogIndex(s.Item2) }),
+    };
+
+    /// <summary>Sends requests directly to the handler of the other end.</summary>
+    private sealed class Wire : IPeerRequests
+    {
+        private Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>? _handler;
+
+        public Wire? Other { get; init; }
+
+        public ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
+            Other!._handler!(new PeerRequest("a", request), cancellationToken);
+
+        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) => _handler = handler;
+    }
+}

@@ -1,0 +1,19 @@
+using Drcm.Node.Replicas.Postgres;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+
+internal static class DriverReports
+{
+    /// <summary>Waits until the driver reports this.</summary>
+    public static async Task<CopyReport> UntilAsync(this CopyDriver driver, Func<CopyReport, bool> isReached)
+    {
+        CopyReport? report = null;
+        await Wait.UntilAsync(
+            "the copy is as expected", async limit => isReached(report = await driver.ReportAsync(limit)), TestContext.Current.CancellationToken,
+            () => Task.FromResult($"{driver.Problem} {report}"));
+        return report!;
+    }
+}

@@ -1,0 +1,32 @@
+using Drcm.Node.Replicas.Postgres;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+
+public sealed class LastingProblemTests
+{
+    [Fact]
+    public void See_ProblemEverySecond_TellsOnlyWhatLasts()
+    {
+        var clock = new Seconds();
+        var problem = new LastingProblem(clock);
+
+        var told = string.Concat("aa-abcdevwxyzffffff1111112222222-".Select(seen =>
+        {
+            clock.Now++;
+            _ = problem.See(seen == '-' ? "" : $"{seen} is wrong");
+            return problem.Text.Length == 0 ? '-' : problem.Text[0];
+        }));
+
+        Assert.Equal("-------eeeeeeeeeeeffffff11111111-", told);
+    }
+
+    private sealed class Seconds : TimeProvider
+    {
+        public long Now { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Now;
+    }
+}

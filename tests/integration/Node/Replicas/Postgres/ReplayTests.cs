@@ -1,0 +1,91 @@
+using Drcm.Node.Host.Native;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+
+/// <summary>What a standby reports for people and for clients that read from it.</summary>
+[Calm]
+public sealed class ReplayTests
+{
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Follow_ReplayIsDelayedByAFileOrByAlterSystem_ReplaysAtOnce()
+    {
+        await using var trio = await DatabaseTrio.StartAsync("recovery_min_apply_delay = '1d'\n");
+        NodeId primary = new("a"), standby = new("b");
+        Assert.Equal("0", await trio[standby].Database.AskAsync("show recovery_min_apply_delay"));
+
+        trio[standby].IsMaintained = true;
+        await trio[standby].Database.AskAsync("alter system set recovery_min_apply_delay = '1d'");
+        await trio[standby].Database.AskAsync("select pg_reload_conf()");
+        await Wait.UntilAsync(() => trio[standby].SettingsProblem.Contains("delayed", StringComparison.Ordinal), Test);
+        await trio[primary].Database.AskAsync("create table t (i int)");
+        trio[standby].IsMaintained = false;
+
+        await trio[standby].Database.UntilAsync("select to_regclass('t') is not null", "t");
+    }
+
+    [Fact]
+    public async Task Takeover_BothStandbysArePaused_OneServesAndTheOtherFollows()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        NodeId primary = new("a"), next = new("b"), other = new("c");
+        // Maintenance keeps the pause of the next primary until its promotion.
+        (trio[next].IsMaintained, trio[other].IsMaintained) = (true, true);
+        foreach (var node in (NodeId[])[next, other]) await trio[node].Database.AskAsync("select pg_wal_replay_pause()");
+        await trio[primary].Database.AskAsync("create table t as select 1 as i");
+        await trio.CutAsync(primary);
+        var silent = await trio.StopAsync(next);
+        var second = await trio.UntilAsync(other, r => r.IsSilent && r.Entry == silent.Entry);
+        if (second.End > silent.End) (next, other, silent) = (other, next, second);
+
+        trio.PromoteTo(next, silent.End, SyncList.Nobody);
+        await trio.UntilAsync(next, r => r.IsInForce);
+        await trio.UntilAsync(other, r => r.Entry == trio.State.Last.At);
+        trio[other].IsMaintained = false;
+
+        await trio[next].Database.AskAsync("create table u as select * from t");
+        await trio[other].Database.UntilAsync("select to_regclass('u') is not null", "t");
+        Assert.Equal("1", await trio[other].Database.AskAsync("select i from u"));
+    }
+
+    [Fact]
+    public async Task Report_ReplayIsPausedInMaintenance_HasTheDelayUntilThatEnds()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        NodeId primary = new("a"), standby = new("b");
+        await trio.UntilAsync(standby, r => r.DelayMs == 0 && r.Replayed == r.End.Position);
+
+        trio[standby].IsMaintained = true;
+        await trio[standby].Database.AskAsync("select pg_wal_replay_pause()");
+        await trio[primary].Database.AskAsync("create table t (i int)");
+        var late = await trio.UntilAsync(standby, r => r.DelayMs >= 500);
+        await Wait.UntilAsync(() => trio[standby].SettingsProblem.Contains("paused", StringComparison.Ordinal), Test);
+        trio[standby].IsMaintained = false;
+
+        Assert.True(late.Replayed < late.End.Position);
+        await trio.UntilAsync(standby, r => r.DelayMs == 0 && r.Replayed == r.End.Position);
+    }
+
+    [Fact]
+    public async Task Report_ReceiverHangs_HasTheDelayUntilItContinues()
+    {
+        const int freeze = 19, thaw = 18;
+        // Otherwise the receiver would count as lost after a while.
+        await using var trio = await DatabaseTrio.StartAsync("wal_receiver_timeout = 0\n");
+        NodeId primary = new("a"), standby = new("b");
+        await trio.UntilAsync(standby, r => r.DelayMs == 0);
+        var receiver = int.Parse((await trio[standby].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
+
+        _ = Posix.Kill(receiver, freeze);
+        await trio[primary].Database.AskAsync("create table t (i int)");
+
+        await trio.UntilAsync(standby, r => r.DelayMs >= 1000);
+        _ = Posix.Kill(receiver, thaw);
+        await trio.UntilAsync(standby, r => r.DelayMs == 0);
+    }
+}

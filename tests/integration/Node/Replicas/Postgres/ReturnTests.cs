@@ -1,0 +1,212 @@
+using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Roles;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+
+[Calm]
+public sealed class ReturnTests
+{
+    private static readonly CancellationToken None = CancellationToken.None;
+    private static readonly LogIndex First = new(1);
+    private static readonly LogIndex Second = new(2);
+
+    private const string Rows = "select string_agg(i::text, ' ' order by i) from t";
+
+    /// <summary>More than drcm copies if it can rename.</summary>
+    private const long DumpBytes = 2 << 20;
+
+    [Fact]
+    public async Task Follow_FormerPrimaryWithRowsOfItsOwn_IsRewoundAndKeepsTheirWalAndItsFiles()
+    {
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await old.MakeStandbyAsync();
+        var end = await ForkAsync(old, next);
+        var memory = MemoryOf(old);
+        var name = memory.Memory.Name;
+        await next.AskAsync("checkpoint");
+        string[] own = ["server.crt", "server.key", "conf.d/host.conf"];
+        old.Files.Owner.Do(() =>
+        {
+            Directory.Move(old.Files.Wal, old.Beside("wal"));
+            Directory.CreateSymbolicLink(old.Files.Wal, old.Beside("wal"));
+            foreach (var data in (string[])[old.Files.Data, next.Files.Data])
+            {
+                Directory.CreateDirectory($"{data}/conf.d");
+                foreach (var file in own) File.WriteAllText($"{data}/{file}", data);
+            }
+        });
+
+        await FollowAsync(old, next, memory, end);
+
+        await old.UntilAsync(Rows, "1 3");
+        Assert.Equal(name, memory.Memory.Name);
+        var folder = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(old.Files.Data)!, "data.diverged-*"));
+        Assert.NotEmpty(Directory.GetFiles(folder));
+        Assert.All(own, file => Assert.Equal(old.Files.Data, File.ReadAllText($"{old.Files.Data}/{file}")));
+        Assert.Equal(old.Beside("wal"), new FileInfo(old.Files.Wal).LinkTarget);
+    }
+
+    [Fact]
+    public async Task Follow_DataDirectoryIsAMountPoint_IsRewoundAndKeepsItsFiles()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await old.MakeStandbyAsync();
+        var end = await ForkAsync(old, next);
+        await using var disk = await old.MountAsync(old.Files.Data, old.Files.Data);
+        var dump = WriteDump(old);
+        var memory = MemoryOf(old);
+        var name = memory.Memory.Name;
+        await next.AskAsync("checkpoint");
+
+        try
+        {
+            await FollowAsync(old, next, memory, end);
+
+            await old.UntilAsync(Rows, "1 3");
+            Assert.Equal((name, DumpBytes), (memory.Memory.Name, new FileInfo(dump).Length));
+            Assert.Empty(old.Siblings("drcm").Concat(Directory.GetDirectories(old.Files.Data, "drcm*")));
+        }
+        finally
+        {
+            // Without the disk, nothing finds the server.
+            old.Kill();
+        }
+    }
+
+    [Fact]
+    public async Task Follow_DiskIsMountedInTheDataDirectory_LeavesItsFilesAndSaysWhatToDo()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await old.MakeStandbyAsync();
+        var end = await ForkAsync(old, next);
+        var dump = WriteDump(old);
+        var backups = Path.GetDirectoryName(dump)!;
+        await using var disk = await old.MountAsync(backups, backups);
+        var memory = MemoryOf(old);
+        await next.AskAsync("checkpoint");
+        await using var driver = DriverOf(old, next, memory, end);
+
+        await driver.UntilAsync(_ => driver.Problem.StartsWith($"{backups} is a mount point", StringComparison.Ordinal));
+
+        Assert.True(File.Exists(dump));
+        await disk.DisposeAsync();
+        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        Assert.Empty(old.Siblings(KeptData.Replaced));
+    }
+
+    /// <summary>pg_rewind treats a link on the primary as a folder, and would copy its contents.</summary>
+    [Fact]
+    public async Task WhyNotSafe_SiteHasALinkToAFolder_NamesIt()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var link = Path.Combine(database.Files.Data, "backups");
+        Directory.CreateSymbolicLink(link, Directory.CreateDirectory(database.Beside("disk")).FullName);
+
+        Assert.StartsWith($"{link} is a link to a folder", CopyRewind.WhyNotSafe(database.Files), StringComparison.Ordinal);
+    }
+
+    /// <summary>The history of the database no longer has the place where the primary has left the copy.</summary>
+    [Fact]
+    public async Task Follow_CopyIsTooOld_GetsNewDataAndANewName()
+    {
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await old.MakeStandbyAsync();
+        await ForkAsync(old, next);
+        await File.AppendAllTextAsync(old.Files.Settings, "work_mem = '5MB' # of this node\n");
+        var memory = MemoryOf(old);
+        var name = memory.Memory.Name;
+
+        var copied = await FollowAsync(old, next, memory, new WalEnd(7, 0));
+
+        await old.UntilAsync(Rows, "1 3");
+        Assert.NotEqual(name, memory.Memory.Name);
+        Assert.Equal("5MB", await old.AskAsync("show work_mem"));
+        Assert.Equal(1, copied);
+        Assert.Single(old.Siblings(KeptData.Replaced));
+    }
+
+    [Fact]
+    public async Task FallSilent_SomebodyHasRestoredABackup_HasANewName()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        var memory = MemoryOf(primary);
+        var name = memory.Memory.Name;
+        memory.Know(name, new WalEnd(2, long.MaxValue));
+        await using var driver = new CopyDriver(SiteOf(primary, primary, memory));
+
+        driver.Take(new FallSilent(Second));
+
+        Assert.NotEqual(name, (await driver.UntilAsync(r => r.IsSilent)).Copy);
+    }
+
+    /// <summary>fc604ebd has made such names. PostgreSQL changes them, so commits waited for a standby that never connected.</summary>
+    [Fact]
+    public async Task Follow_NameOfTheCopyHasAnUmlaut_ConnectsUnderOneThatPostgresKeeps()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var standby = await primary.MakeStandbyAsync();
+        await File.WriteAllTextAsync(standby.Beside("copy"), "zürich_0a1b2c3d 0 0 0 \n", None);
+        await using var driver = new CopyDriver(SiteOf(standby, primary, new CopyFile(standby.Beside("copy"), new NodeId("zürich"))));
+
+        driver.Take(new Follow(First, new NodeId("next")) { History = [new Promotion(First, new NodeId("next"), "copy", new WalEnd(1, long.MaxValue))] });
+
+        var copy = (await driver.UntilAsync(r => r.Copy.StartsWith("z_rich_", StringComparison.Ordinal))).Copy;
+        await primary.UntilAsync($"select state from pg_stat_replication where application_name = '{copy}'", "streaming");
+        Assert.Empty(standby.Siblings(KeptData.Replaced));
+    }
+
+    /// <summary>Row 1 is on both, row 2 only on the old primary, row 3 only on the new one.</summary>
+    /// <returns>Where the history of the new one begins.</returns>
+    private static async Task<WalEnd> ForkAsync(TestDatabase old, TestDatabase next)
+    {
+        await old.AskAsync("insert into t values (1)");
+        await next.UntilAsync(Rows, "1");
+        next.Settings.Write("", SyncList.Closed);
+        WalEnd end;
+        await using (var session = await next.OpenAsync())
+            end = await new StandbySilence(next.Files).ReachAsync(next.Server.Running!, session, None);
+        await old.AskAsync("insert into t values (2)");
+        old.Kill();
+        await next.PromoteAsync();
+        await next.AskAsync("insert into t values (3)");
+        return end;
+    }
+
+    /// <returns>Copied part of a base backup.</returns>
+    private static async Task<double> FollowAsync(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
+    {
+        await using var driver = DriverOf(old, next, memory, fork);
+        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        return driver.Copied;
+    }
+
+    private static CopyDriver DriverOf(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
+    {
+        memory.Use(First);
+        var driver = new CopyDriver(SiteOf(old, next, memory));
+        driver.Take(new Follow(Second, new NodeId("next"))
+        {
+            History = [new Promotion(First, new NodeId("old"), memory.Memory.Name, new WalEnd(1, long.MaxValue)), new Promotion(Second, new NodeId("next"), "copy", fork)],
+        });
+        return driver;
+    }
+
+    private static string WriteDump(TestDatabase database) => database.Files.Owner.Read(() =>
+    {
+        var path = Path.Combine(Directory.CreateDirectory($"{database.Files.Data}/backups").FullName, "monday");
+        File.WriteAllBytes(path, new byte[DumpBytes]);
+        return path;
+    });
+
+    private static CopyFile MemoryOf(TestDatabase database) => new(database.Beside("copy"), new NodeId("old"));
+
+    private static CopySite SiteOf(TestDatabase own, TestDatabase other, CopyFile memory) =>
+        new("shop", own.Files, memory, _ => other.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage);
+}

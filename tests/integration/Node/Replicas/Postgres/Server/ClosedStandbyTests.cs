@@ -1,0 +1,94 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
+
+/// <summary>A standby that starts at a checkpoint with such a transaction accepts no session until its WAL shows the end of it.</summary>
+[Calm]
+public sealed class ClosedStandbyTests
+{
+    private const string ManySubtransactions = """
+        do $$ begin for i in 1..100 loop begin insert into t values (0); exception when others then null; end; end loop; end $$
+        """;
+
+    private static readonly NodeId A = DatabaseTrio.Names[0];
+    private static readonly NodeId B = DatabaseTrio.Names[1];
+    private static readonly NodeId C = DatabaseTrio.Names[2];
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Takeover_AllHostsLostPower_ACopyContinuesAndTheOthersFollowWithTheirData()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var batch = await BeginBatchAsync(trio);
+        string[] names = [.. DatabaseTrio.Names.Select(n => trio[n].Memory.Memory.Name)];
+        foreach (var node in DatabaseTrio.Names) await trio.CutAsync(node);
+
+        trio.BeginTakeover();
+        foreach (var node in DatabaseTrio.Names) trio.Boot(node);
+        foreach (var node in DatabaseTrio.Names) await trio.UntilAsync(node, r => r.IsSilent);
+        await Assert.ThrowsAsync<DatabaseException>(() => trio[A].Database.AskAsync("select 1"));
+        trio.PromoteTo(A, (await trio.UntilAsync(A, r => r.IsSilent)).End, SyncList.Nobody);
+
+        await trio.UntilAsync(A, r => r.IsInForce);
+        foreach (var node in DatabaseTrio.Names[1..]) await trio.UntilAsync(node, r => r is { Receipt: WalReceipt.Streaming, Replayed: > 0 });
+        foreach (var node in DatabaseTrio.Names) await trio[node].Database.UntilAsync("select string_agg(i::text, ' ') from t", "1");
+        Assert.Equal(names, DatabaseTrio.Names.Select(n => trio[n].Memory.Memory.Name));
+    }
+
+    [Fact]
+    public async Task Follow_StandbyBootsDuringTheTransaction_CountsAsAStandbyAndOpensAfterIt()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var batch = await BeginBatchAsync(trio);
+        await trio.CutAsync(B);
+
+        trio.Boot(B);
+        await Wait.UntilAsync(() => trio[B].Problem.Contains("subtransactions", StringComparison.Ordinal), Test);
+        await trio.SecureAsync();
+        await Assert.ThrowsAsync<DatabaseException>(() => trio[B].Database.AskAsync("select 1"));
+        await batch.AskAsync("commit", Test);
+        await trio[A].Database.AskAsync("checkpoint");
+
+        await trio.UntilAsync(B, r => r is { Receipt: WalReceipt.Streaming, Replayed: > 0 });
+        await trio[B].Database.UntilAsync("select count(*) from t", "101");
+    }
+
+    /// <summary>A recovery of the cluster compares these reports.</summary>
+    [Fact]
+    public async Task Follow_PrimaryIsLostForGood_ReportsAllItsWal()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var batch = await BeginBatchAsync(trio);
+        await trio[B].StopAsync();
+        var end = await trio[A].Database.AskAsync("insert into t values (2) returning pg_current_wal_insert_lsn()");
+        await trio[B].Database.UntilAsync("select count(*) from t", "2");
+        foreach (var node in DatabaseTrio.Names) await trio.CutAsync(node);
+
+        trio.Boot(B);
+
+        Assert.InRange((await trio.UntilAsync(B, r => r.Role == CopyRole.Standby)).End.Position, WalText.Position(end)!.Value, long.MaxValue);
+    }
+
+    /// <summary>All servers would start at a checkpoint of its time. The row 1 is acknowledged after that.</summary>
+    private static async Task<DatabaseSession> BeginBatchAsync(DatabaseTrio trio)
+    {
+        var primary = trio[A].Database;
+        await primary.AskAsync("create table t (i int)");
+        var batch = await primary.OpenAsync();
+        foreach (var statement in (string[])["begin", ManySubtransactions]) await batch.AskAsync(statement, Test);
+        foreach (var statement in (string[])["checkpoint", "insert into t values (1)"]) await primary.AskAsync(statement);
+        foreach (var standby in (TestDatabase[])[trio[B].Database, trio[C].Database])
+        {
+            await standby.UntilAsync("select count(*) from pg_class where relname = 't'", "1");
+            await standby.UntilAsync("select count(*) from t", "1");
+            await standby.AskAsync("checkpoint");
+        }
+        return batch;
+    }
+}

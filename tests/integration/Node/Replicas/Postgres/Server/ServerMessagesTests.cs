@@ -1,0 +1,34 @@
+using Drcm.Node.Replicas.Postgres.Server;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
+
+public sealed class ServerMessagesTests
+{
+    /// <summary>After the cause, a client is told that the server is starting.</summary>
+    [Theory]
+    [InlineData("FATAL:", "DETAIL:", "HINT:", "FATAL:  the database system is starting up")]
+    [InlineData("PANIC:", "DETAIL:", "HINT:", "FATAL:  the database system is in recovery mode")]
+    [InlineData("FATAL:", "DETAIL:", "TIPP:", "FATAL:  das Datenbanksystem startet")]
+    [InlineData("FATAL:", "DÉTAIL:", "ASTUCE :", "FATAL:  le système de bases de données se lance")]
+    [InlineData("FATALE:", "DETTAGLI:", "SUGGERIMENTO:", "FATALE:  il database si sta avviando")]
+    [InlineData("ВАЖНО:", "ПОДРОБНОСТИ:", "ПОДСКАЗКА:", "ВАЖНО:  система баз данных запускается")]
+    [InlineData("致命错误:", "详细信息:", "提示:", "致命错误:  数据库系统启动中")]
+    public void Reason_AnyLanguage_IsTheCauseWithDetailAndHint(string fatal, string detail, string hint, string early) =>
+        Assert.Equal("a; b; c", ServerMessages.Reason([$"[7] {fatal}  old", $"[8] {fatal}  a", $"[8] {detail}  b", $"[8] {hint}  c", $"[9] {early}"]));
+
+    [Theory]
+    [InlineData("LOG:  parameter \"app.jwt\" changed to \"a b\"", "LOG:  parameter \"app.jwt\" ***")]
+    [InlineData("LOG:  Parameter »ssl_passphrase_command« auf »echo a« gesetzt", "LOG:  Parameter »ssl_passphrase_command« ***")]
+    [InlineData("LOG:  parameter \"work_mem\" changed to \"8MB\"", "LOG:  parameter \"work_mem\" changed to \"8MB\"")]
+    public void WithoutData_ReloadLogsAValue_HidesItIfItMayBeSecret(string line, string shown) => Assert.Equal([shown], ServerMessages.WithoutData([line]));
+
+    [Fact]
+    public void WithoutData_StatementsAndErrorsOfClients_QuoteNoText() => Assert.Equal(
+        ["LOG:  statement: alter role app password ***", "LOG:  statement: select ***", "LOG:  l'archivage a échoué", "FATAL:  no disk"],
+        ServerMessages.WithoutData(
+        [
+            "LOG:  statement: alter role app password 'one", "\ttwo LOG:  three'", "LOG:  statement: select $a$four$a$", "ERROR:  duplicate key",
+            "DETAIL:  Key (name)=(five) already exists.", "LOG:  l'archivage a échoué", "FATAL:  no disk",
+        ]));
+}

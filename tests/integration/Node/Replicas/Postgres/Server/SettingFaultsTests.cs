@@ -1,0 +1,91 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
+
+[Calm]
+public sealed class SettingFaultsTests
+{
+    private const string Own = "192.0.2.1";
+
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    [Fact]
+    public async Task FindAsync_AlterSystem_NamesFileAndLine()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        await using var session = await database.OpenAsync();
+        Assert.Empty(await SettingFaults.FindAsync(session, null, 3, None));
+
+        await session.AskAsync("alter system set synchronous_standby_names = 'mine'", None);
+        await DatabaseSettings.ReloadAsync(session, None);
+        await database.UntilAsync("show synchronous_standby_names", "mine");
+
+        Assert.Equal(
+            "run ALTER SYSTEM RESET synchronous_standby_names: postgresql.auto.conf:3 overrides drcm, so a takeover loses rows",
+            Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)));
+    }
+
+    [Theory]
+    [InlineData("work_mem = '5MB' oops", "postgresql.conf:", "ignores all changes")]
+    [InlineData("synchronous_commit = off", "postgresql.conf:", "a takeover loses rows")]
+    [InlineData("max_wal_senders = 2", "set max_wal_senders = 4 in ", "or no standby connects")]
+    [InlineData("fsync = off", "set fsync = on in ", "a power cut destroys the data")]
+    [InlineData("listen_addresses = 'localhost, 127.0.0.1'", "add 192.0.2.1 to listen_addresses in ", "or no standby connects")]
+    public async Task FindAsync_LineOfTheAdministrator_NamesItWithARemedy(string line, string place, string remedy)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var isBroken = line.Contains("oops", StringComparison.Ordinal);
+        if (isBroken) await database.StartPlainAsync();
+        await File.AppendAllTextAsync(database.Files.Settings, $"{line}\n");
+        if (!isBroken) await database.StartPlainAsync();
+        await using var session = await database.OpenAsync();
+
+        var faults = await SettingFaults.FindAsync(session, Own, 3, None);
+
+        Assert.Contains(faults, f => f.Contains(place, StringComparison.Ordinal) && f.Contains(remedy, StringComparison.Ordinal));
+    }
+
+    /// <summary>drcm starts each server as a standby, and a standby needs at least the values of its WAL.</summary>
+    [Fact]
+    public async Task FindAsync_FewerConnectionsAfterTheNextStart_SaysThatItWouldFail()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        await File.AppendAllTextAsync(database.Files.Settings, "max_connections = 200\nmax_connections = 40\n");
+        await using var session = await database.OpenAsync();
+
+        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None));
+
+        Assert.StartsWith("set max_connections to at least 100 in ", fault, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task FindAsync_Tablespace_SaysWhereItsTablesBelong()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        var place = database.Beside("fast");
+        Directory.CreateDirectory(place);
+        FileOwner.Give(place, database.Files.Owner);
+        await database.AskAsync($"create tablespace fast location '{place}'");
+        await using var session = await database.OpenAsync();
+
+        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None));
+
+        Assert.StartsWith($"move the tables in {place} to pg_default", fault, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task FindAsync_BrokenLineInPgHba_IsFound()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        await File.AppendAllTextAsync(database.Files.Access, "host all all everywhere trust oops\n");
+        database.Settings.WriteAccess();
+        await using var session = await database.OpenAsync();
+
+        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None));
+
+        Assert.Contains("hba.conf:", fault, StringComparison.Ordinal);
+        Assert.StartsWith("correct ", fault, StringComparison.Ordinal);
+    }
+}

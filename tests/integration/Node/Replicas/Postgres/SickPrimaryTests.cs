@@ -1,0 +1,226 @@
+using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Roles;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+
+/// <summary>A server that answers drcm's open sessions, and yet does not serve or obey.</summary>
+[Calm]
+public sealed class SickPrimaryTests
+{
+    private static readonly NodeId Primary = new("a");
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Serve_SocketIsRemoved_ServesOnUntilItsNextOrder()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var before = trio[Primary].Database.Server.Running!;
+
+        File.Delete(before.SocketFile);
+
+        await Wait.UntilAsync(() => trio[Primary].Problem.Contains($"{before.SocketFile} is gone", StringComparison.Ordinal), Test);
+        Assert.Equal(before, trio[Primary].Database.Server.Running);
+        trio.ChangeList(SyncList.Nobody);
+        await trio.UntilAsync(Primary, r => r.Role is CopyRole.Down or CopyRole.Standby);
+    }
+
+    [Fact]
+    public async Task Report_HangsWithoutItsSocket_IsHung()
+    {
+        await using var primary = await TestDatabase.MakeAsync();
+        primary.Listen();
+        await primary.StartPlainAsync();
+        var site = new CopySite("shop", primary.Files, new CopyFile(primary.Beside("copy"), Primary), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
+        {
+            HungAfter = () => TimeSpan.FromSeconds(2),
+        };
+        await using var watch = new ServerWatch(site);
+        var server = primary.Server.Running!;
+        await Wait.UntilAsync("it answers", async end => await watch.LookAsync(server, new CopyProgress(default), end) is { Look.End.Timeline: > 0 }, Test);
+
+        File.Delete(server.SocketFile);
+        _ = Posix.Kill(server.Id, DatabaseServer.Halt);
+
+        await Wait.UntilAsync("it counts as hung", async end => await watch.LookAsync(server, new CopyProgress(default), end) is not null && watch.IsHung, Test);
+    }
+
+    /// <summary>With <c>commit_delay</c>, a session has the lock for writing WAL nearly all the time.</summary>
+    [Fact]
+    public async Task Report_WriteOfWalHangs_IsHungUntilItContinues()
+    {
+        const int severalCommits = 500;
+        await using var trio = await DatabaseTrio.StartAsync();
+        var database = trio[Primary].Database;
+        await using var holder = await database.OpenAsync();
+        await using var client = await database.OpenAsync();
+        var commits = new[] { holder, client }.Select(session => session.AskAsync(
+            "do $$ begin set commit_delay = 100000; set commit_siblings = 0; loop perform pg_logical_emit_message(true, 'test', ''); commit; end loop; end $$", Test)).ToArray();
+        trio.HungAfter = TimeSpan.FromSeconds(2);
+
+        // If the other session commits on, the first has stopped without the lock.
+        await Wait.UntilAsync("it counts as hung", async _ =>
+        {
+            DatabaseServer.LetClientsIn(holder.ProcessId);
+            await database.UntilAsync($"select wait_event from pg_stat_activity where pid = {client.ProcessId}", "WALWrite");
+            Assert.Equal(0, Posix.Kill(holder.ProcessId, DatabaseServer.Halt));
+            var halted = WalText.Position(await database.AskAsync("select pg_current_wal_flush_lsn()"));
+            return (await trio.UntilAsync(Primary, r => r.IsHung || r.End.Position > halted + severalCommits)).IsHung;
+        }, Test);
+
+        DatabaseServer.LetClientsIn(holder.ProcessId);
+        await trio.UntilAsync(Primary, r => !r.IsHung);
+        Assert.DoesNotContain(commits, c => c.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Serve_AlterSystemOverridesTheList_IsReportedInMaintenanceAndUndoneAfterIt()
+    {
+        const string list = "show synchronous_standby_names";
+        await using var trio = await DatabaseTrio.StartAsync();
+        var database = trio[Primary].Database;
+        var before = await database.AskAsync(list);
+        trio[Primary].IsMaintained = true;
+
+        await database.AskAsync("alter system set synchronous_standby_names = ''");
+        await database.AskAsync("select pg_reload_conf()");
+
+        await trio.UntilAsync(Primary, r => r.IsHasty);
+        trio[Primary].IsMaintained = false;
+        await trio.UntilAsync(Primary, r => !r.IsHasty);
+        Assert.Equal(before, await database.AskAsync(list));
+    }
+
+    [Fact]
+    public async Task Serve_SettingsHaveATypingErrorWhenTheListChanges_NamesItAndContinuesAfterTheCorrection()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var path = trio[Primary].Database.Files.Settings;
+        var text = await File.ReadAllTextAsync(path, Test);
+        await File.WriteAllTextAsync(path, $"{text}oops ==\n", Test);
+
+        trio.ChangeList(SyncList.Nobody);
+
+        await trio.UntilAsync(Primary, r => r.Entry == trio.State.ListAt && trio[Primary].Problem.StartsWith($"correct {path}:", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(path, text, Test);
+        await trio.UntilAsync(Primary, r => r.IsInForce);
+    }
+
+    /// <summary>drcm also loses its session if an order comes during one of its statements.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task HandOver_SuperuserMayNotLogIn_KeepsServing(bool areSessionsEnded)
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var before = trio[Primary].Database.Server.Running;
+        await using var session = await trio[Primary].Database.OpenAsync();
+        await session.AskAsync("alter role current_user nologin", Test);
+        if (areSessionsEnded)
+        {
+            const string others = "pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()";
+            await session.AskAsync($"select pg_terminate_backend(pid) from {others}", Test);
+        }
+
+        trio.MoveTo(DatabaseTrio.Names[1]);
+
+        var report = await trio.UntilAsync(Primary, r => r.Entry == trio.State.Move!.At && trio[Primary].Problem.Contains("LOGIN on the primary", StringComparison.Ordinal));
+        Assert.Equal((CopyRole.Primary, before), (report.Role, trio[Primary].Database.Server.Running));
+    }
+
+    [Fact]
+    public async Task Serve_FileOfDrcmIsRemoved_SaysThatChangesAreIgnored()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+
+        File.Delete(trio[Primary].Database.Files.OwnSettings);
+
+        await trio.UntilAsync(Primary, r => r.IgnoresSettings);
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task Server_IsToldToStopWhenItsSessionsEnd_Stops(string node)
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var copy = trio[new NodeId(node)];
+        copy.IsMaintained = true;
+
+        _ = Posix.Kill(copy.Database.Server.Running!.Id, Posix.SigTerm);
+
+        await trio.UntilAsync(new NodeId(node), r => r.Role == CopyRole.Down && copy.Database.Server.Running is null);
+        Assert.False(File.Exists(Postmaster.FileOf(copy.Database.Files)));
+    }
+
+    /// <summary>From PostgreSQL 15 on, each new session needs it.</summary>
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task Server_SharedMemoryIsRemoved_EndsIfItRefusesSessions(string node)
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var database = trio[new NodeId(node)].Database;
+        var before = database.Server.Running!.Id;
+
+        foreach (var file in Directory.GetFiles(Path.Combine(database.Files.Data, "pg_dynshmem"))) File.Delete(file);
+
+        await Wait.UntilAsync("it has ended, or accepts a session", async _ => database.Server.Running?.Id != before || await AcceptsAsync(database), Test);
+        if (database.Files.Version < 15) Assert.Equal(before, database.Server.Running?.Id);
+    }
+
+    [Fact]
+    public async Task Serve_NoSessionIsAccepted_StillGetsItsList()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var database = trio[Primary].Database;
+        await database.AskAsync("alter role current_user nologin");
+        await trio[Primary].StopAsync();
+        var before = (await File.ReadAllTextAsync(database.Files.Log, Test)).Length;
+
+        trio.ChangeList(SyncList.Nobody);
+        trio.Boot(Primary);
+
+        await Wait.UntilAsync(
+            "the server has read it",
+            async token => (await File.ReadAllTextAsync(database.Files.Log, token))[before..].Contains("\"synchronous_standby_names\" changed to \"\"", StringComparison.Ordinal),
+            Test);
+        Assert.False((await trio.UntilAsync(Primary, r => r.Entry == trio.State.ListAt)).IsInForce);
+    }
+
+    [Fact]
+    public async Task Serve_CheckpointerHangsWhenTheLastStandbyLeaves_SaysThatCommitsWait()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var checkpointer = Postmaster.Named(trio[Primary].Database.Files, "checkpointer").Single();
+        _ = Posix.Kill(checkpointer, DatabaseServer.Halt);
+        foreach (var standby in DatabaseTrio.Names[1..]) await trio.CutAsync(standby);
+
+        trio.ChangeList(SyncList.Nobody);
+
+        await trio.UntilAsync(Primary, r => r.Entry == trio.State.ListAt && trio[Primary].Problem.Contains("commits may wait", StringComparison.Ordinal));
+        DatabaseServer.LetClientsIn(checkpointer);
+        await trio.UntilAsync(Primary, r => r.IsInForce && !trio[Primary].Problem.Contains("commits may wait", StringComparison.Ordinal));
+    }
+
+    private static async Task<bool> AcceptsAsync(TestDatabase database)
+    {
+        try
+        {
+            await using var session = await database.OpenAsync();
+            return true;
+        }
+        catch (DatabaseException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using Drcm.Node.Replicas.Postgres.Roles;
+using Drcm.StateMachine.Events.Databases;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+
+public sealed class StalledStandbysTests
+{
+    private const long End = 1000;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(7);
+    private static readonly SyncList List = SyncList.Of(["b"], 1);
+
+    private readonly StalledStandbys _standbys = new();
+
+    [Fact]
+    public void After_StandbyIsSlowOrHasAll_IsNotStalled() =>
+        Assert.All((long[])[1, 2, 3, End, End, End], flushed => Assert.Empty(Look(List, flushed)));
+
+    /// <summary>Otherwise it would join the list again, because it takes itself for streaming.</summary>
+    [Fact]
+    public void After_StalledStandbyLeavesTheListAndLosesItsConnection_StaysStalledUntilItConfirms()
+    {
+        _ = Look(List, 1);
+
+        Assert.Equal(["b"], Look(List, 1));
+        Assert.Equal(["b"], Look(SyncList.Nobody, 1));
+        Assert.Equal(["b"], Look(SyncList.Nobody, null));
+        Assert.Empty(Look(SyncList.Nobody, 2));
+    }
+
+    [Fact]
+    public void After_StalledCopyNeverReturns_IsForgotten()
+    {
+        Assert.Equal(["b"], Look(List, null));
+
+        Assert.Contains(Enumerable.Range(0, 100), _ => Look(SyncList.Nobody, null).Length == 0);
+    }
+
+    /// <summary>WAL may have been written just before a look. A standby that is late again and again stays so.</summary>
+    [Fact]
+    public void Late_LookEverySecond_NamesAStandbyThatHasWaitedOverTwoSeconds()
+    {
+        var late = string.Concat("1122233334444567899".Select(position =>
+        {
+            _ = _standbys.After(TimeSpan.FromSeconds(1), Limit, List, End, new Dictionary<string, long> { ["b"] = position });
+            return _standbys.Late.IsEmpty ? '-' : 'b';
+        }));
+
+        Assert.Equal("--------bbbbbbbbb--", late);
+    }
+
+    private string[] Look(SyncList list, long? flushed) =>
+        [.. _standbys.After(Limit, Limit, list, End, flushed is { } position ? new Dictionary<string, long> { ["b"] = position } : [])];
+}

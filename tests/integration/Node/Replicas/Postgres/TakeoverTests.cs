@@ -1,0 +1,67 @@
+using System.Diagnostics;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+
+[Calm]
+public sealed class TakeoverTests
+{
+    private const int Rounds = 3;
+
+    /// <summary>The primary loses its power under a writing client, and returns as a standby, several times.</summary>
+    [Fact]
+    public async Task Takeover_PowerCutUnderWrites_KeepsEveryAcknowledgedRow()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio[trio.State.Last.Node].Database.AskAsync("create table t (i int)");
+        await using var client = new RowClient(trio);
+        for (var round = 0; round < Rounds; round++)
+        {
+            await client.NextAsync(Stopwatch.GetTimestamp());
+            await TakeOverAsync(trio, client);
+        }
+        await client.EndAsync();
+
+        var rows = await ReadAsync(trio);
+        Assert.DoesNotContain(client.Acknowledged.Keys, number => !rows.Contains(number));
+    }
+
+    private static async Task TakeOverAsync(DatabaseTrio trio, RowClient client)
+    {
+        var old = trio.State.Last.Node;
+        await trio.CutAsync(old);
+        var begun = Stopwatch.GetTimestamp();
+        var takeover = trio.BeginTakeover();
+        var others = DatabaseTrio.Names.Where(n => n != old).ToArray();
+        var reports = new List<(NodeId Node, CopyReport Report)>();
+        foreach (var node in others)
+            reports.Add((node, await trio.UntilAsync(node, r => r.IsSilent && r.Entry == takeover)));
+        var reported = Stopwatch.GetTimestamp();
+
+        var (next, best) = reports.MaxBy(r => r.Report.End);
+        trio.PromoteTo(next, best.End, SyncList.Of(reports.Where(r => r.Node != next).Select(r => r.Report.Copy), 1));
+        await trio.UntilAsync(next, r => r.Role == CopyRole.Primary);
+        var promoted = Stopwatch.GetTimestamp();
+        var written = await client.NextAsync(reported);
+
+        trio.Boot(old);
+        var booted = Stopwatch.GetTimestamp();
+        await trio.UntilAsync(old, r => r.Receipt == WalReceipt.Streaming);
+        var returned = Stopwatch.GetTimestamp();
+        await trio.SecureAsync();
+        TestContext.Current.SendDiagnosticMessage(
+            $"{old} to {next}: reported {Ms(begun, reported)}, promoted {Ms(reported, promoted)}, first row {Ms(begun, written)}, "
+            + $"returned {Ms(booted, returned)}, secured {Ms(returned, Stopwatch.GetTimestamp())}");
+    }
+
+    private static string Ms(long since, long until) => $"{Stopwatch.GetElapsedTime(since, until).TotalMilliseconds:0} ms";
+
+    private static async Task<HashSet<int>> ReadAsync(DatabaseTrio trio)
+    {
+        await using var session = await trio[trio.State.Last.Node].Database.OpenAsync();
+        var rows = await session.AskAsync("select i from t", CancellationToken.None);
+        return [.. rows.Select(r => int.Parse(r[0]!))];
+    }
+}

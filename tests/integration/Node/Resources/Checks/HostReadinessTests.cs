@@ -1,0 +1,76 @@
+using Drcm.Integration.Tests.Node.Host.Scripts;
+using Drcm.Node.Host.Scripts;
+using Drcm.Node.Resources.Checks;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Resources.Checks;
+
+/// <summary>What a host lacks for the resources that it may have to take over.</summary>
+public sealed class HostReadinessTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    [Fact]
+    public async Task LookAsync_ScriptIsMissing_NamesWhatThisNodeCouldNotStart()
+    {
+        var there = _directory.Write("there.sh", "#!/bin/sh\n", isProgram: true);
+        var missing = _directory["missing.sh"];
+        var file = _directory.Write("cm.cfg", $"""
+            [CM_SERVER]
+            [CM_SERVICES]
+            shop, shop, {there}
+            web, web, {missing}
+            mail, mail, {missing}
+            [CM_NODE]
+            nodename = n1
+            hostname = n1
+            keep_alive_ip = 127.0.0.1
+            node_services = shop, web, mail
+            [CM_NODE]
+            nodename = n2
+            hostname = n2
+            keep_alive_ip = 127.0.0.2
+            node_backup_services = n1:shop, n1:web
+            """);
+        var host = new HostReadiness(new NodeId("n2"), TestPrograms.Cli, file, _directory["run"], new ScriptRunner());
+
+        var unready = await host.LookAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal([new UnfitReport("service:web", $"the script {missing} of service:web is missing or cannot be read")],
+            unready!.Value.Where(u => !u.What.StartsWith("room:", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("n2", "h2.exmaple.com", "h2.example.com", true)]
+    [InlineData("n2", "h2.example.com", "h2.example.com", false)]
+    [InlineData("n2", "h2.exmaple.com", null, false)]
+    [InlineData("removed", "h2.exmaple.com", "h3.example.com", false)]
+    public async Task TryAsync_AnotherHostname_IsFoundIfTheDaemonNeedsIt(string node, string written, string? real, bool isFound)
+    {
+        var host = new HostReadiness(new NodeId(node), TestPrograms.Cli, _directory["cm.cfg"], _directory.Root, new ScriptRunner()) { Hostname = real is null ? null : () => real };
+
+        var found = await host.TryAsync($"[CM_SERVER]\n[CM_NODE]\nnodename = n2\nhostname = {written}\nkeep_alive_ip = 127.0.0.1\n", TestContext.Current.CancellationToken);
+
+        Assert.Equal(isFound, found!.Value.Any(f => f.What == "hostname"));
+    }
+
+    [Theory]
+    [InlineData("new/log", false)]
+    [InlineData("file/log", true)]
+    public async Task TryAsync_AnotherLogDirectory_IsFoundIfItCannotBeMade(string path, bool isFound)
+    {
+        _directory.Write("file", "");
+        var host = new HostReadiness(new NodeId("n2"), TestPrograms.Cli, _directory["cm.cfg"], _directory.Root, new ScriptRunner());
+
+        var found = await host.TryAsync(
+            $"[CM_SERVER]\nlog_dir = {_directory[path]}\n[CM_NODE]\nnodename = n2\nhostname = h2\nkeep_alive_ip = 127.0.0.1\n", TestContext.Current.CancellationToken);
+
+        Assert.Equal(isFound, found!.Value.Any(f => f.What == "directory:log_dir"));
+        Assert.False(Directory.Exists(_directory["new"]));
+    }
+
+    public void Dispose() => _directory.Dispose();
+}

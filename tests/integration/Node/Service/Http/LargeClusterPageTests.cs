@@ -1,0 +1,94 @@
+using System.Text.Json;
+using Drcm.Integration.Tests.Cli;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Service.Http;
+
+/// <summary>The status page with 500 resources, in a real browser.</summary>
+[Calm]
+public sealed class LargeClusterPageTests
+{
+    private const string Names =
+        "[...document.querySelectorAll('#resources td.name b')].map(b => b.textContent).join(' ')";
+    private const string Marked = "<img src=x>";
+
+    private static CancellationToken Ended => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task StatusPage_With500Resources_ShowsProblemsFirstAndFiltersAndUnfolds()
+    {
+        Assert.SkipUnless(Chromium.IsInstalled, "needs chromium");
+        await using var served = await ServedHttp.StartAsync();
+        served.Source.Shown = FakeDaemon.Status with { Slots = [.. Slots()] };
+        await using var page = await Chromium.StartAsync(Ended);
+        await page.ResizeAsync(360, 740, Ended);
+        await page.GoAsync(served.Client.BaseAddress!, Ended);
+        await page.UntilShownAsync("500 resources", Ended);
+
+        Assert.StartsWith("group:g77 ip:g77 service:g77 service:s250 group:g1 group:g2 ",
+            await page.EvaluateAsync(Names, Ended), StringComparison.Ordinal);
+        await IsAsync("n3 down,1 not running,1 on a backup,498 running at home",
+            "[...$('counts').children].map(b => b.textContent)");
+        await IsAsync(
+            "true", "$('counts').getBoundingClientRect().bottom < innerHeight && document.documentElement.scrollWidth <= innerWidth");
+        await IsAsync("0", "document.images.length");
+
+        await DoAsync("document.querySelector('[data-key=\"group:g77@n1\"]').click()");
+        await DoAsync("(b => { b.focus(); b.click(); })(document.querySelector('[data-key=\"group:g2@n2\"]'))");
+        await DoAsync("drawResources()");
+        Assert.StartsWith("group:g77 service:s250 group:g1 group:g2 ip:g2 service:g2 group:g3 ",
+            await page.EvaluateAsync(Names, Ended), StringComparison.Ordinal);
+        await IsAsync(
+            "group:g2 true", "document.activeElement.textContent + ' ' + document.activeElement.ariaExpanded");
+
+        await ChooseAsync("state", "away");
+        await IsAsync("service:s250", Names);
+        await ChooseAsync("state", "");
+        await ChooseAsync("node", "n1");
+        await IsAsync("251 of 500 resources", "$('shown').textContent");
+        await ChooseAsync("kind", "ip");
+        await IsAsync("50 of 500 resources", "$('shown').textContent");
+        await ChooseAsync("text", "G99");
+        await IsAsync("group:g99 ip:g99", Names);
+        await IsAsync("#node=n1&kind=ip&text=G99", "location.hash");
+        await ChooseAsync("text", Marked);
+        await IsAsync("None of 500 resources matches.", "$('shown').textContent");
+
+        await DoAsync("$('reset').click(), $('more').click()");
+        await IsAsync("400", "document.querySelectorAll('#resources tr:not(.member)').length");
+        await DoAsync("location.hash = 'state=down'");
+        await page.UntilShownAsync("1 of 500 resources", Ended);
+
+        Task DoAsync(string script) => page.EvaluateAsync($"({script})", Ended);
+
+        Task ChooseAsync(string filter, string value) => DoAsync(
+            $"$('f-{filter}').value = {JsonSerializer.Serialize(value)}, $('f-{filter}').dispatchEvent(new Event('input'))");
+
+        async Task IsAsync(string expected, string expression) =>
+            Assert.Equal(expected, await page.EvaluateAsync(expression, Ended));
+    }
+
+    /// <summary>100 groups and 300 single services, in turns on n1 and n2. One has failed, one runs on its
+    /// backup.</summary>
+    private static IEnumerable<SlotLine> Slots()
+    {
+        for (var i = 1; i <= 100; i++)
+        {
+            yield return Slot("ip", $"g{i}", i) with { Group = $"group:g{i}", GroupPlace = 1 };
+            yield return Slot("service", $"g{i}", i) with
+            {
+                Group = $"group:g{i}", GroupPlace = 2, IsFailing = i == 77, LastFailure = Marked,
+            };
+        }
+        for (var i = 1; i <= 300; i++)
+            yield return Slot("service", $"s{i}", i) with { Owner = i == 250 ? "n1" : Home(i) };
+    }
+
+    private static string Home(int number) => number % 2 == 1 ? "n1" : "n2";
+
+    private static SlotLine Slot(string kind, string nickname, int number) => new(
+        $"{kind}:{nickname}@{Home(number)}", kind, nickname, Home(number), Home(number), SlotPhase.Started, 1,
+        DateTimeOffset.UnixEpoch, "it is at home", [], "", IsExclusive: true, IsRetired: false, null, [], "");
+}

@@ -1,0 +1,62 @@
+using Drcm.Chaos.Databases;
+using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.Integration.Tests.Stories.Postgres;
+using Drcm.StateMachine;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Releases.Upgrades;
+
+/// <summary>A cluster with a replicated PostgreSQL is upgraded node by node, while a client writes.</summary>
+[Timed]
+public sealed class DatabaseUpgradeStories(EarlierReleases releases)
+{
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    /// <summary>As the packages do it. The primary that the earlier release has promoted keeps running.</summary>
+    [Fact]
+    public Task Upgrade_DaemonsAreExchanged_NoRowIsLostAndATakeoverWorks() => UpgradeAsync(d => d.KillAsync(Test), [1, 2, 3]);
+
+    /// <summary>The primary moves between the releases.</summary>
+    [Full]
+    [Fact]
+    public Task Upgrade_DaemonsAreStopped_NoRowIsLostAndATakeoverWorks() => UpgradeAsync(d => d.TerminateAsync(Test), [2, 1, 3]);
+
+    private async Task UpgradeAsync(Func<HostDaemon, Task> end, int[] order)
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story, program: await releases.DaemonAsync(EarlierReleases.Third));
+        await shop.BeginAsync();
+        await shop.UntilRowAsync();
+        // So the history has more than one promotion of the earlier release.
+        await shop.MoveAsync(shop[2]);
+        await shop.UntilRowAsync(notBy: shop[1]);
+        var copies = await CopiesAsync(shop);
+
+        foreach (var daemon in order.Select(n => shop[n]))
+        {
+            await end(daemon);
+            // The earlier release would delete them.
+            await ShopCluster.RunAsync(daemon, SiteFolders.Make);
+            daemon.Program = TestPrograms.Daemon;
+            await daemon.StartAsync(Test);
+            await shop.Hosts.UntilAsync(
+                "it names the folders without a record",
+                () => daemon.LastLines(int.MaxValue).Any(l => l.Contains($"has no record of {ShopCluster.Data}.copy-{SiteFolders.Date}, ", StringComparison.Ordinal)), Test);
+            await shop.UntilWholeAsync();
+            await shop.UntilRowAsync();
+        }
+        await shop.UntilAsync("the cluster has level 4", s => s.Cluster.FeatureLevel >= FeatureLevel.Fourth);
+
+        var primary = await shop.UntilWholeAsync();
+        await primary.PowerOffAsync(Test);
+        await shop.UntilRowAsync(notBy: primary);
+        await ShopCluster.BootAsync(primary);
+        // A copy that counts as stray, or that is replaced, gets another name.
+        Assert.Equal(copies, await CopiesAsync(shop));
+        await shop.NoRowIsLostAsync();
+        foreach (var daemon in shop.Hosts.Daemons) Assert.Empty(await SiteFolders.DamagedAsync(daemon.Host, Test));
+    }
+
+    private static async Task<string> CopiesAsync(ShopCluster shop) =>
+        string.Join(' ', (await shop.Hosts.StatusAsync(await shop.UntilWholeAsync(), Test)).Databases[0].Copies.Select(c => c.Copy).Order(StringComparer.Ordinal));
+}

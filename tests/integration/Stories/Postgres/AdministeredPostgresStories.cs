@@ -1,0 +1,145 @@
+using Drcm.Chaos.Databases;
+using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Views.Protocol;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Stories.Postgres;
+
+/// <summary>What administrators and systemd do with the hosts of a replicated PostgreSQL.</summary>
+[Calm]
+public sealed class AdministeredPostgresStories
+{
+    /// <summary>A stand-in for systemd. It notes each call, reads the state of the host from a file, and starts PostgreSQL with an option of its unit.</summary>
+    private const string Systemd = """
+        mkdir -p /run/systemd/system
+        echo running >/run/state
+        mount -t tmpfs -o mode=755 programs /usr/local/sbin
+        cat >/usr/local/sbin/systemctl <<.
+        #!/bin/bash
+        $(declare -f owner)
+        echo "\$*" >>/run/calls
+        case \$1 in
+        is-system-running) cat /run/state ;;
+        restart) PATH=$PATH owner pg_ctl start -w -D $PGDATA -l $PGDATA.log -o '-c shared_preload_libraries=' >/dev/null ;;
+        esac
+        .
+        chmod 755 /usr/local/sbin/systemctl
+        """;
+
+    /// <summary>Prints the state of the data, and whether a server runs.</summary>
+    private const string State = """pg_controldata | sed -n 's/^Database cluster state: *//p'; pgrep -c -u postgres || :""";
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    /// <summary>Otherwise the host would fail to unmount their disk, and kill them.</summary>
+    [Fact]
+    public async Task Host_ShutsDownWithOrWithoutItsDaemon_PostgresStopsInOrder()
+    {
+        // The unit of the distribution would make this folder at each boot.
+        await using var shop = await ShopCluster.StartAsync(
+            ClusterTiming.Calm, site: $"""{Systemd}{'\n'}echo "unix_socket_directories = '$PGHOST, /run/postgresql'" >>$PGDATA/postgresql.conf""");
+        await shop.BeginAsync();
+        Assert.Equal(PostgresProgram.Account, await ShopCluster.RunAsync(shop[1], "stat -c %U /run/postgresql"));
+        var unit = $"PATH=/usr/local/sbin:$PATH {RepositoryScripts.Root}/packaging/stop-postgres";
+
+        await ShopCluster.RunAsync(shop[2], "echo stopping >/run/state");
+        Assert.Equal(0, await shop[2].TerminateAsync(Test));
+        Assert.Equal("shut down in recovery\n0", await ShopCluster.RunAsync(shop[2], State));
+
+        Assert.Equal(0, await shop[3].TerminateAsync(Test));
+        Assert.Equal("t", await ShopCluster.RunAsync(shop[3], $"{unit}; sql 'select pg_is_in_recovery()'"));
+        Assert.Equal("shut down in recovery\n0", await ShopCluster.RunAsync(shop[3], $"echo stopping >/run/state; {unit}; {State}"));
+    }
+
+    [Full]
+    [Fact]
+    public async Task Maintenance_ServersAreStoppedAndDataMoved_NothingIsStartedOrFilled()
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
+        await shop.BeginAsync();
+        await shop.UntilRowAsync();
+        await ShopCluster.CommandAsync(shop[1], new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn));
+        await shop.UntilAsync("all nodes are in maintenance", s => s.Cluster.InMaintenance);
+
+        await ShopCluster.RunAsync(shop[1], "owner pg_ctl stop");
+        await ShopCluster.RunAsync(shop[2], "owner pg_ctl stop; mv $PGDATA $PGDATA.old; owner mkdir -m 700 $PGDATA");
+        // A new daemon looks for the data directory, and would create a cluster in an empty one.
+        await shop[2].KillAsync(Test);
+        await shop[2].StartAsync(Test);
+
+        await shop.UntilNoteAsync(shop[2], "has no PostgreSQL database");
+        await shop.UntilAsync("node1 has noticed the stop", s => s.Databases[0].Copies.Any(c => c is { Node: "node1", Role: CopyRole.Down }));
+        Assert.Equal("shut down\n0", await ShopCluster.RunAsync(shop[1], State));
+        await ShopCluster.RunAsync(shop[2], "rmdir $PGDATA; mv $PGDATA.old $PGDATA");
+        await ShopCluster.CommandAsync(shop[1], new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOff));
+        await shop.UntilWholeAsync();
+        await shop.UntilRowAsync();
+        await shop.NoRowIsLostAsync();
+    }
+
+    /// <summary>The server starts only with an option of its unit.</summary>
+    [Full]
+    [Timed]
+    [Fact]
+    public async Task Init_ServerDoesNotStartUnderDrcm_FailsAndGivesItBackToItsUnit()
+    {
+        const string unit = "postgresql@17-main.service";
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, site: Systemd);
+        await ShopCluster.RunAsync(shop[1], $"""
+            echo "shared_preload_libraries = 'missing'" >>$PGDATA/postgresql.conf
+            owner pg_ctl stop
+            /usr/local/sbin/systemctl restart
+            echo 0::/system.slice/{unit} >/run/cgroup
+            mount --bind /run/cgroup "/proc/$(server)/cgroup"
+            """);
+
+        var said = await ShopCluster.RunAsync(shop[1], "! drcm postgres init shop --yes");
+
+        Assert.Contains("shared_preload_libraries = '' on the command line has no effect", said, StringComparison.Ordinal);
+        Assert.Contains("could not access file \"missing\"", said, StringComparison.Ordinal);
+        await shop.Hosts.UntilAsync("the server runs as before", () => shop[1].LastLines(int.MaxValue).Any(l => l.Contains("PostgreSQL runs as before", StringComparison.Ordinal)), Test);
+        Assert.Equal($"mask -- {unit}\nunmask -- {unit}\nrestart -- {unit}", await ShopCluster.RunAsync(shop[1], $"grep -F {unit} /run/calls"));
+        Assert.Equal("INSERT 0 1", await ShopCluster.RunAsync(shop[1], $"sql 'insert into {RowWriter.Table} values (1)'"));
+    }
+
+    /// <summary>The steps of docs/postgresql-by-hand.md. The other nodes have newer rows than the data that count from now on.</summary>
+    /// <param name="replace">Puts the data in place, from the backup or from a dump of the same time.</param>
+    [Full]
+    [Theory]
+    [InlineData("mv $PGDATA.backup $PGDATA; rm -f $PGDATA/{standby.signal,drcm.conf}; owner pg_ctl start -l $PGDATA.log")]
+    [InlineData("owner initdb -A peer; owner cp $PGDATA.old/{postgresql,pg_hba}.conf $PGDATA; owner pg_ctl start -l $PGDATA.log; owner psql -X postgres <$PGDATA.sql")]
+    public async Task Init_AgainAfterARestoreOrAMajorUpgrade_OtherNodesCopyTheDataAndKeepTheirs(string replace)
+    {
+        const string rows = $"sql 'select count(*) from {RowWriter.Table}'";
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
+        await shop.BeginAsync();
+        await ShopCluster.RunAsync(shop[1], $"""
+            sql 'insert into {RowWriter.Table} values (1)'
+            owner pg_basebackup -D $PGDATA.backup -c fast --no-sync
+            owner pg_dumpall -f $PGDATA.sql
+            sql 'select pg_switch_wal()'
+            sql 'insert into {RowWriter.Table} select generate_series(2, 1000)'
+            """);
+        foreach (var daemon in shop.Hosts.Daemons) await shop.Hosts.UntilAsync("it has all rows", async _ => await ShopCluster.RunAsync(daemon, rows) == "1000", Test);
+
+        await ApplyAsync(shop, options: null);
+        foreach (var daemon in shop.Hosts.Daemons)
+            await shop.Hosts.UntilAsync("drcm has left the data", async limit => (await daemon.Host.RunAsync(["test", "-e", $"{ShopCluster.Data}/drcm.conf"], limit)).ExitCode != 0, Test);
+        await ShopCluster.RunAsync(shop[1], $"mv $PGDATA $PGDATA.old; {replace}");
+        await ApplyAsync(shop, "sync=available");
+        await shop.BeginAsync();
+
+        await ShopCluster.RunAsync(shop[1], $"sql 'insert into {RowWriter.Table} values (0)'");
+        foreach (var daemon in shop.Hosts.Daemons) await shop.Hosts.UntilAsync("it has the new data", async _ => await ShopCluster.RunAsync(daemon, rows) == "2", Test);
+        // The first of the two has the cluster from before the first init.
+        foreach (var daemon in shop.Hosts.Daemons[1..]) Assert.Equal("2", await ShopCluster.RunAsync(daemon, "ls -d $PGDATA.replaced-* | wc -l"));
+    }
+
+    private static async Task ApplyAsync(ShopCluster shop, string? options)
+    {
+        await ShopCluster.CommandAsync(
+            shop[1], new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: ShopCluster.Configuration(ClusterTiming.Calm, options)));
+        await shop.UntilAsync("all nodes have the file", s => s.Databases.IsEmpty == (options is null));
+    }
+}

@@ -1,0 +1,49 @@
+using System.Text.RegularExpressions;
+using Drcm.Chaos.Databases;
+using Drcm.Integration.Tests.Node.Service.Monitoring;
+using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Stories.Postgres;
+
+/// <summary>A PostgreSQL with a copy on each of three hosts, without a shared disk.</summary>
+[Timed]
+public sealed partial class PostgresStories
+{
+    [Fact]
+    public async Task Primary_MovesAndLosesItsPower_EveryAcknowledgedRowIsThere()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        Assert.SkipUnless(PostgresProgram.Directory is not null, PostgresProgram.WhyUnavailable);
+        var report = await CopiesRun.RunAsync(cuts: 2, moves: 3, TestContext.Current.CancellationToken);
+        TestContext.Current.SendDiagnosticMessage($"{report}");
+        Assert.Empty(report.Lost);
+        Assert.NotEqual(0, report.Acknowledged);
+        var dashboard = DashboardFile.Expressions(Path.Combine(RepositoryScripts.Root, "ops/grafana/dashboards/cluster.json"), "test");
+        var shown = dashboard.SelectMany(e => DatabaseMetric().Matches(e.Expression)).Select(m => m.Value).Distinct().ToArray();
+        Assert.NotEmpty(shown);
+        Assert.All(shown, name => Assert.Contains($"\n{name}{{", report.Metrics, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task PrimaryIsLostForGood_OperatorGivesUpItsRows_OlderCopyContinues()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        Assert.SkipUnless(PostgresProgram.Directory is not null, PostgresProgram.WhyUnavailable);
+        Assert.Empty(await CopiesRun.GiveUpAsync(TestContext.Current.CancellationToken));
+    }
+
+    /// <summary>What drcm says about a command is what happens, and the command returns when it has.</summary>
+    [Fact]
+    public async Task Commands_OnTheNodesOfADatabase_HappenAsForecast()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        Assert.SkipUnless(PostgresProgram.Directory is not null, PostgresProgram.WhyUnavailable);
+        var moves = await CommandedCopies.RunAsync(TestContext.Current.CancellationToken);
+        Assert.All(moves, m => Assert.Equal((m.Command, 0, m.Happened, m.Happened), (m.Command, m.Exit, m.Forecast, m.Simulated)));
+    }
+
+    [GeneratedRegex(@"drcm_database_\w+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex DatabaseMetric();
+}

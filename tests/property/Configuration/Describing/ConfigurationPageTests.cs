@@ -1,0 +1,88 @@
+using Drcm.Property.Tests.Project.Interfaces;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Keys;
+using Xunit;
+
+namespace Drcm.Property.Tests.Configuration.Describing;
+
+/// <summary>docs/configuration.md and docs/configuration-resources.md are generated from the tables of keys. <c>DRCM_REWRITE=1</c> writes them.</summary>
+public sealed class ConfigurationPageTests
+{
+    private const string Counts = "The last column says when a changed value counts: *at once* and *with the next start of the resource* need `drcm config apply`.";
+
+    /// <summary>Sections without a name for each row.</summary>
+    private static readonly KeyTable[] OfNodes = [KeyTable.Server, KeyTable.Node];
+
+    [Fact]
+    public void Page_OfNodes_IsTheOneInDocs() => IsInDocs("configuration.md", OfNodes, $"""
+        # Configuration
+
+        Every key of `[CM_SERVER]` and `[CM_NODE]` in `/etc/drcm/cm.cfg`. [Resources and options](configuration-resources.md) has the other sections.
+        `drcm config template` prints a file to start from, and `drcm config check` reports problems in yours. cm.cfg(5) has the grammar. {Counts}
+
+        ## Examples
+
+        Complete files for typical sites, to copy and adapt. Packages install them in `/usr/share/doc/drcm/examples`.
+
+        | file | site |
+        | --- | --- |
+        {string.Join('\n', SiteExampleTests.Titles.Select(t => $"| [{t.Name}](../etc/examples/{t.Name}) | {t.Title} |"))}
+
+        """);
+
+    [Fact]
+    public void Page_OfResources_IsTheOneInDocs() => IsInDocs("configuration-resources.md", KeyTable.All.Except(OfNodes), $"""
+        # Resources and options
+
+        The rows of `/etc/drcm/cm.cfg` that describe resources, and what belongs to them. [Configuration](configuration.md) has the settings of the cluster and its nodes. {Counts}
+
+        ## Resources
+
+        Each row begins with a nickname. The node that runs a resource normally lists it in the first key, and each backup node in the second one, as `NODE:NICKNAME` ([keys](configuration.md#cm_node)).
+
+        | section and columns | meaning | listed in |
+        | --- | --- | --- |
+        {string.Join('\n', KindLayout.All.Select(Row))}
+
+        ```
+        {string.Join('\n', KindLayout.All.SelectMany(k => ExampleRows(k.Section).Prepend($"[{k.Section}]")))}
+        ```
+
+        """);
+
+    private static void IsInDocs(string file, IEnumerable<KeyTable> tables, string beginning)
+    {
+        var page = new StringBuilder(beginning);
+        foreach (var table in tables) Append(page, table);
+        TestData.Golden(Path.Combine(InterfaceList.Root, "docs", file), page.ToString());
+    }
+
+    private static string Row(KindLayout kind) =>
+        $"| `[{kind.Section}]` {string.Join(", ", kind.Fields)} | {Cell(kind.Remark)} | `{kind.HomeKey}`, `{kind.BackupKey}` |";
+
+    /// <summary>The rows that the template has in a section, also those that are commented out.</summary>
+    private static IEnumerable<string> ExampleRows(string section) =>
+        ConfigTemplate.Text.Split('\n').SkipWhile(l => l != $"[{section}]").Skip(1).TakeWhile(l => !l.StartsWith('[')).Select(l => l.Replace("##", "", StringComparison.Ordinal)).Where(l => l.Length > 0 && l[0] != '#');
+
+    private static void Append(StringBuilder page, KeyTable table)
+    {
+        page.Append($"\n## {table.Name}\n\nLines: `{table.Form}`\n");
+        if (table.Remark.Length > 0) page.Append($"\n{table.Remark}\n");
+        if (!OfNodes.Contains(table) && table != KeyTable.Options) page.Append($"\n```\n{string.Join('\n', ExampleRows(table.Name.Trim('[', ']')))}\n```\n");
+        if (table.Rows.IsEmpty) return;
+        page.Append("\n| key | values | default | meaning | example | a change counts |\n| --- | --- | --- | --- | --- | --- |\n");
+        foreach (var key in table.Rows)
+        {
+            string[] cells = [$"`{key.Name}`", key.Limits.Length > 0 ? $"{key.TypeText}, {key.Limits}" : key.TypeText, key.DefaultText, key.Meaning, $"`{key.Example}`", key.ChangeText];
+            page.Append($"| {string.Join(" | ", cells.Select(Cell))} |\n");
+        }
+        if (table.Spellings.Count > 0) page.Append($"\nOther spellings: {string.Join(", ", table.Spellings.Select(s => $"`{s.Key}` for `{s.Value}`"))}.\n");
+        if (table.Reserved.Count > 0) page.Append($"\nAccepted, without effect in this release: {Names(table.Reserved)}.\n");
+        if (table.Rows.Any(k => k.IsOriginal)) page.Append($"\nNot in the DataReel Cluster Manager: {Names(table.Rows.Where(k => !k.IsOriginal).Select(k => k.Name))}.\n");
+    }
+
+    private static string Cell(string text) => text.Replace("|", "\\|", StringComparison.Ordinal);
+
+    private static string Names(IEnumerable<string> names) => string.Join(", ", names.Select(n => $"`{n}`"));
+}

@@ -1,0 +1,40 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Reading;
+using Xunit;
+
+namespace Drcm.Property.Tests.Configuration.HostChecks;
+
+/// <summary>A typing error in a row of <c>[CM_POSTGRES]</c> is found before the file is applied.</summary>
+public sealed class PostgresCheckTests
+{
+    [Theory]
+    [InlineData("15/main", "home", "")]
+    [InlineData("16/main", "backup", "Error in line 3: postgres:shop is the cluster 16/main, and this host has no PostgreSQL 16")]
+    [InlineData("16/main", "other", "")]
+    [InlineData("15/mian", "backup", "Warning in line 3: this host does not have the cluster 15/mian of postgres:shop")]
+    [InlineData("/srv/data/", "home", "")]
+    [InlineData("/srv/date", "home", "Warning in line 3: this host does not have the cluster /srv/date of postgres:shop")]
+    [InlineData("/srv/date", "backup", "")]
+    public void Check_RowOfADatabase_NamesWhatItsNodesLack(string cluster, string node, string expected)
+    {
+        const int mode = 0b111_101_101;
+        var host = FakeHost.Complete().With("/usr/lib/postgresql/15/bin/postgres", mode).With("/etc/postgresql/15/main/postgresql.conf", mode).With("/srv/data/PG_VERSION", mode);
+        var file = CmConfigReader.Read($"""
+            [CM_SERVER]
+            [CM_POSTGRES]
+            shop, {cluster}
+            {Node("home", 1)}
+            node_postgres = shop
+            {Node("backup", 2)}
+            node_backup_postgres = home:shop
+            {Node("other", 3)}
+            """);
+
+        var found = HostCheck.Check(file, FakeHost.ConfigPath, new NodeId(node), host).Where(d => d.What.Contains("postgres:shop", StringComparison.Ordinal));
+
+        Assert.Equal(expected, string.Concat(found.Select(d => $"{d.Severity} in line {d.Line}: {d.What}")));
+    }
+
+    private static string Node(string name, int number) => $"[CM_NODE]\nnodename = {name}\nhostname = {name}\nkeep_alive_ip = 192.0.2.{number}";
+}

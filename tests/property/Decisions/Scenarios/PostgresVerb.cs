@@ -1,0 +1,31 @@
+using Drcm.Cli.Replicas.Postgres;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Property.Tests.Decisions.Scenarios;
+
+/// <summary><c>databases</c>: the output of <c>drcm postgres status</c>, and the incidents of databases.</summary>
+internal static class PostgresVerb
+{
+    /// <summary><c>health</c>: the findings of <c>drcm status</c> about the database, and its incidents.</summary>
+    public static void WriteHealth(StoryRun run)
+    {
+        var seen = LeaderSight.Of(run);
+        foreach (var finding in Health.About(LeaderSight.Status(run, seen), "postgres:shop@n1")) run.Write($"{finding.Severity}: {finding.Text}");
+        WriteAlerts(run, seen);
+    }
+
+    public static void Run(StoryRun run)
+    {
+        var seen = LeaderSight.Of(run);
+        var page = PostgresPage.Of(LeaderSight.Status(run, seen).Databases);
+        foreach (var line in page.Split('\n', StringSplitOptions.RemoveEmptyEntries)) run.Write(line);
+        WriteAlerts(run, seen);
+    }
+
+    private static void WriteAlerts(StoryRun run, NodeSnapshot seen)
+    {
+        foreach (var incident in LeaderSight.IncidentsOf(seen).Where(i => i.Names.Contains("postgres:shop")))
+            run.Write($"alert {incident.Severity}: {incident.What}: {incident.Why}");
+    }
+}

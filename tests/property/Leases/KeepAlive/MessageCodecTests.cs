@@ -1,0 +1,315 @@
+using System.Security.Cryptography;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Xunit;
+
+namespace Drcm.Property.Tests.Leases.KeepAlive;
+
+public sealed class MessageCodecTests
+{
+    private const int Runs = 300;
+
+    private static readonly byte[] Key = AuthKeys.Derive(new byte[64]).KeepAlive;
+    private static readonly MessageCodec Codec = new(Key);
+
+    [Fact]
+    public void TryDecode_WhatEncodeMade_IsTheSameMessage()
+    {
+        var random = new SplitMix64(1);
+        for (var i = 0; i < Runs; i++)
+        {
+            var message = AnyMessage(random);
+            Assert.True(Codec.TryDecode(Codec.Encode(message), out var decoded, out var reason));
+            Assert.Equal(RejectReason.None, reason);
+            Assert.Equal(Story(message), Story(decoded));
+        }
+    }
+
+    /// <summary>Nodes of two releases exchange messages, so a field that only the later release knows is left out while it is empty.</summary>
+    [Fact]
+    public void Encode_AMessageWithoutLaterFields_GivesTheBytesOfEarlierReleases()
+    {
+        var slot = new SlotReport(new SlotId(new ResourceId(ResourceKind.Service, "web"), new("n1")), new(9), RunPhase.Started, 1, "exit code 1");
+        var report = new NodeReport
+        {
+            Node = new("n1"), Incarnation = new(3), BootId = "boot", Applied = new(12), Epoch = new(8), ConfigDigest = "digest", Slots = [slot],
+            Expiries = [new Expiry(new("n3"), new(7), true)], Identity = "spool", MountsSeenFor = new(2), Mounts = [new MountReport("disk", "/srv")],
+            Crontabs = [new CrontabReport(new SlotId(new ResourceId(ResourceKind.Cron, "jobs"), new("n1")), new(6), CrontabNews.Missed, 60, 120, 2, "two runs")],
+        };
+        var answer = new AnswerMessage(new("n2"), new(4), new("n1"), new(3), 6, 5, AnswerKind.RefusedDown, report.Expiries);
+
+        Assert.Equal("9701a26e3103a26e320405dc0012a26e3103a4626f6f740c08a6646967657374c2c2919702a3776562a26e31090101ab6578697420636f646520319193a26e3307c3a573706f6f6c9198a46a6f6273a26e3106003c7802a874776f2072756e73a0c2ba322e302e302d6465762b33373061316336206f72206f6c64657201029192a46469736ba42f737276", Body(new KeepAliveMessage(new("n1"), new(3), new("n2"), new(4), 5, report)));
+        Assert.Equal("9902a26e3204a26e31030605049193a26e3307c3", Body(answer));
+        Assert.Equal("9c02a26e3204a26e31030605049193a26e3307c3c0c0c3", Body(answer with { IsDiscarded = true }));
+
+        static string Body(Message message) => Convert.ToHexStringLower(Codec.Encode(message)[5..^32]);
+    }
+
+    [Fact]
+    public void TryDecode_AnyByteChanged_IsRejected()
+    {
+        var random = new SplitMix64(2);
+        for (var i = 0; i < 20; i++)
+        {
+            var bytes = Codec.Encode(AnyMessage(random));
+            for (var at = 0; at < bytes.Length; at++)
+            {
+                var damaged = bytes.ToArray();
+                damaged[at] ^= (byte)random.Between(1, 256);
+                Assert.False(Codec.TryDecode(damaged, out var message, out var reason));
+                Assert.Null(message);
+                Assert.NotEqual(RejectReason.None, reason);
+            }
+        }
+    }
+
+    [Fact]
+    public void TryDecode_Truncated_IsRejected()
+    {
+        var bytes = Codec.Encode(AnyMessage(new SplitMix64(3)));
+        for (var length = 0; length < bytes.Length; length++)
+            Assert.False(Codec.TryDecode(bytes.AsSpan(0, length), out _, out _));
+    }
+
+    [Fact]
+    public void TryDecode_ArbitraryBytes_NeverThrows()
+    {
+        var random = new SplitMix64(4);
+        for (var i = 0; i < Runs; i++)
+            Assert.False(Codec.TryDecode(AnyBytes(random, random.Below(400)), out _, out _));
+    }
+
+    [Fact]
+    public void TryDecode_ArbitraryBodyWithGoodSignature_NeverThrows()
+    {
+        var random = new SplitMix64(5);
+        for (var i = 0; i < Runs * 10; i++)
+        {
+            Codec.TryDecode(Signed(AnyBytes(random, 1 + random.Below(60))), out _, out var reason);
+            Assert.True(reason is RejectReason.None or RejectReason.Malformed);
+        }
+    }
+
+    [Fact]
+    public void TryDecode_BodyCutOrChangedUnderGoodSignature_NeverThrows()
+    {
+        var random = new SplitMix64(6);
+        for (var i = 0; i < Runs * 10; i++)
+        {
+            var body = Codec.Encode(AnyMessage(random))[5..^32];
+            if (random.Chance(0.5)) body = body[..(1 + random.Below(body.Length))];
+            else body[random.Below(body.Length)] = (byte)random.Below(256);
+            Codec.TryDecode(Signed(body), out _, out _);
+        }
+    }
+
+    [Fact]
+    public void TryDecode_DeeplyNestedUnknownField_IsSkippedWithoutRecursion()
+    {
+        var body = Codec.Encode(Whole(new SplitMix64(7)))[5..^32];
+        body[0]++; // One field more than this version knows: tens of thousands of arrays within each other.
+        Assert.True(Codec.TryDecode(Signed([.. body, .. Enumerable.Repeat((byte)0x91, 50_000), 0x01]), out _, out _));
+        Assert.False(Codec.TryDecode(Signed([.. body, .. Enumerable.Repeat((byte)0x91, 50_000)]), out _, out var reason));
+        Assert.Equal(RejectReason.Malformed, reason);
+    }
+
+    [Fact]
+    public void TryDecode_FieldsOfALaterRelease_AreSkipped()
+    {
+        var message = Whole(new SplitMix64(7));
+        var body = Codec.Encode(message)[5..^32];
+        body[0]++;
+        Assert.True(Codec.TryDecode(Signed([.. body, 0x92, 0x01, 0xC0]), out var decoded, out _));
+        Assert.Equal(Story(message), Story(decoded));
+    }
+
+    [Fact]
+    public void TryDecode_OtherVersion_SaysSo()
+    {
+        var bytes = Codec.Encode(AnyMessage(new SplitMix64(8)));
+        bytes[4] = 2;
+        Assert.False(Codec.TryDecode(bytes, out _, out var reason));
+        Assert.Equal(RejectReason.UnknownVersion, reason);
+    }
+
+    [Fact]
+    public void TryDecode_OtherKey_IsABadSignature()
+    {
+        var bytes = Codec.Encode(AnyMessage(new SplitMix64(9)));
+        Assert.False(new MessageCodec(AuthKeys.Derive(new byte[65]).KeepAlive).TryDecode(bytes, out _, out var reason));
+        Assert.Equal(RejectReason.BadSignature, reason);
+    }
+
+    /// <summary>A node that was absent when the key was rotated can read the refusal. A sender that has neither key gets no answer.</summary>
+    [Fact]
+    public void EncodeAnswer_ToAQuestionOfAnOlderKey_IsSignedWithThatOne()
+    {
+        var (old, present) = (AuthKeys.Derive(new byte[65]).KeepAlive, Key);
+        var question = new MessageCodec(old).Encode(AnyMessage(new SplitMix64(11)));
+        var refusal = new AnswerMessage(new("n3"), new(2), new("n1"), new(1), 1, 1, AnswerKind.RefusedDown, []) { Generation = Later, IsDiscarded = true };
+
+        var answer = new MessageCodec(present, old).EncodeAnswer(refusal, question);
+
+        Assert.True(new MessageCodec(old).TryDecode(answer, out var decoded, out _));
+        Assert.Equal(Story(refusal), Story(decoded));
+        Assert.Null(Codec.EncodeAnswer(refusal, question));
+    }
+
+    [Fact]
+    public void TryDecode_Oversized_SaysSo()
+    {
+        Assert.False(Codec.TryDecode(new byte[MessageCodec.BytesMax + 1], out _, out var reason));
+        Assert.Equal(RejectReason.Oversized, reason);
+    }
+
+    [Fact]
+    public void Derive_TwoUses_HaveUnrelatedKeys()
+    {
+        var keys = AuthKeys.Derive(new byte[64]);
+        Assert.NotEqual(keys.KeepAlive, keys.Tls);
+        Assert.Equal(keys.KeepAlive, AuthKeys.Derive(new byte[64]).KeepAlive);
+        Assert.Throws<ArgumentException>(() => AuthKeys.Derive(new byte[AuthKeys.AuthKeyBytesMin - 1]));
+    }
+
+    [Fact]
+    public void Admit_EveryNumber_CountsOnceAndOnlyWithinTheWindow()
+    {
+        var random = new SplitMix64(10);
+        var window = new SequenceWindow();
+        var seen = new HashSet<long>();
+        long newest = 0;
+        for (var i = 0; i < 20_000; i++)
+        {
+            var sequence = Math.Max(-1, newest + random.Between(-1200, random.Chance(0.01) ? 3000 : 40));
+            var expected = sequence > 0 && sequence > newest - SequenceWindow.Width && seen.Add(sequence);
+            Assert.Equal(expected, window.TryAdmit(sequence));
+            newest = Math.Max(newest, sequence);
+        }
+    }
+
+    private static byte[] Signed(byte[] body)
+    {
+        byte[] signed = [.. "DRKA"u8, MessageCodec.Version, .. body];
+        return [.. signed, .. HMACSHA256.HashData(Key, signed)];
+    }
+
+    private static Generation Later => new(2, new NodeId("n2"), new Incarnation(5));
+
+    /// <summary>Text of all fields, because records with arrays are compared by reference.</summary>
+    private static string Story(Message message) => message switch
+    {
+        KeepAliveMessage k => $"{k with { Report = k.Report with { Slots = [], Expiries = [], Mounts = [], Originals = [] } }} {Story(k.Report)}",
+        AnswerMessage a => $"{a with { Expiries = [], Report = null }} {string.Join(',', a.Expiries)} {(a.Report is { } report ? Story(report) : "")}",
+        _ => "",
+    };
+
+    private static string Story(NodeReport report) => $"{report with { Slots = [], Expiries = [], Mounts = [], Originals = [] }} {string.Join(',', report.Slots)}|{string.Join(',', report.Expiries)}|{string.Join(',', report.Mounts)}|{string.Join(',', report.Originals)}|"
+        + string.Join(',', report.Databases.Select(d => $"{d} {string.Join(' ', d.Flushed)}")) + string.Join(',', report.Disks);
+
+    /// <summary>A message with every field that this release knows.</summary>
+    private static Message Whole(SplitMix64 random)
+    {
+        var message = AnyMessage(random) with { Generation = Later };
+        return message is AnswerMessage answer ? answer with { IsDiscarded = true, Report = AnyReport(random, message.From, message.FromIncarnation, message.To) } : message;
+    }
+
+    private static Message AnyMessage(SplitMix64 random)
+    {
+        var from = new NodeId(AnyText(random, 12));
+        var incarnation = new Incarnation(AnyNumber(random));
+        var to = new NodeId(AnyText(random, 12));
+        var echo = new Incarnation(AnyNumber(random));
+        var generation = random.Chance(0.5) ? default : new Generation(1 + AnyNumber(random) / 2, from, incarnation);
+        if (random.Chance(0.5))
+        {
+            return new AnswerMessage(from, incarnation, to, echo, AnyNumber(random), AnyNumber(random),
+                (AnswerKind)random.Below(7), AnyExpiries(random))
+            {
+                Generation = generation,
+                Report = random.Chance(0.5) ? AnyReport(random, from, incarnation, to) : null,
+                IsDiscarded = random.Chance(0.2),
+            };
+        }
+        return new KeepAliveMessage(from, incarnation, to, echo, AnyNumber(random), AnyReport(random, from, incarnation, to)) { Generation = generation };
+    }
+
+    private static NodeReport AnyReport(SplitMix64 random, NodeId from, Incarnation incarnation, NodeId home) => new()
+    {
+        Node = from,
+        Incarnation = incarnation,
+        BootId = AnyText(random, 40),
+        Applied = new LogIndex(AnyNumber(random)),
+        Epoch = new LogIndex(AnyNumber(random)),
+        ConfigDigest = AnyText(random, 64),
+        EditedAfter = new LogIndex(random.Below(2) * random.Below(1000)),
+        IsLeaving = random.Chance(0.5),
+        IsHostLeaving = random.Chance(0.5),
+        Trouble = AnyText(random, 60),
+        HoldsExclusive = random.Chance(0.5),
+        IsDeafToYou = random.Chance(0.2),
+        Slots = [.. Enumerable.Range(0, random.Below(6)).Select(_ => new SlotReport(
+            new SlotId(new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)), home),
+            new LogIndex(AnyNumber(random)), (RunPhase)random.Below(5), random.Below(100), AnyText(random, 240))
+        {
+            IsConflict = random.Chance(0.2),
+            Degraded = random.Chance(0.2) ? AnyText(random, 60) : null,
+            WaitsFor = random.Chance(0.2) ? new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)) : null,
+            Halt = random.Chance(0.2) ? new Halt((HaltCause)random.Below(3), AnyText(random, 60)) : null,
+        })],
+        Expiries = AnyExpiries(random),
+        Release = AnyText(random, NodeReport.ReleaseCharsMax),
+        Level = random.Below(9),
+        MountsSeenFor = new LogIndex(AnyNumber(random)),
+        Mounts = [.. Enumerable.Range(0, random.Below(4)).Select(_ => new MountReport(AnyText(random, 9), AnyText(random, MountReport.PointCharsMax)))],
+        IsForeignOpen = random.Chance(0.5),
+        Foreign = [.. Enumerable.Range(0, random.Below(4)).Select(_ => new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)))],
+        Triggers = [.. Enumerable.Range(0, random.Below(3)).Select(_ =>
+            new TriggerReport(new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)), AnyText(random, 60)))],
+        Addresses = [.. Enumerable.Range(0, random.Below(4)).Select(_ => new AddressReport(AnyText(random, 15), (AddressTrouble)random.Below(6), AnyText(random, 200)))],
+        Links = [.. Enumerable.Range(0, random.Below(4)).Select(_ => new LinkReport(AnyText(random, 15), (LinkFault)random.Below(5)))],
+        Originals = [.. Enumerable.Range(0, random.Below(3)).Select(_ => new NodeId(AnyText(random, 9)))],
+        FormerStoodStillFor = new TimeSpan(random.Chance(0.5) ? AnyNumber(random) : 0),
+        Databases = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyCopy(random))],
+        Disks = [.. Enumerable.Range(0, random.Below(3)).Select(_ => new DiskReport(AnyText(random, 9), AnyText(random, 9), AnyText(random, 9))
+        {
+            IsPrimary = random.Chance(0.5), Size = AnyNumber(random), OutOfSync = AnyNumber(random), ChangedAt = DateTimeOffset.UnixEpoch.AddSeconds(random.Below(1000)),
+        })],
+    };
+
+    private static CopyReport AnyCopy(SplitMix64 random) => new(
+        AnyText(random, 9), AnyText(random, 9), (CopyRole)random.Below(4), new WalEnd(random.Below(99), AnyNumber(random)))
+    {
+        Entry = new LogIndex(AnyNumber(random)),
+        Used = new LogIndex(AnyNumber(random)),
+        IsSilent = random.Chance(0.5),
+        IsUnable = random.Chance(0.5),
+        Receipt = (WalReceipt)random.Below(3),
+        IsInForce = random.Chance(0.5),
+        InForceSince = AnyNumber(random),
+        Flushed = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyText(random, 9))],
+        Replayed = AnyNumber(random),
+        DelayMs = random.Chance(0.5) ? AnyNumber(random) : null,
+        Copied = random.Chance(0.5) ? random.Below(101) : null,
+        SiteSlots = AnyText(random, 9),
+        IgnoresSettings = random.Chance(0.5),
+    };
+
+    private static ImmutableArray<Expiry> AnyExpiries(SplitMix64 random) =>
+        [.. Enumerable.Range(0, random.Below(4)).Select(_ =>
+            new Expiry(new NodeId(AnyText(random, 9)), new LogIndex(AnyNumber(random)), random.Chance(0.5)))];
+
+    private static long AnyNumber(SplitMix64 random) => (long)(random.Next() >> random.Between(1, 64));
+
+    private static string AnyText(SplitMix64 random, int charsMax) =>
+        string.Concat(Enumerable.Range(0, random.Below(charsMax + 1)).Select(_ => (char)random.Between(32, random.Chance(0.1) ? 0x2000 : 127)));
+
+    private static byte[] AnyBytes(SplitMix64 random, int count)
+    {
+        var bytes = new byte[count];
+        for (var i = 0; i < count; i++) bytes[i] = (byte)random.Next();
+        return bytes;
+    }
+}

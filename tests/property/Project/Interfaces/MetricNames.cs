@@ -1,0 +1,121 @@
+using System.Text.RegularExpressions;
+using Drcm.Consensus;
+using Drcm.Consensus.Transport;
+using Drcm.Node.History.Metrics;
+using Drcm.Node.Loop;
+using Drcm.Node.Service.Http;
+using Drcm.Node.Service.Scraping;
+using Drcm.Property.Tests.Views.Alerts;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Status;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Drcm.Property.Tests.Project.Interfaces;
+
+/// <summary>Names and labels that a scrape of <c>/metrics</c> shows, with the values of labels that have a closed set. Also the rules of ops/prometheus.</summary>
+internal static partial class MetricNames
+{
+    /// <summary>Labels whose values are numbers, or names from a cluster.</summary>
+    private static readonly string[] OpenLabels = ["node", "peer", "slot", "database", "version", "le"];
+
+    public static async Task<List<string>> AllAsync()
+    {
+        var found = new List<string>();
+        foreach (var line in (await ScrapeAsync()).Split('\n').Where(l => l.Length > 0 && l[0] != '#'))
+        {
+            var name = line[..line.IndexOfAny(['{', ' '])];
+            found.Add(name);
+            found.AddRange(LabelPattern().Matches(line).Select(m => (Label: m.Groups["label"].Value, Value: m.Groups["value"].Value))
+                .Select(l => $"{name} {l.Label}{(OpenLabels.Contains(l.Label) ? "" : $"=\"{l.Value}\"")}"));
+        }
+        var rules = Directory.GetFiles(Path.Combine(InterfaceList.Root, "ops/prometheus"), "*.yml").SelectMany(File.ReadLines);
+        return [.. found, .. rules.Select(l => RulePattern().Match(l)).Where(m => m.Success).Select(m => $"rule {m.Groups["name"].Value}")];
+    }
+
+    private static async Task<string> ScrapeAsync()
+    {
+        var figures = new Figures();
+        using var gauges = new NodeGauges(AlertWorld.N3, figures, new EventMeter(), new TransportCounts(), () => 0, new TransportCounters(), () => 0, () => new LogIndex(1));
+        using var provider = MetricsExport.Start("", "");
+        Record();
+        await using var services = new ServiceCollection().BuildServiceProvider();
+        var app = new ApplicationBuilder(services);
+        app.UseOpenTelemetryPrometheusScrapingEndpoint(provider, predicate: null, RequestHandler.MetricsPath, configureBranchedPipeline: null, optionsName: null);
+        using var body = new MemoryStream();
+        var context = new DefaultHttpContext { RequestServices = services };
+        context.Request.Method = HttpMethods.Get;
+        context.Request.Path = RequestHandler.MetricsPath;
+        context.Response.Body = body;
+        await app.Build()(context);
+        return Encoding.UTF8.GetString(body.ToArray());
+    }
+
+    /// <summary>Records each event metric once for every value of its label.</summary>
+    private static void Record()
+    {
+        LogMeter.Flushed(0);
+        LogMeter.Appended(0);
+        NodeMeters.Detected(TimeSpan.Zero);
+        foreach (var cause in Enum.GetValues<AuditCause>())
+        {
+            NodeMeters.Moved(new Move(ResourceKind.Ip, cause, IsFailback: false, TimeSpan.Zero));
+            NodeMeters.Moved(new Move(ResourceKind.Ip, cause, IsFailback: true, TimeSpan.Zero));
+        }
+        var world = new AlertWorld();
+        var slot = world.State.Slots.Keys.Single();
+        foreach (var kind in Enum.GetValues<ActionKind>())
+        {
+            foreach (var outcome in Enum.GetValues<ActionOutcome>())
+                NodeMeters.Acted(new ActionRequest(1, kind, world.State.Definition!.Resources[0], slot, default, ""), outcome, TimeSpan.Zero);
+        }
+    }
+
+    /// <summary>A cluster in which each instrument has something to show.</summary>
+    private sealed class Figures : IFigures
+    {
+        public NodeFigures? Newest { get; } = Of(new AlertWorld());
+
+        public Action<NodeFigures>? Refreshed { get; set; }
+
+        private static NodeFigures Of(AlertWorld world)
+        {
+            world.Die(new NodeId("n1"));
+            var other = new NodeId("n2");
+            var report = new NodeReport { Node = other, Incarnation = new Incarnation(1), BootId = "boot", Applied = world.State.Version, Epoch = default, ConfigDigest = "abc" };
+            var heard = ImmutableSortedDictionary<NodeId, HeardNode>.Empty.Add(other, new HeardNode(report, TimeSpan.Zero));
+            return new NodeFigures(
+                new NodeSnapshot(world.State, TimeSpan.Zero, heard, new LeaseCounters(), "abc", "", "") { Databases = [Shop()] }, world.State.Definition!,
+                [new LinkFigures(other, 1, 1, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero)], TimeSpan.Zero, default, default, HasQuorum: true, 2, 2,
+                [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)], TimeSpan.Zero);
+        }
+    }
+
+    /// <summary>A database with a copy in each role.</summary>
+    private static DatabaseOutlook Shop()
+    {
+        var nodes = Enum.GetValues<CopyRole>().Select(role => (Role: role, Node: new NodeId($"{role}"))).ToArray();
+        var primary = nodes.Single(n => n.Role == CopyRole.Primary).Node;
+        var view = new DatabaseView
+        {
+            Up = [.. nodes.Select(n => n.Node)],
+            Copies = [.. nodes.Select(n => new HeardCopy(n.Node, new CopyReport("shop", $"{n.Node}", n.Role, default) { DelayMs = 0 }))],
+        };
+        var state = new DatabaseState("shop") { Promotions = [new Promotion(default, primary, $"{primary}", default)] };
+        var slot = new SlotId(new ResourceId(ResourceKind.Postgres, "shop"), primary);
+        return new DatabaseOutlook(slot, state, view, [.. view.Up], IsDecidable: true, WhyNoPrimary: null);
+    }
+
+    [GeneratedRegex("""(?<label>[a-z_]+)="(?<value>[^"]*)" """, RegexOptions.IgnorePatternWhitespace, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex LabelPattern();
+
+    [GeneratedRegex(@"^\s+- (alert|record): (?<name>\S+)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex RulePattern();
+}

@@ -1,0 +1,36 @@
+using Drcm.Simulation.Databases;
+using Xunit;
+
+namespace Drcm.Property.Tests.Replicas.Postgres;
+
+/// <summary>Some seeds of the simulation of replicated databases. <c>tests/simulation -- databases</c> tries many.</summary>
+public sealed class DatabaseSimulationTests
+{
+    private const ulong Seeds = 200;
+
+    public static TheoryData<string> Breaks => [.. DatabaseBreaks.All.Keys];
+
+    [Fact]
+    public void Run_UnderFaults_LosesNoAcknowledgedRow()
+    {
+        for (ulong seed = 1; seed <= Seeds; seed++)
+        {
+            var run = new DatabaseRun(seed, DatabaseRules.All);
+            Assert.True(run.Run().Length == 0, $"seed {seed}: {run.World.Violation}\n{string.Join('\n', run.World.Story)}");
+        }
+    }
+
+    [Fact]
+    public void Run_OfTwoNodesWithoutAWitness_LosesNoAcknowledgedRow()
+    {
+        for (ulong seed = 1; seed <= Seeds; seed++)
+        {
+            var run = new PairedRun(seed, DatabaseRules.All);
+            Assert.True(run.Run() is { Length: 0 }, $"seed {seed}:\n{string.Join('\n', run.Story)}");
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Breaks))]
+    public void Run_WithoutAPartOfARule_LosesARow(string name) => Assert.NotNull(DatabaseBreaks.FirstLoss(name));
+}

@@ -1,0 +1,45 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Xunit;
+
+namespace Drcm.Property.Tests.Replicas.Postgres;
+
+public sealed class LineageTests
+{
+    /// <summary>a began with timeline 4, and b took over from timeline 5.</summary>
+    private static readonly ImmutableArray<Promotion> History =
+    [
+        new(new LogIndex(10), new NodeId("a"), "a", new WalEnd(4, long.MaxValue)), new(new LogIndex(20), new NodeId("b"), "b", new WalEnd(5, 900)),
+    ];
+
+    [Theory]
+    [InlineData(4, 3, true)]
+    [InlineData(6, 5, true)]
+    [InlineData(7, 6, false)]
+    [InlineData(40, 39, false)]
+    public void Explains_Timeline_OnlyIfAPromotionLeftItsParent(int timeline, int parent, bool expected) =>
+        Assert.Equal(expected, Lineage.Explains(History, timeline, parent));
+
+    [Theory]
+    [InlineData("a", 10, 5, true)]
+    [InlineData("b", 20, 6, true)]
+    [InlineData("a", 10, 6, false)]
+    [InlineData("c", 0, 6, false)]
+    [InlineData("b", 20, 7, false)]
+    public void HasPromoted_CopyThatWasAPrimary_OnlyOnTheTimelineOfItsOwnPromotion(string copy, long used, int timeline, bool expected) =>
+        Assert.Equal(expected, Lineage.HasPromoted(History, copy, new LogIndex(used), timeline, timeline - 1));
+
+    [Theory]
+    [InlineData(9000, 9000, false)]
+    [InlineData(8000, 8192, false)]
+    [InlineData(8000, 9000, true)]
+    [InlineData(8000, long.MaxValue, false)]
+    public void IsEarly_TimelineBeginsBeforeTheReport_UnlessThatEndsWithinARecord(long fork, long reported, bool expected) =>
+        Assert.Equal(expected, Lineage.IsEarly(new WalEnd(2, fork), new WalEnd(2, reported)));
+
+    [Theory]
+    [InlineData("zürich", "z_rich_")]
+    [InlineData("a \"b\",c", "a__b__c_")]
+    [InlineData("db-1.x", "db-1.x_")]
+    public void BeginOn_Node_HasOnlyWhatPostgresKeeps(string node, string expected) => Assert.Equal(expected, CopyName.BeginOn(new NodeId(node)));
+}

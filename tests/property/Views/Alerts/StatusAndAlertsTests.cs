@@ -1,0 +1,96 @@
+using Drcm.Property.Tests.Decisions.Scenarios;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+using Drcm.StateMachine.Views.Alerts;
+using Drcm.StateMachine.Views.Status.Findings;
+using Xunit;
+
+namespace Drcm.Property.Tests.Views.Alerts;
+
+/// <summary><c>drcm status</c> judges an answer, which may come from an older daemon; alerts are judged by the leader.
+/// An operator who gets an alert and looks at the status has to see the same.</summary>
+public sealed class StatusAndAlertsTests
+{
+    [Theory]
+    [MemberData(nameof(ScenarioTests.Stories), MemberType = typeof(ScenarioTests))]
+    public void Of_AfterEachPartOfAStory_BothOrNeitherAreCritical(string story)
+    {
+        var run = new StoryRun();
+        foreach (var input in Story.Parse(File.ReadAllText(Path.Combine(Story.Folder(), story))).Inputs)
+        {
+            foreach (var line in input) Verbs.Run(run, line);
+            if (run.Cluster.State.Definition is null) continue;
+            var seen = LeaderSight.Of(run);
+
+            var health = Health.Of(LeaderSight.Status(run, seen));
+            var critical = LeaderSight.IncidentsOf(seen)
+                .Where(i => i.Severity == AlertSeverity.Critical).Select(i => i.What).ToArray();
+
+            Assert.True((health.Level == HealthLevel.Critical) == critical.Length > 0,
+                $"after '{input[^1]}', the status is {health.Level}:\n{string.Join('\n', health.Sentences)}\n"
+                + $"critical alerts:\n{string.Join('\n', critical)}");
+            // Programs that read both find a dead node, a lost link and the like under the same word.
+            var kinds = LeaderSight.IncidentsOf(seen).Where(i => i.Severity == AlertSeverity.Critical).Select(i => i.Kind.Word());
+            var codes = health.Findings.Where(f => f.Severity == HealthLevel.Critical).Select(f => f.Code);
+            Assert.True(critical.Length == 0 || kinds.Intersect(codes, StringComparer.Ordinal).Any(),
+                $"after '{input[^1]}', alerts have {string.Join(' ', kinds)}, status has {string.Join(' ', codes)}");
+        }
+    }
+
+    [Fact]
+    public void Of_EveryNodeFailedToStartIt_AlertSaysThatItRunsNowhere()
+    {
+        var run = Play(
+            "unstartable ip:web1@n1 on n1", "unstartable ip:web1@n1 on n2", "unstartable ip:web1@n1 on n3", "quietly run");
+
+        var incident = Assert.Single(LeaderSight.IncidentsOf(LeaderSight.Of(run)), i => i.Kind == IncidentKind.NotRunning);
+
+        Assert.Equal("ip:web1 runs nowhere", incident.What);
+        Assert.Equal("It failed on n3, which tries to start it again. exit status 1.", incident.Why);
+    }
+
+    [Fact]
+    public void Of_InactiveNodeSwitchedOff_NobodyMissesIt()
+    {
+        var run = Play("config three-n1-inactive", "quietly run", "die n1", "expire n1 by n2 n3", "quietly run");
+        Assert.Equal(NodeStatus.Down, run.Cluster.State.Nodes[new NodeId("n1")].Status);
+
+        Assert.Empty(LeaderSight.IncidentsOf(LeaderSight.Of(run)));
+    }
+
+    [Fact]
+    public void Of_HostLostForGood_NobodyIsToldToStartIt()
+    {
+        var run = Play("die n3", "expire n3 by n1 n2", "quietly run");
+        var (lost, state) = (new NodeId("n3"), run.Cluster.State);
+        Assert.Contains(Incidents.Of(state, AlertWorld.NoFacts), i => i.Kind == IncidentKind.NodeDown);
+
+        var order = new RecoveryOrder([lost], "operator ann", run.Cluster.Now);
+        var after = Recovering.Begin(state, new Generation(1, new NodeId("n1"), new Incarnation(1)), order);
+
+        Assert.DoesNotContain(Incidents.Of(after, AlertWorld.NoFacts), i => i.Kind == IncidentKind.NodeDown);
+        var record = new IncidentRecord(
+            AlertStep.Opened, 1, AlertSeverity.Warning, order.At, "n3 is down", "", default, order.At, new("n1"), default,
+            [], []);
+        Assert.Equal("the cluster does without n3", Recoveries.Of(after, "node-down:n3", record).What);
+    }
+
+    /// <summary>There was no failed stop, so nothing could be cleared.</summary>
+    [Fact]
+    public void Help_DiskMountedByHand_IsToUnmountItAsInTheStatus()
+    {
+        Assert.StartsWith("If somebody has mounted it by hand, unmount it",
+            AlertHelp.Of(IncidentKind.Unknown, "filesystem:disk@n1").Do, StringComparison.Ordinal);
+        Assert.DoesNotContain("mount", AlertHelp.Of(IncidentKind.Unknown, "service:web@n1").Do, StringComparison.Ordinal);
+    }
+
+    private static StoryRun Play(params string[] lines)
+    {
+        var run = new StoryRun();
+        foreach (var line in (string[])["config three", "boot n1 n2 n3", "quietly run", .. lines]) Verbs.Run(run, line);
+        return run;
+    }
+}
