@@ -26,5 +26,5 @@ internal static class FoundOptions
     /// <summary>The text of the file with these rows added at its end.</summary>
     public static string Add(string text, ImmutableArray<FoundOption> found) => found.IsEmpty
         ? text
-        : $"{CmConfigReader.WithLineEnds(text).TrimEnd('\n')}\n\n# Found by drcm config apply; with=none instead says that a resource uses no file system.\n[CM_OPTIONS]\n{string.Concat(found.Select(f => $"# {f.Why}\n{f.Row}\n"))}";
+        : $"{LineEnds.Plain(text).TrimEnd('\n')}\n\n# Found by drcm config apply; with=none instead says that a resource uses no file system.\n[CM_OPTIONS]\n{string.Concat(found.Select(f => $"# {f.Why}\n{f.Row}\n"))}";
 }

@@ -1,6 +1,5 @@
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Decisions.Postgres;
-using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;

@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Decisions.Steps;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Reconciliation;

@@ -1,6 +1,5 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
-using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 

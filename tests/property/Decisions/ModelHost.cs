@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
-using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;

@@ -1,10 +1,10 @@
 using Drcm.Node.Host.Files;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Configuration.Syntax;
-using Drcm.StateMachine.Decisions.Steps;
 
 namespace Drcm.Node.Spool.Storage;
 

@@ -1,9 +1,9 @@
 using Drcm.Node.Host.Files;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Stored;
-using Drcm.StateMachine.Decisions.Steps;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Spool.Storage;

@@ -8,13 +8,8 @@ namespace Drcm.StateMachine.Configuration.Model;
 /// <param name="Delay">How long the leader waits before it fences this node. This gives the preferred survivor a head start.</param>
 public sealed record FenceDefinition(string Agent, ImmutableArray<string> Options, bool Reboots, TimeSpan Delay)
 {
-    /// <summary>Replaces a secret in texts for people.</summary>
-    public const string Hidden = "***";
-
     /// <summary>Longest head start that a file may give.</summary>
     public static TimeSpan DelayMax { get; } = TimeSpan.FromMinutes(10);
-
-    private static readonly ImmutableArray<string> SecretWords = ["pass", "secret", "token", "pin", "community", "key"];
 
     /// <summary>The value as in cm.cfg, with its secrets. <see cref="WithoutSecrets"/> is for people.</summary>
     public string Text => QuotedValue.Join(Values);
@@ -30,7 +25,7 @@ public sealed record FenceDefinition(string Agent, ImmutableArray<string> Option
         }
     }
 
-    internal FenceDefinition WithoutSecrets() => this with { Options = [.. Options.Select(o => IsSecret(o) ? $"{Key(o)}={Hidden}" : o)] };
+    internal FenceDefinition WithoutSecrets() => this with { Options = [.. Options.Select(o => SecretPlaces.IsSecret(o) ? $"{Key(o)}={Secrets.Hidden}" : o)] };
 
     public bool Equals(FenceDefinition? other) => other is not null && Text == other.Text;
 
@@ -45,12 +40,8 @@ public sealed record FenceDefinition(string Agent, ImmutableArray<string> Option
         this with { Options = [.. Options.Where(o => !names.Contains(Key(o).Replace('-', '_')))] };
 
     /// <summary>Removes secrets from the output of an agent, which may quote its options.</summary>
-    public string WithoutSecrets(string text) => Options.Where(IsSecret).Select(o => o[(Key(o).Length + 1)..]).Where(v => v.Length > 0)
-        .OrderByDescending(v => v.Length).Aggregate(text, (shown, value) => shown.Replace(value, Hidden, StringComparison.Ordinal));
+    public string WithoutSecrets(string text) => Options.Where(SecretPlaces.IsSecret).Select(o => o[(Key(o).Length + 1)..]).Where(v => v.Length > 0)
+        .OrderByDescending(v => v.Length).Aggregate(text, (shown, value) => shown.Replace(value, Secrets.Hidden, StringComparison.Ordinal));
 
     private static string Key(string option) => option[..option.IndexOf('=', StringComparison.Ordinal)];
-
-    /// <summary>True if the name of the option says that its value is a secret.</summary>
-    /// <param name="option"><c>key=value</c>.</param>
-    public static bool IsSecret(string option) => SecretWords.Any(w => Key(option).Contains(w, StringComparison.OrdinalIgnoreCase));
 }

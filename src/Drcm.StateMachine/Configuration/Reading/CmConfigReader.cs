@@ -67,13 +67,6 @@ public static class CmConfigReader
         };
     }
 
-    /// <summary>Converts the line endings of classic Mac OS (CR) to LF.</summary>
-    public static string WithLineEnds(string text)
-    {
-        ArgumentNullException.ThrowIfNull(text);
-        return text.Contains('\n', StringComparison.Ordinal) ? text : text.Replace('\r', '\n');
-    }
-
     /// <summary>Sections and lines as written, without comments; for programs that show the file instead of applying it.</summary>
     public static ImmutableArray<CmSection> Cut(string text)
     {

@@ -25,8 +25,8 @@ internal static class FenceReader
             var (key, value) = equals > 0 ? (word.Text[..equals].TrimEnd(), word.Text[(equals + 1)..].TrimStart()) : ("", "");
             if (key.Length == 0 || key.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('_' or '-')))
                 Bad(word, "an option of fence is not key=value", "write key=value as the agent's manual names it; if it has a comma, in double quotes, and a double quote in it twice: \"key=a,b\"");
-            else if (value == FenceDefinition.Hidden)
-                Bad(word, $"{key} of fence is {FenceDefinition.Hidden}, which stands for a secret in what drcm config show prints", "write the secret itself");
+            else if (value == Secrets.Hidden)
+                Bad(word, $"{key} of fence is {Secrets.Hidden}, which stands for a secret in what drcm config show prints", "write the secret itself");
             else if (key == "action" && !TypedValues.IsOneOf(value, "off", "reboot"))
                 Bad(word, "action of fence is neither off nor reboot", "write action=off (the default) or action=reboot");
             else if (key == "action")

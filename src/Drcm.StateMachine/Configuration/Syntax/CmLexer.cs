@@ -1,5 +1,3 @@
-using Drcm.StateMachine.Configuration.Reading;
-
 namespace Drcm.StateMachine.Configuration.Syntax;
 
 /// <summary>Splits the text into sections and lines, and removes comments (<c>#</c>, but not <c>\#</c> and not in a quoted value).</summary>
@@ -17,7 +15,7 @@ internal sealed class CmLexer(DiagnosticBag bag)
             bag.Fatal(default, $"the file has more than {CmLimits.TextLengthMax} characters", "give the path of a cm.cfg");
             return [];
         }
-        text = CmConfigReader.WithLineEnds(text);
+        text = LineEnds.Plain(text);
         var number = 0;
         foreach (var range in text.AsSpan().Split('\n'))
         {

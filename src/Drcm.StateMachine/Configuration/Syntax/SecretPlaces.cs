@@ -10,6 +10,14 @@ public static partial class SecretPlaces
     /// <summary>A part of a URL's path with so many characters is probably a token.</summary>
     private const int TokenCharsMin = 20;
 
+    private static readonly ImmutableArray<string> SecretWords =
+        ["pass", "secret", "token", "pin", "community", "key"];
+
+    /// <summary>True if the name of the option says that its value is a secret.</summary>
+    /// <param name="option"><c>key=value</c>.</param>
+    public static bool IsSecret(string option) =>
+        SecretWords.Any(w => option.Split('=')[0].Contains(w, StringComparison.OrdinalIgnoreCase));
+
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase;
 
     private const string Passwords = "(?<!by)pass(word|wd|phrase)?|pwd|secret|token";
@@ -34,7 +42,7 @@ public static partial class SecretPlaces
         {
             foreach (Match option in FenceOption().Matches(line, fence.Index + fence.Length))
             {
-                if (FenceDefinition.IsSecret(option.Value)) yield return RangeOf(option.Groups["secret"]);
+                if (IsSecret(option.Value)) yield return RangeOf(option.Groups["secret"]);
             }
         }
         foreach (Match named in Named().Matches(line)) yield return RangeOf(named.Groups["secret"]);

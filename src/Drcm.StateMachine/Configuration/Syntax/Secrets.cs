@@ -8,6 +8,9 @@ namespace Drcm.StateMachine.Configuration.Syntax;
 /// <see cref="SecretPlaces"/>.</summary>
 public sealed class Secrets
 {
+    /// <summary>Replaces a secret in texts for people.</summary>
+    public const string Hidden = "***";
+
     /// <summary>A shorter secret would match ordinary text everywhere. It is hidden only after its name.</summary>
     private const int CharsMin = 4;
 
@@ -65,14 +68,14 @@ public sealed class Secrets
             foreach (var range in found.OrderBy(r => r.Start.Value))
             {
                 if (range.Start.Value > end)
-                    shown.Append(line.AsSpan(Math.Max(0, end)..range.Start)).Append(FenceDefinition.Hidden);
+                    shown.Append(line.AsSpan(Math.Max(0, end)..range.Start)).Append(Hidden);
                 end = Math.Max(end, range.End.Value);
             }
             return shown.Append(line.AsSpan(end)).ToString();
         }
         catch (RegexMatchTimeoutException)
         {
-            return FenceDefinition.Hidden;
+            return Hidden;
         }
     }
 

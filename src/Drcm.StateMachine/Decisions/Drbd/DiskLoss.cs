@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
@@ -11,8 +12,6 @@ public static class DiskLoss
 {
     /// <summary>Whether the node has reported that DRBD itself calls its copy outdated. DRBD then refuses to make it primary.</summary>
     public static bool IsMarked(ClusterState state, string disk, NodeId node) => FaultOf(state, disk, node) == DiskReport.Marked(disk);
-
-    internal static string Command(string disk, string node) => $"drcm drbd accept-loss {disk} {ShellWords.Quoted(node)}";
 
     /// <summary>The node that could continue if an operator gave up the writes of a lost host or disk; null: there is
     /// none, or no loss is needed.</summary>
@@ -29,7 +28,7 @@ public static class DiskLoss
 
     /// <summary>The command for <see cref="Heir"/>, as a clause; null: there is none.</summary>
     internal static string? Advice(ClusterState state, SlotTopology slot) => Heir(state, slot) is { } heir && FilesystemDefinition.DrbdIn(slot.Identity) is { } disk
-        ? $"{Command(disk, heir.Value)}, if the newest copy is lost for good: the writes that {heir} lacks are lost"
+        ? $"{StaleCopies.AcceptLoss(disk, heir.Value)}, if the newest copy is lost for good: the writes that {heir} lacks are lost"
         : null;
 
     /// <summary>The lost node has the newest writes. If it is up, nothing has to be lost.</summary>

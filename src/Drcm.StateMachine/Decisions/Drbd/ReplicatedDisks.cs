@@ -141,7 +141,7 @@ internal static class ReplicatedDisks
         var next = topology.Candidates.Where(c => board.Id(c) != owner && board.CanTakeAll(c, topology.Unit, isReady: false)).Select(c => (NodeId?)board.Id(c)).FirstOrDefault();
         if (next is null)
         {
-            var heir = DiskLoss.Heir(plan.State, topology) is { } older ? $" (if {owner} is lost for good: {DiskLoss.Command(disk, older.Value)})" : "";
+            var heir = DiskLoss.Heir(plan.State, topology) is { } older ? $" (if {owner} is lost for good: {StaleCopies.AcceptLoss(disk, older.Value)})" : "";
             plan.Refuse($"{slot.Id} waits for {owner}, which has the newest copy of {disk}: no other node can take over{heir}", slot.Id);
             return;
         }

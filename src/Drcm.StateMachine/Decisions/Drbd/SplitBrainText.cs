@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Decisions.Placing;
+
 namespace Drcm.StateMachine.Decisions.Drbd;
 
 /// <summary>Facts for the choice between two copies that have both changed, and the commands that keep one.</summary>
@@ -28,7 +30,7 @@ internal static class SplitBrainText
     {
         // Without an owner, drcm could start the copy that is given up, which makes DRBD forget that.
         var (name, isStopped) = (disk.Disk, kept.Node != disk.Owner);
-        string?[] before = [$"drcm resource stop {Row(disk)} --wait", kept.IsOutdated ? $"{DiskLoss.Command(name, kept.Node.Value)} --yes" : null];
+        string?[] before = [$"drcm resource stop {Row(disk)} --wait", kept.IsOutdated ? $"{StaleCopies.AcceptLoss(name, kept.Node.Value)} --yes" : null];
         string?[] onLost = [lost.Report!.IsAlone ? null : $"drbdadm disconnect {name}", $"drbdadm secondary {name}", $"drbdadm connect --discard-my-data {name}"];
         // Until DRBD has connected, the copy that is given up looks usable.
         string?[] onKept = [kept.Report!.IsAlone ? $"drbdadm connect {name}" : null, isStopped ? $"drbdadm wait-connect {name}; drcm resource start {Row(disk)}" : null];

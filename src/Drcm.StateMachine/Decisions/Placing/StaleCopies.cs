@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -17,9 +16,12 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view)
     /// <summary>The node has the file system, but its writes reach only the other copy.</summary>
     public bool HasLostDisk(NodeId node, SlotState slot) => !AreNone && slot.IsPlacedOn(node) && DiskRecords.Of(state, slot.HeldIdentity)?.IsSeenOutdated(node) == true;
 
+    public static string AcceptLoss(string disk, string node) =>
+        $"drcm drbd accept-loss {disk} {ShellWords.Quoted(node)}";
+
     /// <summary>A clause with the remedy.</summary>
     public static string InDoubt(string disk, NodeId node) =>
-        $"another node may have written to {disk} without {node}, which waits until DRBD has connected (if that node is lost for good: {DiskLoss.Command(disk, node.Value)})";
+        $"another node may have written to {disk} without {node}, which waits until DRBD has connected (if that node is lost for good: {StaleCopies.AcceptLoss(disk, node.Value)})";
 
     /// <summary>A clause; null: the node may.</summary>
     public string? On(NodeId node, SlotTopology topology)

@@ -1,6 +1,5 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Xunit;

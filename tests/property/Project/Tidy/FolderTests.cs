@@ -4,17 +4,51 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Tidy;
 
-/// <summary>The folders inside a folder depend on each other in one direction only. Files that are directly in a folder
-/// belong to all folders inside it.</summary>
+/// <summary>The folders inside a folder depend on each other in one direction only, which the README of a project has
+/// for its rooms. Files that are directly in a folder belong to all folders inside it.</summary>
 public sealed partial class FolderTests
 {
+    private const int RoomsMax = 10, FilesMax = 30;
+
     private static readonly string Source = Path.GetFullPath(Path.Combine(Here(), "../../../../src"));
 
+    public static TheoryData<string> Projects => ["Drcm.Cli", "Drcm.Consensus", "Drcm.Node", "Drcm.StateMachine"];
+
+    public static TheoryData<string> ProjectsAndTests => new(
+        Directory.GetDirectories(Source).Concat(Directory.GetDirectories($"{Source}/../tests"))
+            .Select(folder => Path.GetRelativePath(Source, folder)).Order(StringComparer.Ordinal));
+
     [Theory]
-    [InlineData("Drcm.Cli")]
-    [InlineData("Drcm.Consensus")]
-    [InlineData("Drcm.Node")]
-    [InlineData("Drcm.StateMachine")]
+    [MemberData(nameof(Projects))]
+    public void Rooms_OfAProject_UseOnlyThoseAboveThemInItsReadme(string project)
+    {
+        var rooms = Rooms().Matches(File.ReadAllText($"{Source}/{project}/README.md"))
+            .Select(m => m.Groups["name"].Value).ToList();
+        var files = Read(Path.Combine(Source, project));
+        var levels = rooms.SelectMany(Parents).Distinct(StringComparer.Ordinal).ToArray();
+        var folders = files.SelectMany(f => levels.Select(l => FolderIn(l, f.Path) is { } name ? l + name : null));
+
+        Assert.Equivalent(rooms, folders.OfType<string>().Distinct().ToArray(), strict: true);
+        Assert.Empty(
+            from use in Uses(files)
+            from level in levels
+            let user = rooms.IndexOf(level + FolderIn(level, use.User))
+            where user >= 0 && rooms.IndexOf(level + FolderIn(level, use.Used)) > user
+            select $"{use.User} uses {use.Used}");
+    }
+
+    [Theory]
+    [MemberData(nameof(ProjectsAndTests))]
+    public void Folders_OfAProject_FitOnAScreen(string project)
+    {
+        var files = FilesOf(Path.Combine(Source, project)).ToArray();
+
+        Assert.InRange(files.Select(f => FolderIn("", f)).OfType<string>().Distinct().Count(), 0, RoomsMax);
+        Assert.Empty(files.CountBy(f => Path.GetDirectoryName(f)!).Where(folder => folder.Value > FilesMax));
+    }
+
+    [Theory]
+    [MemberData(nameof(Projects))]
     public void Folders_OfAnyLevelOfAProject_HaveNoCycle(string project)
     {
         var uses = Uses(Read(Path.Combine(Source, project))).ToArray();
@@ -55,12 +89,14 @@ public sealed partial class FolderTests
             .Select(m => m.Groups["name"].Value).ToArray();
         return
         [
-            .. from path in Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
-               let file = Path.GetRelativePath(project, path)
-               where file.Split('/')[0] is not ("bin" or "obj")
-               select SourceFile.Of(file, Comments().Replace(File.ReadAllText(path), ""), shared),
+            .. from file in FilesOf(project)
+               select SourceFile.Of(file, Comments().Replace(File.ReadAllText($"{project}/{file}"), ""), shared),
         ];
     }
+
+    private static IEnumerable<string> FilesOf(string project) =>
+        Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(project, path)).Where(f => f.Split('/')[0] is not ("bin" or "obj"));
 
     /// <summary>Each type that a file names and can see.</summary>
     private static IEnumerable<(string User, string Used, string Type)> Uses(SourceFile[] files)
@@ -76,6 +112,11 @@ public sealed partial class FolderTests
     }
 
     private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
+
+    [GeneratedRegex(
+        @"^\| `(?<name>[\w/]+)`",
+        RegexOptions.ExplicitCapture | RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Rooms();
 
     [GeneratedRegex("//.*", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Comments();

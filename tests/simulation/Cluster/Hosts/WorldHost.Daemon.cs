@@ -3,7 +3,6 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Stored;
-using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;

@@ -1,5 +1,3 @@
-using Drcm.StateMachine.Configuration.Reading;
-
 namespace Drcm.Cli.Migration.Import.Common;
 
 /// <summary>Reads a file of another cluster manager.</summary>
@@ -20,7 +18,7 @@ internal static class SourceFile
             var count = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             if (count > BytesMax) throw new ControlException($"{path} has more than {BytesMax} bytes", "name the right file", ExitCodes.Failed);
             using var text = new StreamReader(new MemoryStream(bytes, 0, count));
-            return TerminalText.Plain(CmConfigReader.WithLineEnds(text.ReadToEnd())).Replace('\u00A0', ' ');
+            return TerminalText.Plain(LineEnds.Plain(text.ReadToEnd())).Replace('\u00A0', ' ');
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

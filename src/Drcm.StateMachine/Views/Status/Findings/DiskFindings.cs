@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Decisions.Drbd;
+using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Replicas.Drbd;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
@@ -39,7 +39,7 @@ internal static class DiskFindings
             {
                 yield return new(HealthLevel.Degraded, "outdated-copy", [heir, line.Slot], $"{heir} cannot take over {line.Disk}: its copy may lack the newest writes",
                     "Bring back the host or disk that has them. "
-                    + $"If it is lost for good, give them up: {DiskLoss.Command(line.Disk, heir)}");
+                    + $"If it is lost for good, give them up: {StaleCopies.AcceptLoss(line.Disk, heir)}");
             }
             foreach (var copy in line.Copies.Where(c => IsPrimaryByHand(status, line, c)))
             {
