@@ -22,14 +22,14 @@ internal static class PlanBench
 
     public static void Run(int nodes)
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(Text(nodes)).Definition!);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(Text(nodes)).Definition!);
         Console.WriteLine($"{nodes} nodes, {state.Slots.Count} resources");
         var second = new NodeId("n2");
         Measure("  plan of a standby, ms", state, new WhatIf.Commanded(new SetStandby(second)));
         Measure("  plan of a node's loss, ms", state, new WhatIf.NodeLost(second));
         var group = state.Slots.Keys.First(s => s.Home == second && s.Resource.Kind == ResourceKind.Filesystem);
         Measure("  plan of a group's move, ms", state, new WhatIf.Commanded(new RequestMove(group, new NodeId("n3"))));
-        var view = StillView.Of(state, DateTimeOffset.UnixEpoch);
+        var view = PredictedView.Of(state, DateTimeOffset.UnixEpoch);
         Rows("  one decision of the leader, ms", () => Decider.Decide(state, new Observe(view)));
         var (few, many) = (EachLoss(1_000), EachLoss(10_000));
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
@@ -51,12 +51,12 @@ internal static class PlanBench
                 + $"{Lists("floating_ip_addrs", n, all[true])}\n{Lists("services", n, all[false])}"),
         ]);
         var before = Environment.CpuUsage.TotalTime;
-        _ = Losses.Of(new Imagined(StillView.AfterStart(CmConfigReader.Read(text).Definition!), RunTimes.None, DateTimeOffset.UnixEpoch));
+        _ = Losses.Of(new Imagined(PredictedView.AfterStart(CmConfigReader.Read(text).Definition!), RunTimes.None, DateTimeOffset.UnixEpoch));
         return (Environment.CpuUsage.TotalTime - before).TotalSeconds;
     }
 
     private static void Measure(string name, ClusterState state, WhatIf happens) =>
-        Rows(name, () => new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(happens));
+        Rows(name, () => new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(happens));
 
     private static void Rows(string name, Action run)
     {

@@ -46,7 +46,7 @@ internal static class SimulateCommand
             async (parsed, client, cancellationToken) =>
             {
                 var cluster = parsed.GetValue(config) is { } file
-                    ? new Imagined(StillView.AfterStart(Definition(file)), RunTimes.None, DateTimeOffset.UtcNow)
+                    ? new Imagined(PredictedView.AfterStart(Definition(file)), RunTimes.None, DateTimeOffset.UtcNow)
                     : parsed.GetValue(state) is { } stored ? Read(stored)
                     : Of(await client.StateAsync(cancellationToken));
                 if (cluster.State.Definition is null)
@@ -68,7 +68,7 @@ internal static class SimulateCommand
     private static ImmutableArray<(string What, ForecastAnswer Answer)> Play(
         Imagined cluster, ImmutableArray<(string What, WhatIf Happens)> asked)
     {
-        var forecast = new Forecast(cluster.State, StillView.Of(cluster.State, cluster.At), cluster.Times);
+        var forecast = new Forecast(cluster.State, PredictedView.Of(cluster.State, cluster.At), cluster.Times);
         return [.. asked.Select(a => (a.What, ForecastAnswer.Of(forecast.After(a.Happens))))];
     }
 

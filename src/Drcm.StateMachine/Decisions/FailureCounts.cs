@@ -48,7 +48,7 @@ internal static class FailureCounts
     public static void BeginAnew(Plan plan, ClusterDefinition former)
     {
         var (before, now) = (Topology.Of(former), Topology.Of(plan.State.Definition!));
-        foreach (var slot in plan.State.Restless)
+        foreach (var slot in plan.State.NotAtRest)
         {
             if (Of(plan.State, slot) is not { IsEmpty: false } failures || !StartsAnew(before, now, slot.Id.Resource)) continue;
             foreach (var (node, count) in failures)

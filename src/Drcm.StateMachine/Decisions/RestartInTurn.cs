@@ -28,7 +28,7 @@ internal static class RestartInTurn
 
     public static void Run(Plan plan, LeaderView view)
     {
-        var queued = plan.State.Restless.Where(s => s.RestartQueuedAt != LogIndex.None).GroupBy(s => s.Id.Resource);
+        var queued = plan.State.NotAtRest.Where(s => s.RestartQueuedAt != LogIndex.None).GroupBy(s => s.Id.Resource);
         foreach (var left in queued) Continue(plan, view, left.Key, [.. left]);
     }
 

@@ -24,10 +24,10 @@ internal sealed class LeaderClocks
         Keep(_up, now, state.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id));
         FollowMended(now, state);
         Keep(_fencingNeeded, now, state.Nodes.Values.Where(n => FenceNodes.NeedsFencing(state, n)).Select(n => n.Id));
-        var troubled = state.Restless.Where(s => s.Phase == SlotPhase.Releasing || !FailureCounts.Of(state, s).IsEmpty).ToArray();
+        var troubled = state.NotAtRest.Where(s => s.Phase == SlotPhase.Releasing || !FailureCounts.Of(state, s).IsEmpty).ToArray();
         Keep(_releasing, now, troubled.Where(s => s.Phase == SlotPhase.Releasing).Select(s => (s.Id, s.Token)));
         Keep(_failures, now, troubled.SelectMany(s => FailureCounts.Of(state, s).Select(f => (s.Id, f.Key, f.Value))));
-        Keep(_takeovers, now, state.Databases.Values.Where(d => d.IsTakenOver).Select(d => d.TakeoverAt));
+        Keep(_takeovers, now, state.Databases.Values.Where(d => d.AwaitsPrimary).Select(d => d.TakeoverAt));
     }
 
     public void Clear()

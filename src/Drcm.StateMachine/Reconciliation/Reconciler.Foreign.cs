@@ -66,7 +66,7 @@ public partial class Reconciler
     private void AskBeforeTakeovers(ReconcilerInput input)
     {
         if (!Awake.Any(r => r.IsLookedFor)) return;
-        foreach (var slot in input.State.Restless)
+        foreach (var slot in input.State.NotAtRest)
         {
             if (slot.Phase is SlotPhase.Assigned or SlotPhase.Started || slot.Owner == _self) continue;
             if (!_resources.TryGetValue(slot.Id.Resource, out var resource) || !resource.IsLookedFor || resource.AskedAfter >= slot.Token) continue;

@@ -68,8 +68,8 @@ public sealed record ClusterState
     /// <summary>All slots in ascending order, except those at rest. A slot is at rest if it runs at home as it is
     /// configured, without a wish, a failure or a finding, and depends on no database and on nothing outside of its
     /// unit. Only news about its node can change what is decided for it.</summary>
-    internal IEnumerable<SlotState> Restless =>
-        (Definition is null ? Slots : Table.Restless(Topology.Of(Definition))).Values;
+    internal IEnumerable<SlotState> NotAtRest =>
+        (Definition is null ? Slots : Table.NotAtRest(Topology.Of(Definition))).Values;
 
     internal SlotTable Table { get; init; } = SlotTable.Empty;
 

@@ -14,17 +14,17 @@ internal sealed record SlotTable(Slots All)
 
     public static SlotTable Empty { get; } = new(Slots.Empty);
 
-    /// <inheritdoc cref="ClusterState.Restless"/>
-    public Slots Restless(Topology topology)
+    /// <inheritdoc cref="ClusterState.NotAtRest"/>
+    public Slots NotAtRest(Topology topology)
     {
         var known = _found is { } found && found.Under == topology ? found : null;
-        if (known?.At == _trail) return known.Restless;
+        if (known?.At == _trail) return known.NotAtRest;
         var (kept, unknown) = known is not null && _trail.Since(known.At) is { } changed
-            ? (known.Restless.RemoveRange(changed), changed.Select(c => All.GetValueOrDefault(c)).OfType<SlotState>())
+            ? (known.NotAtRest.RemoveRange(changed), changed.Select(c => All.GetValueOrDefault(c)).OfType<SlotState>())
             : (Slots.Empty, All.Values);
-        var restless = kept.SetItems(unknown.Where(s => !IsAtRest(s, topology)).Select(s => KeyValuePair.Create(s.Id, s)));
-        _found = new Found(topology, _trail, restless);
-        return restless;
+        var notAtRest = kept.SetItems(unknown.Where(s => !IsAtRest(s, topology)).Select(s => KeyValuePair.Create(s.Id, s)));
+        _found = new Found(topology, _trail, notAtRest);
+        return notAtRest;
     }
 
     /// <param name="all">Differs from <see cref="All"/> only in the slots that are named.</param>
@@ -47,5 +47,5 @@ internal sealed record SlotTable(Slots All)
         && topology.SlotOf(slot.Id) is { UsesOthers: false, Unit.Databases.IsEmpty: true } defined
         && slot.HeldIdentity == defined.Identity;
 
-    private sealed record Found(Topology Under, SlotTrail At, Slots Restless);
+    private sealed record Found(Topology Under, SlotTrail At, Slots NotAtRest);
 }

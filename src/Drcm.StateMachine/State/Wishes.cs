@@ -44,7 +44,7 @@ public static class Wishes
     /// <summary>Sorted by kind, then by subject.</summary>
     public static ImmutableArray<Wish> Of(ClusterState state)
     {
-        var wanted = state.Restless.Where(s => s.MoveTarget is not null || s.Stop is not null).ToArray();
+        var wanted = state.NotAtRest.Where(s => s.MoveTarget is not null || s.Stop is not null).ToArray();
         return [.. Standbys(state), .. Moves(state, wanted), .. Stops(state, wanted), .. Maintenances(state),
             .. Silences(state)];
     }

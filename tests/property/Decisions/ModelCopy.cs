@@ -39,6 +39,6 @@ internal sealed class ModelCopy(string database, NodeId node)
         var known = state.Databases.GetValueOrDefault(database);
         return _last = IsWeak && CopyOrders.Of(known, node, _last) is Promote order
             ? _last with { Entry = order.Entry, Used = order.Entry, Role = CopyRole.Down }
-            : ObedientCopy.After(_last, known, node);
+            : PredictedCopy.After(_last, known, node);
     }
 }

@@ -25,7 +25,7 @@ public sealed class FencingStories
     {
         var world = Settled("fence_test, ip=192.0.2.9, password=secret");
         world.Hosts[Owner].PowerOff(TimeSpan.FromHours(1));
-        Assert.True(world.RunUntil(() => IsTakenOver(world), Soon), ClusterStories.Failure(world));
+        Assert.True(world.RunUntil(() => AwaitsPrimary(world), Soon), ClusterStories.Failure(world));
         Assert.Equal([Owner], world.Fenced);
         Assert.DoesNotContain("secret", world.Story, StringComparison.Ordinal);
         world.RunFor(Soon);
@@ -43,7 +43,7 @@ public sealed class FencingStories
             world.RunUntil(() => world.Hosts.Values.Any(h => h.Core?.SnapshotAt(h.Clock).Fencing.ContainsKey(Owner) == true), Soon),
             ClusterStories.Failure(world));
         Assert.Equal(NodeStatus.Up, world.Truth.Nodes[Owner].Status);
-        Assert.True(world.RunUntil(() => IsTakenOver(world), Soon), ClusterStories.Failure(world));
+        Assert.True(world.RunUntil(() => AwaitsPrimary(world), Soon), ClusterStories.Failure(world));
         var entry = Enumerable.Range(0, world.Log.Count).Select(i => world.Log[i].Batch.Events).Single(e => e.Any(x => x.Event is NodeFenced));
         Assert.Contains(entry, e => e.Event is SlotAssigned assigned && assigned.Slot == App);
     }
@@ -60,7 +60,7 @@ public sealed class FencingStories
         Assert.Equal(NodeStatus.Down, world.Truth.Nodes[Owner].Status);
         Assert.Empty(world.Fenced);
         Maintain(isOn: false);
-        Assert.True(world.RunUntil(() => IsTakenOver(world), Soon), ClusterStories.Failure(world));
+        Assert.True(world.RunUntil(() => AwaitsPrimary(world), Soon), ClusterStories.Failure(world));
         Assert.Equal([Owner], world.Fenced);
 
         void Maintain(bool isOn) => world.Hosts[world.Log.Leader!.Value].Submit(new SwitchPartMaintenance([Owner.Value], isOn));
@@ -98,7 +98,7 @@ public sealed class FencingStories
         Assert.InRange(world.Fenced.Count, 3, 6);
         Assert.Equal(SlotPhase.Unknown, world.Truth.Slots[App].Phase);
         world.FenceAgent = _ => FenceOutcome.Ended;
-        Assert.True(world.RunUntil(() => IsTakenOver(world), TimeSpan.FromMinutes(60)), ClusterStories.Failure(world));
+        Assert.True(world.RunUntil(() => AwaitsPrimary(world), TimeSpan.FromMinutes(60)), ClusterStories.Failure(world));
     }
 
     /// <summary>A node that goes down again and again uses up only its own attempts.</summary>
@@ -133,7 +133,7 @@ public sealed class FencingStories
         world.RunFor(TimeSpan.FromMinutes(30));
         Assert.InRange(world.Fenced.Count, FenceNodes.PerHourMax + 2, 12);
         world.FenceAgent = null;
-        Assert.True(world.RunUntil(() => IsTakenOver(world), TimeSpan.FromMinutes(6)), ClusterStories.Failure(world));
+        Assert.True(world.RunUntil(() => AwaitsPrimary(world), TimeSpan.FromMinutes(6)), ClusterStories.Failure(world));
     }
 
     /// <summary>Status and <c>drcm why</c> show which node is concerned, the number of attempts, and the agent's own message.</summary>
@@ -170,7 +170,7 @@ public sealed class FencingStories
 
         Assert.Equal(new FenceTries(false, 4, TimeSpan.FromSeconds(9)) { SinceFirst = last + TimeSpan.FromSeconds(9) - first, Why = "the outlet stays on" }, reported[Owner]);
         world.FenceAgent = null;
-        Assert.True(world.RunUntil(() => IsTakenOver(world), TimeSpan.FromMinutes(6)), ClusterStories.Failure(world));
+        Assert.True(world.RunUntil(() => AwaitsPrimary(world), TimeSpan.FromMinutes(6)), ClusterStories.Failure(world));
         Assert.Empty(FenceLine.Reported(world.Truth, events, last));
     }
 
@@ -223,7 +223,7 @@ public sealed class FencingStories
         world.Hosts[Owner].PowerOff(TimeSpan.FromHours(1));
         world.RunFor(Soon);
         Assert.Contains("n3 cannot act any more (operator root)", Ask(world, confirm), StringComparison.Ordinal);
-        Assert.True(world.RunUntil(() => IsTakenOver(world), Soon), ClusterStories.Failure(world));
+        Assert.True(world.RunUntil(() => AwaitsPrimary(world), Soon), ClusterStories.Failure(world));
     }
 
     /// <summary>The host keeps running. Another node may mount the disk that the host was cut off from, but must not start its other resources.</summary>
@@ -252,7 +252,7 @@ public sealed class FencingStories
         return text;
     }
 
-    private static bool IsTakenOver(World world) => world.Truth.Slots[App] is { Phase: SlotPhase.Started, Owner.Value: not "n3" };
+    private static bool AwaitsPrimary(World world) => world.Truth.Slots[App] is { Phase: SlotPhase.Started, Owner.Value: not "n3" };
 
     /// <param name="isForAll">The line applies to all nodes, not only to <see cref="Owner"/>.</param>
     private static World Settled(string? fence, bool withDisk = false, bool isForAll = false)

@@ -52,7 +52,7 @@ internal sealed class NamedByCause
         CauseCode.Standby or CauseCode.Trouble or CauseCode.Shutdown => IsAny(_together.All(slot.Id), s => s.Owner == cause.Owner && StandsBy(cause.Owner)),
         CauseCode.Failback or CauseCode.DelayedFailback => IsAny(_together.All(slot.Id), s => s.Owner == cause.Owner && s.Id.Home == cause.Target),
         CauseCode.Primary => _after.Databases.Values.Any(
-            d => $"postgres:{d.Name}" == cause.Of && (cause.Target is { } target ? d.Seat == target : d.Seat != cause.Owner)),
+            d => $"postgres:{d.Name}" == cause.Of && (cause.Target is { } target ? d.PrimaryNode == target : d.PrimaryNode != cause.Owner)),
         CauseCode.Link => IsAny(_together.All(slot.Id), s => Row(s.Id) is IpAddressDefinition ip && ip.Link == cause.Of && _isHindered(cause.Owner, ip.Id)),
         CauseCode.Check => IsAny(
             _together.All(slot.Id), s => Row(s.Id) is { } row && row.Checks.Split(' ').Any(c => cause.Of.Contains($"check:{c}", StringComparison.Ordinal)) && _isHindered(cause.Owner, row.Id)),

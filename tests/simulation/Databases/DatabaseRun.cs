@@ -81,7 +81,7 @@ internal sealed class DatabaseRun
             if (i == CalmRounds / 2) rows = World.Acknowledged.Length;
             foreach (var copy in World.Copies)
             {
-                if (copy.Node == target && World.Log.Database.IsTakenOver && missed++ < SlowRounds) continue;
+                if (copy.Node == target && World.Log.Database.AwaitsPrimary && missed++ < SlowRounds) continue;
                 copy.Apply();
                 copy.Obey();
                 copy.Server.Write();

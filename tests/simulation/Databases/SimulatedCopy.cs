@@ -143,7 +143,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
     {
         Server.Start();
         if (!world.Rules.Kept) Server.Source ??= _formerSource;
-        if (world.Rules.Entry || _used == LogIndex.None || world.Log.At(_applied) is not { IsTakenOver: false } known || known.Last.At != _used) return;
+        if (world.Rules.Entry || _used == LogIndex.None || world.Log.At(_applied) is not { AwaitsPrimary: false } known || known.Last.At != _used) return;
         Server.StartAsPrimary();
         Show();
     }

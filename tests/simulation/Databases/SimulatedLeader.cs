@@ -76,14 +76,14 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
 
     public void CancelMove()
     {
-        if (world.Log.Database is { Move: { } move, IsTakenOver: false } database)
+        if (world.Log.Database is { Move: { } move, AwaitsPrimary: false } database)
             Append(new ReasonedEvent(new DatabaseMoveCancelled(database.Name, move.At), $"{database.Last.Node} stays primary"));
     }
 
     public void Decide()
     {
         var database = world.Log.Database;
-        _takeoverFor = database.IsTakenOver ? _takeoverFor + DecisionTime : TimeSpan.Zero;
+        _takeoverFor = database.AwaitsPrimary ? _takeoverFor + DecisionTime : TimeSpan.Zero;
         var view = View();
         if (DatabaseDecider.Next(Misread(database), Misheard(database, view)) is not { } decided) return;
         if (decided.Event is DatabasePromoted e) decided = decided with { Event = Promotion(e, database, view) };
@@ -120,9 +120,9 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     private DatabaseState Misread(DatabaseState database)
     {
         if (!world.Rules.Enough) database = database with { Successors = database.Successors with { Needed = database.Successors.Copies.Count } };
-        if (!world.Rules.Target && database is { IsTakenOver: true, Move: { } move })
+        if (!world.Rules.Target && database is { AwaitsPrimary: true, Move: { } move })
             return database with { Promotions = database.Promotions.SetItem(database.Promotions.Length - 1, database.Last with { Node = move.Node, Copy = move.Copy }) };
-        return world.Rules.Last || !database.IsTakenOver ? database : database with { Promotions = database.Promotions.SetItem(database.Promotions.Length - 1, database.Last with { Copy = "" }) };
+        return world.Rules.Last || !database.AwaitsPrimary ? database : database with { Promotions = database.Promotions.SetItem(database.Promotions.Length - 1, database.Last with { Copy = "" }) };
     }
 
     /// <summary>The reports as a leader without some rules takes them.</summary>
@@ -135,7 +135,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     {
         if (!world.Rules.Fresh && report.IsSilent) report = report with { Entry = database.TakeoverAt };
         if (!world.Rules.Newest && report.IsInForce) report = report with { Entry = database.ListAt };
-        if (!database.IsTakenOver) return report;
+        if (!database.AwaitsPrimary) return report;
         if (!world.Rules.Timeline) report = report with { End = report.End with { Timeline = 1 } };
         return world.Rules.Ahead ? report : report with { End = new WalEnd(1, 1) };
     }

@@ -13,7 +13,7 @@ internal static class Losses
     public static ImmutableArray<(NodeId Node, ForecastAnswer Answer)> Of(Imagined cluster) =>
     [
         .. cluster.State.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => (n.Id, ForecastAnswer.Of(
-            new Forecast(cluster.State, StillView.Of(cluster.State, cluster.At), cluster.Times).After(new WhatIf.NodeLost(n.Id))))),
+            new Forecast(cluster.State, PredictedView.Of(cluster.State, cluster.At), cluster.Times).After(new WhatIf.NodeLost(n.Id))))),
     ];
 
     /// <summary>The node that a cluster misses most when everything runs at home, and what its loss does; empty: no loss
@@ -21,7 +21,7 @@ internal static class Losses
     public static string Worst(ClusterDefinition definition)
     {
         if ((long)definition.Nodes.Length * definition.Resources.Length > SizeMax) return "";
-        var (node, answer) = Of(new Imagined(StillView.AfterStart(definition), RunTimes.None, DateTimeOffset.UtcNow))
+        var (node, answer) = Of(new Imagined(PredictedView.AfterStart(definition), RunTimes.None, DateTimeOffset.UtcNow))
             .OrderBy(l => l.Answer.Outages.Count(o => o.LastsMs is null)).ThenBy(l => l.Answer.Outages.Length).LastOrDefault();
         return answer is null or { Outages.IsEmpty: true } ? "" : $"{node}: {ForecastPage.Summary(answer)}";
     }

@@ -78,11 +78,11 @@ internal sealed class OwnCopy : IAsyncDisposable
     ]).Where(u => u.Why.Length > 0);
 
     /// <summary>The copy serves clients under the newest promotion.</summary>
-    public bool IsPrimary => _database is { IsTakenOver: false } database && Report is { Role: CopyRole.Primary } report
+    public bool IsPrimary => _database is { AwaitsPrimary: false } database && Report is { Role: CopyRole.Primary } report
         && database.Last.Node == _self && report.Used == database.Last.At;
 
     /// <summary>The log has promoted another node, or is about to.</summary>
-    public bool IsPassedOver => _database is { } database && database.Seat != _self;
+    public bool IsPassedOver => _database is { } database && database.PrimaryNode != _self;
 
     /// <summary>The log has ordered this primary to hand over, so the end of its server is no failure.</summary>
     public bool IsHandingOver => _database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self;

@@ -102,7 +102,7 @@ internal sealed class ForecastRoute(IControlHandler handler)
         var file = await handler.StateAsync(CancellationToken.None);
         var state = file.ToState();
         if (state.Definition is null) return null;
-        var forecast = new Forecast(state, StillView.Of(state, file.At), file.ToTimes());
+        var forecast = new Forecast(state, PredictedView.Of(state, file.At), file.ToTimes());
         var json = JsonSerializer.Serialize(
             ForecastAnswer.Of(forecast.After(Of(asked))), ControlJson.Default.ForecastAnswer);
         _next = began + ((MonotonicClock.Now - began) * Spacing);

@@ -18,7 +18,7 @@ internal static class ReplicatedDisks
     public static void Run(Plan plan, LeaderView view)
     {
         if (plan.State.Recovery is { } recovery) AcceptAfter(plan, recovery);
-        foreach (var slot in plan.State.Restless)
+        foreach (var slot in plan.State.NotAtRest)
         {
             if (slot is { Phase: SlotPhase.Started, IsInRepair: true, Owner: { } owner } && !Maintenance.Covers(plan.State, slot.Id)
                 && DiskRecords.Of(plan.State, slot.HeldIdentity) is { } own && own.IsSeenOutdated(owner))

@@ -63,7 +63,7 @@ internal sealed class Board
     /// <summary>The slots about which there may be something to decide, in ascending order.</summary>
     public IEnumerable<SlotTopology> Unsettled()
     {
-        if (Outsiders.HasOriginals || _state.Restless.Any(s => s.Stop is not null)) return _topology.InOrder;
+        if (Outsiders.HasOriginals || _state.NotAtRest.Any(s => s.Stop is not null)) return _topology.InOrder;
         return Doubtful().Where(s => SlotOf(s.Id) is { } topology && !IsSettled(topology, s))
             .Select(s => SlotOf(s.Id)!.Unit).Distinct().SelectMany(u => u.Members).OrderBy(s => s.Id);
     }
@@ -71,7 +71,7 @@ internal sealed class Board
     /// <summary>A slot at rest is settled unless something is wrong with its home node.</summary>
     private IEnumerable<SlotState> Doubtful() => !_links.AreWhole || !_left.AreNone || !_checks.AreNone || _stale.HasOutdated
         ? _state.Slots.Values
-        : _state.Restless.Concat(Enumerable.Range(0, _fitness.Length).Where(n => _fitness[n] != Fitness.Fit)
+        : _state.NotAtRest.Concat(Enumerable.Range(0, _fitness.Length).Where(n => _fitness[n] != Fitness.Fit)
             .SelectMany(n => _topology.AtHomeOn(Id(n))).Select(s => _state.Slots.GetValueOrDefault(s.Id))
             .OfType<SlotState>());
 
@@ -100,12 +100,12 @@ internal sealed class Board
     {
         var fitness = WithoutLinks(node, topology, slot);
         if (fitness != Fitness.Fit) return fitness;
-        if (!Primaries.AreNone && Primaries.On(Id(node), topology, slot) is not null) return Fitness.Secondary;
-        if (!_topology.Follows.IsEmpty && LackOf(node, topology, slot) is not null) return Fitness.Deserted;
+        if (!Primaries.AreNone && Primaries.On(Id(node), topology, slot) is not null) return Fitness.NotPrimary;
+        if (!_topology.Follows.IsEmpty && LackOf(node, topology, slot) is not null) return Fitness.LacksUsed;
         if (!_links.AreWhole && FaultOf(node, topology) is { } fault && HasBetter(node, topology, slot, fault)) return Fitness.Unlinked;
         if (!_left.AreNone && _left.Has(Id(node), topology.Id) && HasCleaner(node, topology)) return Fitness.Unstopped;
         if (_stale.HasLostDisk(Id(node), slot) && topology.Candidates.Any(other => other != node && CanServeAll(other, topology, out _))) return Fitness.Stale;
-        return !_checks.AreNone && IsOutdone(node, topology) ? Fitness.Outdone : Fitness.Fit;
+        return !_checks.AreNone && HasWorseChecks(node, topology) ? Fitness.WorseChecks : Fitness.Fit;
     }
 
     /// <summary>Why the node cannot take the slot, whatever it runs together with; null: it can.</summary>
@@ -114,11 +114,11 @@ internal sealed class Board
         var fitness = Of(node, topology, slot);
         if (fitness == Fitness.Fit) return null;
         var link = fitness == Fitness.Unlinked && topology.Resource is IpAddressDefinition ip ? (ip.Link, FaultOf(node, topology)!.Value) : default((string, LinkFault)?);
-        return new Obstacle(fitness, Id(node), slot, fitness == Fitness.Deserted ? LackOf(node, topology, slot) : null, link)
+        return new Obstacle(fitness, Id(node), slot, fitness == Fitness.LacksUsed ? LackOf(node, topology, slot) : null, link)
         {
             Copy = fitness == Fitness.Stale ? _stale.On(Id(node), topology) : null,
-            Database = fitness == Fitness.Secondary ? Primaries.On(Id(node), topology, slot) : null,
-            Checks = fitness == Fitness.Outdone ? ChecksOf(node, topology) : [],
+            Database = fitness == Fitness.NotPrimary ? Primaries.On(Id(node), topology, slot) : null,
+            Checks = fitness == Fitness.WorseChecks ? ChecksOf(node, topology) : [],
         };
     }
 
@@ -186,7 +186,7 @@ internal sealed class Board
     public ImmutableArray<BadCheck> ChecksOf(int node, SlotTopology topology) => _checks.On(Id(node), topology.Unit);
 
     /// <summary>Whether more checks are good on another node that can take everything that runs together with the slot.</summary>
-    private bool IsOutdone(int node, SlotTopology topology)
+    private bool HasWorseChecks(int node, SlotTopology topology)
     {
         var weight = _checks.WeightOn(Id(node), topology.Unit);
         if (weight == 0) return false;
@@ -217,7 +217,7 @@ internal sealed class Board
         if (_fitness[node] != Fitness.Fit) return _fitness[node];
         if (Maintenance.Bars(_state, Id(node), slot)) return Fitness.Maintained;
         if (slot.Phase == SlotPhase.Unknown && slot.Owner == Id(node) && !slot.IsOccupied) return Fitness.Unstopped;
-        if (!slot.IsPlacedOn(Id(node)) && Outsiders.Original(topology) is not null) return Fitness.Yielding;
+        if (!slot.IsPlacedOn(Id(node)) && Outsiders.Original(topology) is not null) return Fitness.LeftToOriginal;
         if (!_stale.AreNone && !slot.IsPlacedOn(Id(node)) && _stale.On(Id(node), topology) is not null) return Fitness.Stale;
         // A takeover chooses by the rows, whatever has failed there before. Anywhere else, the slot would be of no use.
         if (slot.Failures.IsEmpty || topology.IsOnlyReported || Primaries.IsAhead(Id(node), topology, slot)) return Fitness.Fit;

@@ -30,7 +30,7 @@ internal enum Fitness
     Maintained,
 
     /// <summary>More checks of the slot are good on another node that can take it.</summary>
-    Outdone,
+    WorseChecks,
 
     /// <summary>The slot has failed on the node as often as its threshold allows.</summary>
     Failing,
@@ -42,13 +42,13 @@ internal enum Fitness
     Original,
 
     /// <summary>Another node that is listed for the slot is <see cref="Original"/>, and may run it.</summary>
-    Yielding,
+    LeftToOriginal,
 
     /// <summary>The node does not run a resource that the slot follows (<see cref="Topology.Follows"/>), or fails to run it.</summary>
-    Deserted,
+    LacksUsed,
 
     /// <summary>The primary of a replicated database, with which the slot runs, is on another node.</summary>
-    Secondary,
+    NotPrimary,
 
     /// <summary>Clients cannot reach the address there, and another node has a better link.</summary>
     Unlinked,

@@ -6,14 +6,14 @@ namespace Drcm.StateMachine.Decisions.Placing;
 /// <summary>Why a node cannot take a slot: as a word for programs, as a clause, and with what would change it.</summary>
 /// <param name="Code">Never <see cref="Fitness.Fit"/>.</param>
 /// <param name="Slot">The slot that the node cannot take: the one that was asked about, or one that runs together with it.</param>
-/// <param name="Lack">For <see cref="Fitness.Deserted"/>: the resource that the node does not run, or fails to run.</param>
+/// <param name="Lack">For <see cref="Fitness.LacksUsed"/>: the resource that the node does not run, or fails to run.</param>
 /// <param name="Link">For <see cref="Fitness.Unlinked"/>: the interface and its fault.</param>
 internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotState? Lack, (string Name, LinkFault Fault)? Link)
 {
-    /// <summary>For <see cref="Fitness.Outdone"/>: the checks that are not good on the node.</summary>
+    /// <summary>For <see cref="Fitness.WorseChecks"/>: the checks that are not good on the node.</summary>
     public ImmutableArray<BadCheck> Checks { get; init; } = [];
 
-    /// <summary>For <see cref="Fitness.Secondary"/>.</summary>
+    /// <summary>For <see cref="Fitness.NotPrimary"/>.</summary>
     public MissingPrimary? Database { get; init; }
 
     /// <summary>For <see cref="Fitness.Stale"/>: what is wrong with the copy, as a clause.</summary>
@@ -29,11 +29,11 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
         Fitness.Leaving => "shutdown",
         Fitness.Failing => "failures",
         Fitness.Unstopped => "failed_stop",
-        Fitness.Yielding => "left",
+        Fitness.LeftToOriginal => "left",
         Fitness.Unlinked => "link",
-        Fitness.Deserted => "uses",
-        Fitness.Outdone => "check",
-        Fitness.Secondary => "primary",
+        Fitness.LacksUsed => "uses",
+        Fitness.WorseChecks => "check",
+        Fitness.NotPrimary => "primary",
         Fitness.Stale => "copy",
         _ => Code.ToString().ToLowerInvariant(),
     };
@@ -57,14 +57,14 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
         Fitness.Unstopped when Slot.Owner == Node => $"{Node} could not stop {what}",
         Fitness.Unstopped => $"{Node} has not stopped its former copy of {what} yet",
         Fitness.Original => $"{Node} still runs the DataReel Cluster Manager",
-        Fitness.Deserted when Lack!.Failures.GetValueOrDefault(Node) is > 0 and var count && Lack.IsPlacedOn(Node) =>
+        Fitness.LacksUsed when Lack!.Failures.GetValueOrDefault(Node) is > 0 and var count && Lack.IsPlacedOn(Node) =>
             Sentences.Failing(Node, Lack.Id.Resource.ToString(), count),
-        Fitness.Deserted => $"{Node} does not run {Lack!.Id.Resource}",
+        Fitness.LacksUsed => $"{Node} does not run {Lack!.Id.Resource}",
         Fitness.Unlinked => LinkFaults.Of(Node, Link!.Value.Name, Link.Value.Fault),
-        Fitness.Outdone => string.Join(", ", Checks.Select(c => c.On(Node))),
-        Fitness.Secondary => Database!.Why ?? $"{Node} does not have the primary of {Database.Database}",
+        Fitness.WorseChecks => string.Join(", ", Checks.Select(c => c.On(Node))),
+        Fitness.NotPrimary => Database!.Why ?? $"{Node} does not have the primary of {Database.Database}",
         Fitness.Stale => Copy!,
-        Fitness.Yielding => $"{Node} leaves {what} to a node that still runs the DataReel Cluster Manager",
+        Fitness.LeftToOriginal => $"{Node} leaves {what} to a node that still runs the DataReel Cluster Manager",
         _ => $"{Node} can take it",
     };
 
@@ -74,12 +74,12 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
         Fitness.Failing => new(CauseCode.Failures, Node, Amount: Slot.Failures.GetValueOrDefault(Node)),
         Fitness.Standby => new(CauseCode.Standby, Node),
         Fitness.Troubled => new(CauseCode.Trouble, Node),
-        Fitness.Deserted when Lack!.Failures.GetValueOrDefault(Node) is > 0 and var count =>
+        Fitness.LacksUsed when Lack!.Failures.GetValueOrDefault(Node) is > 0 and var count =>
             new(CauseCode.Failures, Node, Of: Lack.Id.Resource.ToString(), Amount: count),
         Fitness.Unlinked => new(CauseCode.Link, Node, Of: Link!.Value.Name, Amount: (long)Link.Value.Fault),
-        Fitness.Secondary => new(CauseCode.Primary, Node, Of: Database!.Database.ToString()),
+        Fitness.NotPrimary => new(CauseCode.Primary, Node, Of: Database!.Database.ToString()),
         Fitness.Stale when Slot.IsPlacedOn(Node) && FilesystemDefinition.DrbdIn(Slot.HeldIdentity) is { } disk => new(CauseCode.Check, Node, Of: DrbdSource.NameOf(disk)),
-        Fitness.Outdone => new(CauseCode.Check, Node, Of: Words.List([.. Checks.Select(c => c.Name)])),
+        Fitness.WorseChecks => new(CauseCode.Check, Node, Of: Words.List([.. Checks.Select(c => c.Name)])),
         _ => null,
     };
 
@@ -98,13 +98,13 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
             + $"drcm resource clear {ShellWords.Quoted(Slot.Id)} --stopped --on {ShellWords.Quoted(Node)}",
         Fitness.Original => $"{Node} is upgraded to drcm; or the DataReel Cluster Manager is stopped there, "
             + $"then drcm node confirm-down {ShellWords.Quoted(Node)}",
-        Fitness.Deserted when Lack!.Failures.ContainsKey(Node) => $"the failures of {Node} {Forgotten} {ShellWords.Quoted(Lack.Id)}",
-        Fitness.Deserted => $"{Node} runs {Lack!.Id.Resource}",
+        Fitness.LacksUsed when Lack!.Failures.ContainsKey(Node) => $"the failures of {Node} {Forgotten} {ShellWords.Quoted(Lack.Id)}",
+        Fitness.LacksUsed => $"{Node} runs {Lack!.Id.Resource}",
         Fitness.Unlinked => $"{Link!.Value.Name} of {Node} works again, for 10 s",
-        Fitness.Secondary when Database!.Why is null => $"{Node} becomes the primary of {Database.Database}",
-        Fitness.Secondary when Database.HasFailed => $"the failures of {Node} {Forgotten} {Database.Database}",
+        Fitness.NotPrimary when Database!.Why is null => $"{Node} becomes the primary of {Database.Database}",
+        Fitness.NotPrimary when Database.HasFailed => $"the failures of {Node} {Forgotten} {Database.Database}",
         Fitness.Stale => $"DRBD has copied all writes to {Node}",
-        Fitness.Outdone => $"{Words.List([.. Checks.Select(c => c.Name)])} {(Checks.Length == 1 ? "is" : "are")} good on {Node}",
+        Fitness.WorseChecks => $"{Words.List([.. Checks.Select(c => c.Name)])} {(Checks.Length == 1 ? "is" : "are")} good on {Node}",
         _ => null,
     };
 }

@@ -33,8 +33,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                     + (Hindrance(running) ?? WhyNoStandby(running) ?? $"no other node can run {running.All} now"));
         }
         if (owner == running.Home || !IsReady(unit, running.Home)) return new Placed(owner);
-        var homecoming = Homecoming.Of(State, View, Board, running);
-        return new Placed(homecoming.Cause is null ? owner : running.Home, homecoming.WhyNot(running), homecoming.Cause);
+        var failback = FailbackVerdict.Of(State, View, Board, running);
+        return new Placed(failback.Cause is null ? owner : running.Home, failback.WhyNot(running), failback.Cause);
     }
 
     /// <summary>Where a slot should start that runs nowhere.</summary>

@@ -20,30 +20,30 @@ internal sealed class Primaries(ClusterState state, LeaderView view)
     {
         if (topology.Unit.Databases is not [var first, ..] databases) return null;
         if (Of(first) is not { } leading) return new MissingPrimary(first);
-        if (leading.Seat == node) return null;
+        if (leading.PrimaryNode == node) return null;
         var owner = slot.IsPlaced ? slot.Owner : Companions.Anchor(state, topology) ?? WhyLeave(topology)?.Owner ?? OfFormerHome(topology)?.Owner;
-        if (owner is null || owner == node || owner != leading.Seat) return new MissingPrimary(first);
+        if (owner is null || owner == node || owner != leading.PrimaryNode) return new MissingPrimary(first);
         foreach (var id in databases)
         {
-            if (Of(id) is { } database && database.Seat != node && WhyNot(database, node) is { } why) return new MissingPrimary(id) { Why = why, HasFailed = database.Failed.ContainsKey(node) };
+            if (Of(id) is { } database && database.PrimaryNode != node && WhyNot(database, node) is { } why) return new MissingPrimary(id) { Why = why, HasFailed = database.Failed.ContainsKey(node) };
         }
         return null;
     }
 
     /// <summary>The slot that the first database of the unit had before it got another home, while a node still runs it; null: there is none.</summary>
     public SlotState? OfFormerHome(SlotTopology topology) => topology.Unit.Databases is [var first, ..]
-        ? state.Restless.FirstOrDefault(s => s is { IsRetired: true, IsPlaced: true } && s.Id.Resource == first)
+        ? state.NotAtRest.FirstOrDefault(s => s is { IsRetired: true, IsPlaced: true } && s.Id.Resource == first)
         : null;
 
     /// <summary>The node has the primary with which the slot runs, and does not have the slot yet.</summary>
     public bool IsAhead(NodeId node, SlotTopology topology, SlotState slot) =>
-        topology.Unit.Databases is [var first, ..] && Of(first)?.Seat == node && !slot.IsPlacedOn(node);
+        topology.Unit.Databases is [var first, ..] && Of(first)?.PrimaryNode == node && !slot.IsPlacedOn(node);
 
     /// <summary>Why the first database of the unit cannot stay on its node, even if nothing else of the unit is there; null: it can.</summary>
     public Cause? WhyLeave(SlotTopology topology)
     {
         if (topology.Unit.Databases is not [var first, ..] || Of(first) is not { } leading) return null;
-        if (state.Nodes.GetValueOrDefault(leading.Seat) is not { Status: NodeStatus.Up } node) return null;
+        if (state.Nodes.GetValueOrDefault(leading.PrimaryNode) is not { Status: NodeStatus.Up } node) return null;
         if (!topology.Lists(state.Definition!, node.Id)) return new Cause(CauseCode.Unlisted, node.Id);
         return Topology.Of(state.Definition!).Nodes[node.Id] switch
         {
@@ -64,7 +64,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view)
     /// <summary>The database of the slot has its primary elsewhere than the first one of its unit. The slot starts when it has followed.</summary>
     public bool IsToFollow(SlotTopology topology) =>
         topology.Unit.Databases is [var first, _, ..] && topology.Id.Resource is { Kind: ResourceKind.Postgres } own && own != first
-        && Of(first) is { } leading && Of(own)?.Seat != leading.Seat;
+        && Of(first) is { } leading && Of(own)?.PrimaryNode != leading.PrimaryNode;
 
     /// <summary>The primary of a database of the unit is about to leave its node.</summary>
     public bool IsMoving(Unit unit) => !AreNone && unit.Databases.Any(d => Of(d)?.Move is not null);
@@ -80,7 +80,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view)
 
     /// <summary>The databases of the unit whose primary serves on another node than the target.</summary>
     public IEnumerable<DatabaseState> ToMove(Unit unit, NodeId? target) =>
-        unit.Databases.Select(Of).OfType<DatabaseState>().Where(d => !d.IsTakenOver && d.Last.Node != target);
+        unit.Databases.Select(Of).OfType<DatabaseState>().Where(d => !d.AwaitsPrimary && d.Last.Node != target);
 
     /// <summary>The newest report of a node about its copy; null: none is known.</summary>
     public CopyReport? ReportOf(NodeId node, string database) => state.Nodes.TryGetValue(node, out var known)

@@ -19,7 +19,7 @@ internal static class Handovers
         var isAwaited = false;
         foreach (var id in unit.Databases)
         {
-            if (plan.State.Databases.GetValueOrDefault(id.Nickname) is not { } database || database.Seat == cause.Target) continue;
+            if (plan.State.Databases.GetValueOrDefault(id.Nickname) is not { } database || database.PrimaryNode == cause.Target) continue;
             isAwaited |= id == unit.Databases[0];
             Order(plan, board.Primaries.ReportOf(cause.Target!.Value, database.Name), database, cause, names);
         }
@@ -34,11 +34,11 @@ internal static class Handovers
         foreach (var topology in Topology.Of(plan.State.Definition!).Databases.Where(board.Primaries.IsToFollow))
         {
             var leading = plan.State.Databases[topology.Unit.Databases[0].Nickname];
-            if (plan.State.Databases.GetValueOrDefault(topology.Id.Resource.Nickname) is not { IsTakenOver: false } database || plan.IsMoving(database.Name)) continue;
+            if (plan.State.Databases.GetValueOrDefault(topology.Id.Resource.Nickname) is not { AwaitsPrimary: false } database || plan.IsMoving(database.Name)) continue;
             // The first one is about to change its node itself.
-            if (leading is { IsTakenOver: true, Move: null } || plan.IsMoving(leading.Name)) continue;
+            if (leading is { AwaitsPrimary: true, Move: null } || plan.IsMoving(leading.Name)) continue;
             if (Stops.By(plan.State, topology.Id) is not null || Maintenance.Covers(plan.State, topology.Id)) continue;
-            var (from, to) = (database.Last.Node, leading.Seat);
+            var (from, to) = (database.Last.Node, leading.PrimaryNode);
             if (board.Primaries.WhyNot(database, to) is { } why)
                 plan.Refuse($"{topology.Id} waits: its primary is on {from}, and that of {leading.FullName} on {to}; {why}", topology.Id);
             else
@@ -51,7 +51,7 @@ internal static class Handovers
     /// <returns>True: the slot has to wait.</returns>
     public static bool ComesFirst(Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause)
     {
-        if (topology.Unit.Databases is not [var first, ..] || plan.State.Databases.GetValueOrDefault(first.Nickname) is not { } database || database.Seat != slot.Owner) return false;
+        if (topology.Unit.Databases is not [var first, ..] || plan.State.Databases.GetValueOrDefault(first.Nickname) is not { } database || database.PrimaryNode != slot.Owner) return false;
         if (cause.Code is not (CauseCode.Shutdown or CauseCode.Inactive or CauseCode.Witness or CauseCode.Unlisted or CauseCode.Retired)) return false;
         if (slot.IsRetired && placement.Board.Primaries.WhyLeave(topology) is null) return GoToNewHome(plan, placement, topology, slot);
         var running = slot.IsRetired ? new Running(topology.Unit, topology.Unit.Members, slot.Owner!.Value) : Running.With(plan.State, topology, slot);
@@ -66,7 +66,7 @@ internal static class Handovers
     {
         foreach (var database in plan.State.Databases.Values)
         {
-            if (database is not { Move: { } move, IsTakenOver: false } || plan.IsMoving(database.Name)) continue;
+            if (database is not { Move: { } move, AwaitsPrimary: false } || plan.IsMoving(database.Name)) continue;
             plan.Emit(
                 new DatabaseMoveCancelled(database.Name, move.At),
                 $"{database.FullName} stays on {database.Last.Node}: there is no reason any more to move it to {move.Node}, or {move.Node} cannot take over");
@@ -91,7 +91,7 @@ internal static class Handovers
     {
         var (name, node) = (database.FullName, cause.Target!.Value);
         plan.KeepMoving(database.Name);
-        if (target is null || database.IsTakenOver) return;
+        if (target is null || database.AwaitsPrimary) return;
         if (database.Successors != database.List)
             plan.Refuse($"{names} waits: the standbys of {name} are changing at this moment");
         else if (database.Move?.Copy == target.Copy)

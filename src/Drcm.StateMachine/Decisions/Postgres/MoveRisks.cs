@@ -38,7 +38,7 @@ internal sealed record MoveRisks(DatabaseState? Behind, ImmutableArray<string> U
         [
             .. from slot in Topology.Of(state.Definition!).Databases.DistinctBy(s => s.Unit.Databases[0])
                where slot.Candidates.Length > 1 && !Maintenance.Covers(state, slot.Id)
-                   && state.Databases.GetValueOrDefault(slot.Unit.Databases[0].Nickname)?.Seat == node
+                   && state.Databases.GetValueOrDefault(slot.Unit.Databases[0].Nickname)?.PrimaryNode == node
                select Of(state, placement.Board, slot.Unit, placement.Refuge(new Running(slot.Unit, slot.Unit.Members, node))),
         ];
     }

@@ -38,10 +38,10 @@ internal static class FenceNodes
     /// <summary>The node is down and owns an exclusive slot that becomes free only by proof that the node cannot act. A host that runs the DataReel Cluster
     /// Manager serves on purpose, so it is never switched off.</summary>
     public static bool NeedsFencing(ClusterState state, NodeState node) =>
-        node is { Status: NodeStatus.Down, OriginalSince: null } && state.Restless.Any(s => IsStuckOn(s, node.Id));
+        node is { Status: NodeStatus.Down, OriginalSince: null } && state.NotAtRest.Any(s => IsStuckOn(s, node.Id));
 
     /// <summary>Nobody waits for the slots of the node before the end of a maintenance.</summary>
-    private static bool IsMaintained(ClusterState state, NodeId node) => state.Restless.All(s => !IsStuckOn(s, node) || Maintenance.Covers(state, s.Id));
+    private static bool IsMaintained(ClusterState state, NodeId node) => state.NotAtRest.All(s => !IsStuckOn(s, node) || Maintenance.Covers(state, s.Id));
 
     private static bool IsStuckOn(SlotState slot, NodeId node) =>
         slot.Owner == node && slot.Phase == SlotPhase.Unknown && slot.HeldIdentity.Length > 0;
@@ -51,7 +51,7 @@ internal static class FenceNodes
     {
         if (state.Level < FeatureLevel.Second) return [];
         var released = StorageCut.Releases(state.Definition!, agent);
-        return [.. state.Restless.Where(s => IsStuckOn(s, node) && released.Contains(s.Id.Resource)).Select(s => s.Id)];
+        return [.. state.NotAtRest.Where(s => IsStuckOn(s, node) && released.Contains(s.Id.Resource)).Select(s => s.Id)];
     }
 
     /// <summary>A node that has left the configuration has no fence agent any more.</summary>
@@ -63,7 +63,7 @@ internal static class FenceNodes
 
     private static string Why(ClusterState state, NodeId node, FenceDefinition agent)
     {
-        var stuck = state.Restless.Where(s => IsStuckOn(s, node)).Select(s => s.Id.ToString()).ToArray();
+        var stuck = state.NotAtRest.Where(s => IsStuckOn(s, node)).Select(s => s.Id.ToString()).ToArray();
         var what = stuck.Length == 1 ? stuck[0] : $"{stuck[0]} and {stuck.Length - 1} more";
         return $"{node} is down and may still run {what}: fencing it with {agent.Agent} ({(agent.Reboots ? "reboot" : "off")})";
     }

@@ -20,7 +20,7 @@ internal static class CountHostReports
             foreach (var resource in report.Foreign)
                 FoundForeign(plan, topology, node.Id, resource, TriggerReport.Of(report.Triggers, resource));
         }
-        foreach (var slot in plan.State.Restless)
+        foreach (var slot in plan.State.NotAtRest)
         {
             if (slot.Foreign.IsEmpty) continue;
             foreach (var node in slot.Foreign.Keys)
@@ -109,7 +109,7 @@ internal static class CountHostReports
         {
             foreach (var address in report.Addresses) Disturbed(plan, node.Id, address);
         }
-        foreach (var slot in plan.State.Restless)
+        foreach (var slot in plan.State.NotAtRest)
         {
             if (slot.Disturbances.IsEmpty) continue;
             foreach (var node in slot.Disturbances.Keys)

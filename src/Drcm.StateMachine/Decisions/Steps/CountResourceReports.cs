@@ -10,7 +10,7 @@ internal static class CountResourceReports
 {
     public static void Run(Plan plan, LeaderView view)
     {
-        var starting = plan.State.Restless.Where(s => s.Phase == SlotPhase.Assigned || s.IsInRepair).Select(s => s.Owner)
+        var starting = plan.State.NotAtRest.Where(s => s.Phase == SlotPhase.Assigned || s.IsInRepair).Select(s => s.Owner)
             .ToHashSet();
         foreach (var (id, heard) in view.Reports)
         {

@@ -11,7 +11,7 @@ internal static class EndReleases
     public static void Run(Plan plan, LeaderView view)
     {
         var stopBudget = plan.State.Definition!.Timing.StopBudget;
-        foreach (var slot in plan.State.Restless)
+        foreach (var slot in plan.State.NotAtRest)
         {
             if (slot.Phase != SlotPhase.Releasing) continue;
             if (plan.IsFull) return;

@@ -19,7 +19,7 @@ internal static class EndWishes
         || plan.State.Maintained.Values.Any(n => n.Until <= now)
         || AlertState.Of(plan.State).Silences.Values.Any(s => s.Until <= now)
         || plan.State.Nodes.Values.Any(n => n.StandbyNote?.Until <= now)
-        || plan.State.Restless.Any(s => s.MoveNote?.Until <= now || s.StopNote?.Until <= now);
+        || plan.State.NotAtRest.Any(s => s.MoveNote?.Until <= now || s.StopNote?.Until <= now);
 
     private static void End(Plan plan, Wish wish)
     {

@@ -8,9 +8,9 @@ internal static class FinishMoves
 {
     public static void Run(Plan plan, LeaderView view)
     {
-        if (!plan.State.Restless.Any(s => s.MoveTarget is not null)) return;
+        if (!plan.State.NotAtRest.Any(s => s.MoveTarget is not null)) return;
         var board = plan.BoardOf(view);
-        foreach (var slot in plan.State.Restless)
+        foreach (var slot in plan.State.NotAtRest)
         {
             if (slot.MoveTarget is not { } target || slot.IsRetired || board.SlotOf(slot.Id) is not { } topology) continue;
             if (plan.IsFull) return;

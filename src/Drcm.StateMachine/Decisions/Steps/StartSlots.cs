@@ -14,11 +14,11 @@ internal static class StartSlots
     public static void Run(Plan plan, LeaderView view)
     {
         if (plan.State.InMaintenance) plan.Refuse("the cluster is in maintenance: nothing is started, moved or stopped; leave it with 'drcm maintenance off'");
-        if (!plan.State.Restless.Any(s => s.Phase is SlotPhase.Free or SlotPhase.Unknown)) return;
-        var retired = plan.State.Restless.Where(s => s.IsRetired).Select(s => s.Id).ToArray();
+        if (!plan.State.NotAtRest.Any(s => s.Phase is SlotPhase.Free or SlotPhase.Unknown)) return;
+        var retired = plan.State.NotAtRest.Where(s => s.IsRetired).Select(s => s.Id).ToArray();
         // An address may use a file system that gets its node later in the same pass. The second pass puts the address on that node.
         List<SlotId> early = [];
-        Run(plan, new Pass(view, plan.BoardOf(view), retired, early), plan.State.Restless);
+        Run(plan, new Pass(view, plan.BoardOf(view), retired, early), plan.State.NotAtRest);
         if (early.Count > 0) Run(plan, new Pass(view, new Board(plan.State, view), retired, Early: null), early.Select(s => plan.State.Slots[s]));
     }
 

@@ -13,7 +13,7 @@ internal static class StopSlots
     public static void Run(Plan plan, LeaderView view)
     {
         // A slot that has left the configuration is stopped, and then removed (O14).
-        foreach (var slot in plan.State.Restless.Where(s => s is { IsRetired: true, IsPlaced: true }))
+        foreach (var slot in plan.State.NotAtRest.Where(s => s is { IsRetired: true, IsPlaced: true }))
         {
             if (Maintenance.Covers(plan.State, slot.Id)) continue;
             if (plan.IsFull) return;

@@ -60,8 +60,8 @@ public sealed record DatabaseState(string Name)
     public string FullName => new ResourceId(ResourceKind.Postgres, Name).ToString();
 
     /// <summary>A takeover has begun and has no promotion yet.</summary>
-    public bool IsTakenOver => TakeoverAt != LogIndex.None;
+    public bool AwaitsPrimary => TakeoverAt != LogIndex.None;
 
     /// <summary>The node that has the primary, or is about to get it. What runs together with the database belongs there.</summary>
-    public NodeId Seat => IsTakenOver && Move is { } move ? move.Node : Last.Node;
+    public NodeId PrimaryNode => AwaitsPrimary && Move is { } move ? move.Node : Last.Node;
 }

@@ -20,7 +20,7 @@ public static class CopyOrders
     private static CopyOrder OrderOf(DatabaseState database, NodeId self, CopyReport own)
     {
         if (database.IsStopped) return new StayStopped(database.Last.At);
-        if (database.IsTakenOver) return new FallSilent(database.TakeoverAt);
+        if (database.AwaitsPrimary) return new FallSilent(database.TakeoverAt);
         var last = database.Last;
         if (last.Node != self) return new Follow(last.At, last.Node);
         // A restored backup has another name, and must not use the promotion of the copy that it replaces (rule 7).

@@ -10,7 +10,7 @@ internal static class DatabaseRecords
     public static Outcome Apply(ClusterState state, EventContext context, DatabaseMoveOrdered e)
     {
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
-        if (database.IsTakenOver || database.Last.At != e.After) return $"this is not about the last promotion of {e.Database}";
+        if (database.AwaitsPrimary || database.Last.At != e.After) return $"this is not about the last promotion of {e.Database}";
         if (database.Move?.Copy == e.Copy) return $"{e.Database} moves to {e.Node} already";
         return Put(state, database with { Move = new PlannedMove(context.Index, e.Node, e.Copy) });
     }
@@ -18,14 +18,14 @@ internal static class DatabaseRecords
     public static Outcome Apply(ClusterState state, DatabaseMoveCancelled e)
     {
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
-        if (database.IsTakenOver || database.Move?.At != e.After) return $"{e.Database} has no such move, or it is too late";
+        if (database.AwaitsPrimary || database.Move?.At != e.After) return $"{e.Database} has no such move, or it is too late";
         return Put(state, database with { Move = null });
     }
 
     public static Outcome Apply(ClusterState state, EventContext context, DatabaseTakeoverBegun e)
     {
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
-        if (database.IsTakenOver || database.Last.At != e.After) return $"this is not about the last promotion of {e.Database}";
+        if (database.AwaitsPrimary || database.Last.At != e.After) return $"this is not about the last promotion of {e.Database}";
         // Its standbys were never secured, so the last primary has not served.
         var isVain = database.ListAt == database.Last.At && database.Successors != database.List;
         return Put(state, (isVain ? Failed(state, context, database, database.Last.Node) : database) with { TakeoverAt = context.Index });
@@ -46,7 +46,7 @@ internal static class DatabaseRecords
     public static Outcome Apply(ClusterState state, EventContext context, DatabasePromoted e)
     {
         var database = Of(state, e.Database);
-        if ((database?.TakeoverAt ?? LogIndex.None) != e.After || database is { IsTakenOver: false })
+        if ((database?.TakeoverAt ?? LogIndex.None) != e.After || database is { AwaitsPrimary: false })
             return $"no takeover of {e.Database} waits for this promotion";
         database ??= new DatabaseState(e.Database);
         if (database.Move is { } move && move.Node != e.Node && move.Node != database.Last.Node) database = Failed(state, context, database, move.Node);
@@ -106,7 +106,7 @@ internal static class DatabaseRecords
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
         if (!database.IsStopped) return $"{e.Database} is not stopped";
         var last = database.Last;
-        var isPreferred = !database.IsTakenOver && state.Nodes.GetValueOrDefault(last.Node)?.Status == NodeStatus.Up;
+        var isPreferred = !database.AwaitsPrimary && state.Nodes.GetValueOrDefault(last.Node)?.Status == NodeStatus.Up;
         return Put(state, database with
         {
             IsStopped = false, TakeoverAt = context.Index, Move = isPreferred ? new PlannedMove(context.Index, last.Node, last.Copy) : null,
@@ -148,7 +148,7 @@ internal static class DatabaseRecords
     private static DatabaseState Failed(ClusterState state, EventContext context, DatabaseState database, NodeId node) =>
         state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up ? database with { Failed = database.Failed.SetItem(node, context.Index) } : database;
 
-    private static bool IsCurrent(DatabaseState database, LogIndex after) => !database.IsTakenOver && database.ListAt == after;
+    private static bool IsCurrent(DatabaseState database, LogIndex after) => !database.AwaitsPrimary && database.ListAt == after;
 
     private static DatabaseState? Of(ClusterState state, string name) => state.Databases.GetValueOrDefault(name);
 

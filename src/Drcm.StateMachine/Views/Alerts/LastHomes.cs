@@ -17,7 +17,7 @@ internal static class LastHomes
             if (slot.IsRetired || slot.Phase != SlotPhase.Started || board.SlotOf(slot.Id) is not { } topology) continue;
             var others = topology.Candidates.Where(c => board.Id(c) != slot.Owner && board.Defined(c) is { IsActive: true, IsWitness: false }).ToArray();
             // Whether another node may become the primary of a database is a question of its data (IncidentKind.NoStandby).
-            if (others.Length == 0 || others.Any(c => board.Why(c, topology, slot) is null or { Code: Fitness.Secondary })) continue;
+            if (others.Length == 0 || others.Any(c => board.Why(c, topology, slot) is null or { Code: Fitness.NotPrimary })) continue;
             if (!alone.TryGetValue(slot.Owner!.Value, out var list)) alone.Add(slot.Owner.Value, list = []);
             list.Add((
                 slot.Id, string.Join(", ", others.Select(c => board.Why(c, topology, slot)!.Clause("it"))),

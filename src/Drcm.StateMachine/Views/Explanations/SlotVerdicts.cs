@@ -67,7 +67,7 @@ internal sealed class SlotVerdicts(ClusterState state, WhyFacts facts, Board boa
         return board.Why(candidate, topology, slot) is { } obstacle ? $"{has}, although {obstacle.Clause(slot.Id)}" : has;
     }
 
-    private (string Rule, string Sentence) Failback(int candidate, NodeId home) => Homecoming.Of(state, board, topology, slot) switch
+    private (string Rule, string Sentence) Failback(int candidate, NodeId home) => FailbackVerdict.Of(state, board, topology, slot) switch
     {
         { Check: { } check } => ("check", $"{home} could take it; it stays until {check} is good on {home}"),
         { Unsteady: { } check } => ("check", $"{home} could take it; {check} has failed there again and again, so failback waits until it has stayed good"),

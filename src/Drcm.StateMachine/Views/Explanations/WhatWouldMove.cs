@@ -72,7 +72,7 @@ internal sealed class WhatWouldMove(
         var owner = slot.Owner!.Value;
         if (slot.Phase == SlotPhase.Revoked) yield return $"{owner} reports it stopped: it is placed again";
         var wanted = Companions.Wanted(state, topology.Unit);
-        var homecoming = Homecoming.Of(state, board, topology, slot);
+        var failback = FailbackVerdict.Of(state, board, topology, slot);
         var others = topology.Candidates.Where(c => board.Id(c) != owner).ToArray();
         var fit = others.Where(c => board.WhyAny(c, topology, slot) is null).Select(board.Id).ToArray();
         var next = Apart.First(state, topology.Unit.Members[0].Id, fit) ?? LastResort(others);
@@ -87,15 +87,15 @@ internal sealed class WhatWouldMove(
                 : $"{owner} goes down: {heir} takes it";
         }
         if (fit.Length > 0) yield return $"drcm resource move {ShellWords.Quoted(slot.Id)} {string.Join('|', fit)}";
-        if (wanted is null && fit.Contains(slot.Id.Home) && WhenHome(homecoming, slot.Id.Home) is { } when) yield return $"{when}: it fails back";
+        if (wanted is null && fit.Contains(slot.Id.Home) && WhenHome(failback, slot.Id.Home) is { } when) yield return $"{when}: it fails back";
         if (wanted is not null) yield return $"drcm resource move {ShellWords.Quoted(slot.Id)}: cancels the operator's request, and the cluster places it again";
         foreach (var candidate in others)
         {
-            if (board.WhyAny(candidate, topology, slot)?.Remedy is { } remedy) yield return remedy + Then(homecoming, board.Id(candidate), wanted);
+            if (board.WhyAny(candidate, topology, slot)?.Remedy is { } remedy) yield return remedy + Then(failback, board.Id(candidate), wanted);
         }
     }
 
-    private static string? WhenHome(Homecoming homecoming, NodeId home) => homecoming switch
+    private static string? WhenHome(FailbackVerdict failback, NodeId home) => failback switch
     {
         { Policy: { Kind: FailbackKind.Delayed, Delay: var delay } } => $"{home} has been up for {Words.Seconds(delay)}",
         { IsHomeUnstable: true } => $"{home} {Deaths.Quiet}, or {Deaths.EndingCommand(home.Value)}",
@@ -136,13 +136,13 @@ internal sealed class WhatWouldMove(
 
     /// <param name="node">A node that can take the slot again.</param>
     /// <param name="wanted">The node that an operator wants for the slot: the slot does not fail back then.</param>
-    private string Then(Homecoming homecoming, NodeId node, NodeId? wanted)
+    private string Then(FailbackVerdict failback, NodeId node, NodeId? wanted)
     {
         if (node == wanted) return "; it goes there, where an operator wants it";
         // The primary of a database stays where it is.
         if (node != slot.Id.Home || topology.Unit.Members.Any(m => m.Id.Resource.Kind == ResourceKind.Postgres)) return "";
         if (wanted is { } target) return $"; it does not fail back: an operator wants it on {target}";
-        return homecoming switch
+        return failback switch
         {
             { IsHomeUnstable: true } => $"; it fails back when {node} {Deaths.Quiet}",
             { Unsteady: { } check } => $"; it fails back when {check} has stayed good there",

@@ -26,7 +26,7 @@ internal static class WhySlot
             topology is null
                 ? ["nothing: it has left the configuration, and goes away when it is stopped"]
                 : [.. new WhatWouldMove(
-                    state, facts.View ?? StillView.Of(state, default), board, topology, slot).All()],
+                    state, facts.View ?? PredictedView.Of(state, default), board, topology, slot).All()],
             chain)
         {
             Wishes = WishesAbout.Slot(state, slot),

@@ -12,7 +12,7 @@ internal static class Deadlines
     /// <summary>Time until the next of them is due; <see cref="TimeSpan.MaxValue"/>: none is waited for.</summary>
     public static TimeSpan Next(ClusterState state, LeaderView view)
     {
-        var away = state.Restless.Where(s => s.Owner is { } owner && (owner != s.Id.Home || !s.IsPlaced)).ToArray();
+        var away = state.NotAtRest.Where(s => s.Owner is { } owner && (owner != s.Id.Home || !s.IsPlaced)).ToArray();
         return Releases(state, view, away).Concat(Agents(state, view)).Concat(Failbacks(state, view, away)).Concat(Targets(state, view))
             .Where(t => t > TimeSpan.Zero).DefaultIfEmpty(TimeSpan.MaxValue).Min();
     }
@@ -30,7 +30,7 @@ internal static class Deadlines
 
     private static IEnumerable<TimeSpan> Targets(ClusterState state, LeaderView view) =>
         from database in state.Databases.Values
-        where database is { IsTakenOver: true, Move: not null }
+        where database is { AwaitsPrimary: true, Move: not null }
         select PlannedTarget.AnswerTime - view.TakeoverFor.GetValueOrDefault(database.TakeoverAt);
 
     private static IEnumerable<TimeSpan> Agents(ClusterState state, LeaderView view)

@@ -256,7 +256,7 @@ public sealed class Forecast
     private bool Act()
     {
         var (isMoving, hasQuorum) = (false, HasQuorum);
-        var concerned = hasQuorum ? State.Restless.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Started))
+        var concerned = hasQuorum ? State.NotAtRest.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Started))
             : State.Slots.Values.Where(s => s.Phase != SlotPhase.Free);
         foreach (var owner in concerned.Select(s => s.Owner!.Value).Distinct().ToArray()) NodeOf(owner);
         foreach (var (slot, node) in _stoppedByHand)

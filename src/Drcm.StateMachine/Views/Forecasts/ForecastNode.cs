@@ -68,7 +68,7 @@ internal sealed class ForecastNode : IReconcilerEffects
 
     /// <summary>The copies of databases on a node, which do at once what the log says.</summary>
     public static ImmutableArray<CopyReport> CopiesOn(ClusterState state, NodeReport report) =>
-        [.. report.Databases.Select(d => ObedientCopy.AfterCatchingUp(d, state.Databases.GetValueOrDefault(d.Database), report.Node))];
+        [.. report.Databases.Select(d => PredictedCopy.AfterCatchingUp(d, state.Databases.GetValueOrDefault(d.Database), report.Node))];
 
     /// <summary>The resource fails, and cannot be started here again.</summary>
     public void Break(TimeSpan now, ClusterState state, ResourceId resource)

@@ -33,13 +33,13 @@ public sealed class ManyNodesStories : IDisposable
         _cluster.Start(12, text);
 
         var living = All.Where(n => n != 2).ToArray();
-        foreach (var node in living) await _cluster.UntilAsync(node, "app2 is taken over, all else at home", IsTakenOver, Test);
+        foreach (var node in living) await _cluster.UntilAsync(node, "app2 is taken over, all else at home", AwaitsPrimary, Test);
         await AgreeAsync(living);
         Assert.Equal("n12", _cluster.RunnerOf("app12"));
         Assert.Contains(_cluster.RunnerOf("app2").Split(' '), r => r != "n2");
     }
 
-    private static bool IsTakenOver(ClusterStatus status) =>
+    private static bool AwaitsPrimary(ClusterStatus status) =>
         status.Nodes.All(n => n.Status == (n.Name == "n2" ? NodeStatus.Down : NodeStatus.Up))
         && status.Slots.All(s => s.Phase == SlotPhase.Started && (s.Home == "n2" ? s.Owner != "n2" : s.Owner == s.Home));
 

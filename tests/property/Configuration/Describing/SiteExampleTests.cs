@@ -64,7 +64,7 @@ public sealed partial class SiteExampleTests
     /// <summary>What <c>drcm simulate --each</c> prints, with one sentence for nodes whose loss does the same.</summary>
     private static string LossOfEachNode(ClusterDefinition definition)
     {
-        var losses = Losses.Of(new Imagined(StillView.AfterStart(definition), RunTimes.None, DateTimeOffset.UnixEpoch)).ToLookup(l => Outcome(l.Answer), l => l.Node.Value, StringComparer.Ordinal);
+        var losses = Losses.Of(new Imagined(PredictedView.AfterStart(definition), RunTimes.None, DateTimeOffset.UnixEpoch)).ToLookup(l => Outcome(l.Answer), l => l.Node.Value, StringComparer.Ordinal);
         return string.Join(' ', losses.Select(l => $"If {(losses.Count == 1 ? "any node" : string.Join(" or ", l))} is lost, {l.Key}."));
     }
 

@@ -96,10 +96,10 @@ public sealed class ForecastDiskTests
     [Fact]
     public void After_StandbyOfTheOwnerWhileTheOtherCopyIsOutdated_NothingMoves()
     {
-        var state = StillView.AfterStart(Read());
+        var state = PredictedView.AfterStart(Read());
         state = state with { Disks = state.Disks.SetItem("r0", state.Disks["r0"] with { Outdated = state.Disks["r0"].Outdated.Add(N2, state.Version) }) };
 
-        var result = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.Commanded(new SetStandby(N1)));
+        var result = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.Commanded(new SetStandby(N1)));
 
         Assert.Empty(result.Steps);
     }
@@ -107,10 +107,10 @@ public sealed class ForecastDiskTests
     [Fact]
     public void After_AcceptedLossOfACopyThatDrbdHasMarked_ThatCopyTakesOver()
     {
-        var state = StillView.AfterStart(Read());
+        var state = PredictedView.AfterStart(Read());
         var marked = state.Nodes[N2] with { Unfit = Unfitness.None.Add("drbd:r0", new Unfitness(DiskReport.Marked("r0"), default)) };
         state = state with { Nodes = state.Nodes.SetItem(N2, marked) };
-        var cluster = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
+        var cluster = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
 
         Assert.Empty(cluster.After(new WhatIf.NodeLost(N1)).Steps);
         Assert.Equal(TakeOver, ForecastBench.Steps(cluster.After(new WhatIf.Commanded(new AcceptLoss("r0", N2)))));
@@ -120,10 +120,10 @@ public sealed class ForecastDiskTests
     [Fact]
     public void After_LossOfAnOwnerThatDoesNotAskTheLog_WaitsForFencing()
     {
-        var state = StillView.AfterStart(Read());
+        var state = PredictedView.AfterStart(Read());
         state = state with { Disks = state.Disks.Clear() };
 
-        var result = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.NodeLost(N1));
+        var result = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.NodeLost(N1));
 
         Assert.Empty(result.Steps);
         Assert.All(result.Outages, o => Assert.Null(o.Ends));
@@ -131,8 +131,8 @@ public sealed class ForecastDiskTests
 
     private static Forecast Begin()
     {
-        var state = StillView.AfterStart(Read());
-        return new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
+        var state = PredictedView.AfterStart(Read());
+        return new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
     }
 
     private static ClusterDefinition Read() => CmConfigReader.Read(Pair + Witnesses).Definition!;

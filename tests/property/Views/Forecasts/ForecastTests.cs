@@ -86,11 +86,11 @@ public sealed class ForecastTests
     [Fact]
     public void After_LossOfThePrimary_OnlyItsAddressStartsDuringThePromotion()
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
         var promotion = RunTimes.None.Starts.Add(new ResourceId(ResourceKind.Postgres, "shop"), TimeSpan.FromSeconds(1));
         var times = RunTimes.None with { Starts = promotion };
 
-        var steps = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), times)
+        var steps = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), times)
             .After(new WhatIf.NodeLost(N1)).Steps;
 
         Assert.Equal(["ip:web after 0 s", "postgres:shop after 0 s", "service:web after 1 s"],
@@ -100,8 +100,8 @@ public sealed class ForecastTests
     [Fact]
     public void After_StandbyWhileTheDatabaseIsWrittenTo_MovesItAlthoughItsTargetHasReportedLess()
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
-        var view = StillView.Of(state, DateTimeOffset.UnixEpoch);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var view = PredictedView.Of(state, DateTimeOffset.UnixEpoch);
         var primary = view.Reports[N1].Report;
         var ahead = primary with { Databases = [primary.Databases[0] with { End = new WalEnd(2, 4096) }] };
         view = view with { Reports = view.Reports.SetItem(N1, new HeardReport(ahead, IsFresh: true)) };
@@ -114,17 +114,17 @@ public sealed class ForecastTests
     [Fact]
     public void After_TargetOfAPlannedMoveDoesNotAnswer_TheFormerPrimaryContinuesWhenItsTimeIsOver()
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
         var (database, n2) = (state.Databases["shop"], new NodeId("n2"));
         var move = new PlannedMove(state.Version, n2, database.Successors.Copies.First(c => CopyName.IsOn(n2, c)));
         state = state with { Databases = state.Databases.SetItem("shop", database with { Move = move, TakeoverAt = state.Version }) };
-        var view = StillView.Of(state, DateTimeOffset.UnixEpoch);
+        var view = PredictedView.Of(state, DateTimeOffset.UnixEpoch);
         view = view with { Reports = view.Reports.SetItem(n2, new HeardReport(view.Reports[n2].Report with { Databases = [] }, IsFresh: true)) };
         var forecast = new Forecast(state, view, RunTimes.None);
 
         var result = forecast.After(new WhatIf.Commanded(new Activate(N1)));
 
-        Assert.Equal((false, N1), (forecast.State.Databases["shop"].IsTakenOver, forecast.State.Databases["shop"].Last.Node));
+        Assert.Equal((false, N1), (forecast.State.Databases["shop"].AwaitsPrimary, forecast.State.Databases["shop"].Last.Node));
         Assert.Contains(result.Steps, s => s is { Kind: StepKind.Start, At.TotalSeconds: >= 5 } && s.Node == N1);
     }
 
@@ -260,7 +260,7 @@ public sealed class ForecastTests
     [Fact]
     public void AfterStart_OfAFile_RunsEverythingAtHome()
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(Web).Definition!);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(Web).Definition!);
 
         Assert.All(state.Slots.Values, s => Assert.Equal((SlotPhase.Started, s.Id.Home), (s.Phase, s.Owner)));
     }
@@ -268,7 +268,7 @@ public sealed class ForecastTests
     [Fact]
     public void After_LossOfThePrimary_AStandbyTakesOverWithItsAddress()
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
 
         Assert.All(state.Slots.Values, s => Assert.Equal((SlotPhase.Started, N1), (s.Phase, s.Owner)));
         Assert.Equal(["start postgres:shop n2", "start ip:web n2", "start service:web n2"], StepsWithoutN1(state));
@@ -280,7 +280,7 @@ public sealed class ForecastTests
     [InlineData("n22_5e0c91aa", false)]
     public void After_LossOfThePrimaryOfARunningCluster_TakesOverWithACopyThatMayReplaceIt(string successor, bool takesOver)
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
         var list = SyncList.Of([successor], 1);
         state = state with { Databases = state.Databases.SetItem("shop", state.Databases["shop"] with { List = list, Successors = list }) };
 
@@ -291,8 +291,8 @@ public sealed class ForecastTests
     [Fact]
     public void After_OwnerOfADrbdDiskIsLostTwice_TheOtherNodeTakesOverTwice()
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(WithDrbd).Definition!);
-        var forecast = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithDrbd).Definition!);
+        var forecast = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
 
         string[] takeover = ["start filesystem:data n2", "start ip:web n2", "start service:web n2"];
         Assert.Equal(takeover, ForecastBench.Steps(forecast.After(new WhatIf.NodeLost(N1))));
@@ -303,8 +303,8 @@ public sealed class ForecastTests
     [Fact]
     public void After_LossOfTheOnlyNodeWithAllWrites_DrbdDiskWaitsForIt()
     {
-        var state = StillView.AfterStart(CmConfigReader.Read(WithDrbd).Definition!);
-        var forecast = new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithDrbd).Definition!);
+        var forecast = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
 
         forecast.After(new WhatIf.NodeLost(new NodeId("n2")));
         forecast.After(new WhatIf.NodeLost(N1));
@@ -324,5 +324,5 @@ public sealed class ForecastTests
     }
 
     private static string[] StepsWithoutN1(ClusterState state) =>
-        ForecastBench.Steps(new Forecast(state, StillView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.NodeLost(N1)));
+        ForecastBench.Steps(new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.NodeLost(N1)));
 }

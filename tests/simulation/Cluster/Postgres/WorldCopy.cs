@@ -27,9 +27,9 @@ internal sealed class WorldCopy(World world, WorldDatabase database, WorldData d
     /// <summary>The node has started the role of the primary as a resource, and has not stopped it.</summary>
     public bool HasRole { get; set; } = true;
 
-    public bool IsPrimary => _record is { IsTakenOver: false } record && Report is { Role: CopyRole.Primary } report && record.Last.Node == data.Host.Id && report.Used == record.Last.At;
+    public bool IsPrimary => _record is { AwaitsPrimary: false } record && Report is { Role: CopyRole.Primary } report && record.Last.Node == data.Host.Id && report.Used == record.Last.At;
 
-    public bool IsPassedOver => _record is { } record && record.Seat != data.Host.Id;
+    public bool IsPassedOver => _record is { } record && record.PrimaryNode != data.Host.Id;
 
     public bool IsHandingOver => _record is { Move: { } move } record && record.Last.Node == data.Host.Id && move.Node != data.Host.Id;
 

@@ -22,7 +22,7 @@ internal static class ChoosePrimary
     /// <summary>A sentence; null: no promotion is held back for the target of a planned move.</summary>
     public static string? WhyHeldBack(DatabaseState database, DatabaseView view)
     {
-        if (database is not { IsTakenOver: true, Move: { } move }) return null;
+        if (database is not { AwaitsPrimary: true, Move: { } move }) return null;
         var answers = Answers(database, view);
         return Best(database, view, answers) is { } chosen && Awaited(database, view, answers, chosen) is [_, ..] awaited
             ? $"{database.FullName} waits up to {Words.Seconds(PlannedTarget.AnswerTime)} for an answer from {Words.List(awaited)}, so that {move.Node} can take over"

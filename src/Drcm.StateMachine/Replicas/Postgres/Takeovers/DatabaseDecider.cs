@@ -11,7 +11,7 @@ public static class DatabaseDecider
     {
         if (AcceptedLoss.AfterRecovery(database, view) is { } accepted) return accepted;
         if (MayOtherContinue(database, view)) return null;
-        return database.IsTakenOver
+        return database.AwaitsPrimary
             ? ChoosePrimary.Next(database, view)
             : BeginTakeover.Next(database, view) ?? SecureSuccessors.Next(database, view) ?? ChooseList.Next(database, view);
     }

@@ -19,7 +19,7 @@ public sealed record DatabaseOutlook(
     public IEnumerable<NodeId> Successors => Nodes.Where(n => WhyNotSuccessor(n) is null);
 
     /// <summary>Nodes that are up, and have not said in the present takeover where their WAL ends.</summary>
-    public IEnumerable<NodeId> Awaited => State is { IsTakenOver: true, IsStopped: false } state
+    public IEnumerable<NodeId> Awaited => State is { AwaitsPrimary: true, IsStopped: false } state
         ? Nodes.Where(n => View.Up.Contains(n) && !(View.Of(n) is { IsSilent: true } report && report.Entry == state.TakeoverAt))
         : [];
 

@@ -71,7 +71,7 @@ public sealed record DatabaseView
     public CopyReport? Serving(DatabaseState database)
     {
         var last = database.Last;
-        return !database.IsTakenOver && Up.Contains(last.Node) && Of(last.Node) is { Role: CopyRole.Primary } report
+        return !database.AwaitsPrimary && Up.Contains(last.Node) && Of(last.Node) is { Role: CopyRole.Primary } report
             && report.Copy == last.Copy && report.Used == last.At ? report : null;
     }
 }

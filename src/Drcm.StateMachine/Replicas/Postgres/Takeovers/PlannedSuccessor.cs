@@ -26,7 +26,7 @@ internal static class PlannedSuccessor
 
     /// <summary>A clause; null: there are standbys that can take over.</summary>
     public static string? WhyNobody(DatabaseState database) =>
-        database.IsTakenOver ? $"{database.FullName} has no primary at this moment"
+        database.AwaitsPrimary ? $"{database.FullName} has no primary at this moment"
         : database.Successors.IsNobody ? $"no standby of {database.FullName} has all rows of {database.Last.Node}"
         : null;
 

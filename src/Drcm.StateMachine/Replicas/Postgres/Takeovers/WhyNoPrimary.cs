@@ -8,10 +8,10 @@ internal static class WhyNoPrimary
     /// <summary>A sentence with what would help; null: a primary serves, or appears without help.</summary>
     public static string? Of(DatabaseState database, DatabaseView view)
     {
-        var why = database.IsTakenOver ? "its former primary has stopped" : BeginTakeover.WhyReplaced(database, view);
+        var why = database.AwaitsPrimary ? "its former primary has stopped" : BeginTakeover.WhyReplaced(database, view);
         var (name, last) = (database.FullName, database.Last.Node);
         if (why is null) return view.Serving(database) is { IsHung: true } ? $"PostgreSQL on {last}, the primary of {name}, hangs, and no standby can take over" : null;
-        if (view.IsMaintained && !database.IsTakenOver) return $"{name} has no primary and is in maintenance: {why}";
+        if (view.IsMaintained && !database.AwaitsPrimary) return $"{name} has no primary and is in maintenance: {why}";
         var remedy = AcceptedLoss.Remedy(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
             return $"{name} waits for the other node, which may have continued alone with newer rows{AcceptedLoss.Remedy(database, view, "that node")}";

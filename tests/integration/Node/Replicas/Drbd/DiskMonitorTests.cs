@@ -92,7 +92,7 @@ public sealed class DiskMonitorTests : IDisposable
     private async Task<ReportDisk> ReportAfterAsync(TimeSpan interval, Func<Task> change)
     {
         _drbd[$"{Own}/role"] = "Primary";
-        var (self, state) = (new NodeId("n1"), StillView.AfterStart(CmConfigReader.Read(Configuration).Definition!));
+        var (self, state) = (new NodeId("n1"), PredictedView.AfterStart(CmConfigReader.Read(Configuration).Definition!));
         var (told, hasLooked) = (Channel.CreateUnbounded<ReportDisk>(), false);
         var monitor = new DiskMonitor(self, new DrbdPrograms(self, new ScriptRunner()) { Folder = $"{_drbd.Programs}/" })
         {

@@ -98,7 +98,7 @@ public sealed class SecretsTests : IDisposable
     {
         const string Config = "[CM_SERVER]\n[CM_SERVICES]\nweb, web, /bin/web --token=service\n"
             + "[CM_NODE]\nnodename = n1\nhostname = n1\nkeep_alive_ip = 192.0.2.1\nnode_services = web\n";
-        var state = StillView.AfterStart(CmConfigReader.Read(Config).Definition!);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(Config).Definition!);
 
         var hidden = HiddenState.Of(StateFile.Of(state, RunTimes.None, "2.0.0", DateTimeOffset.UnixEpoch), Of(Config));
 

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.StateMachine.Replicas.Postgres;
 
 /// <summary>A copy for forecasts: it does at once what the log demands, and a standby has all rows, unless it is still being copied.</summary>
-public static class ObedientCopy
+public static class PredictedCopy
 {
     /// <summary>Beyond every real position.</summary>
     private const long AllWal = long.MaxValue / 2;

@@ -9,7 +9,7 @@ namespace Drcm.StateMachine.Views.Forecasts;
 
 /// <summary>What a leader would know beyond the log if every node that is up did what the log says. For forecasts
 /// without a running cluster.</summary>
-public static class StillView
+public static class PredictedView
 {
     /// <summary>Long enough for every delayed failback and first start.</summary>
     private static readonly TimeSpan Long = TimeSpan.FromDays(1);

@@ -10,7 +10,7 @@ namespace Drcm.StateMachine.Decisions.Placing;
 /// <param name="Apart">The resource at home that they avoid; null: there is none.</param>
 /// <param name="Copy">The row of <c>[CM_REPLICATION]</c> whose complete copy is missing at home; null: none is.</param>
 /// <param name="Check">A check that is bad at home, so that nothing is gained there; null: there is none.</param>
-internal sealed record Homecoming(
+internal sealed record FailbackVerdict(
     Cause? Cause, FailbackPolicy? Policy = null, string? Apart = null, string? Copy = null, string? Check = null)
 {
     /// <summary>The home node died again and again, and has not been up for long enough.</summary>
@@ -22,38 +22,38 @@ internal sealed record Homecoming(
     /// <summary>The database whose WAL archive has to catch up first; null: there is none.</summary>
     public string? Archive { get; init; }
 
-    public static Homecoming Of(ClusterState state, LeaderView view, Board board, Running running)
+    public static FailbackVerdict Of(ClusterState state, LeaderView view, Board board, Running running)
     {
         var (home, owner) = (running.Home, running.Owner);
         var first = running.Slots[0];
-        if (board.ChecksOf(first.Candidates[0], first) is [var bad, ..]) return new Homecoming(null, Check: bad.Name);
+        if (board.ChecksOf(first.Candidates[0], first) is [var bad, ..]) return new FailbackVerdict(null, Check: bad.Name);
         // The primary would move with them, even while its own slot does not run.
         var moving = running.Unit.Databases.IsEmpty ? running.Slots : running.Unit.Members;
         if (state.Nodes.GetValueOrDefault(home) is { DelaysFailback: true }
             && moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual))
-            return new Homecoming(Cause: null) { IsHomeUnstable = true };
+            return new FailbackVerdict(Cause: null) { IsHomeUnstable = true };
         if (moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual) && running.Unit.Checks.Select(CheckDefinition.NameOf)
             .FirstOrDefault(c => state.Nodes.GetValueOrDefault(home)?.Unfit.ContainsKey(HostFault.OfUnsteady(c)) == true) is { } unsteady)
-            return new Homecoming(Cause: null) { Unsteady = unsteady };
+            return new FailbackVerdict(Cause: null) { Unsteady = unsteady };
         foreach (var slot in moving)
         {
-            if (!IsDue(view, slot)) return new Homecoming(null, Policy: slot.Resource.Failback);
+            if (!IsDue(view, slot)) return new FailbackVerdict(null, Policy: slot.Resource.Failback);
         }
-        if (Placing.Apart.AtHome(state, state.Slots[running.Slots[0].Id]) is { } other) return new Homecoming(null, Apart: other);
+        if (Placing.Apart.AtHome(state, state.Slots[running.Slots[0].Id]) is { } other) return new FailbackVerdict(null, Apart: other);
         var copies = running.Slots.Select(s => AwaitedCopy(state, state.Slots[s.Id]));
-        if (copies.FirstOrDefault(c => c is not null) is { } copy) return new Homecoming(null, Copy: copy);
-        if (board.Primaries.WithArchiveBehind(running.Unit, home) is { } behind) return new Homecoming(Cause: null) { Archive = behind.FullName };
-        if (board.Primaries.IsArchiveUnknown(running.Unit, home)) return new Homecoming(Cause: null);
+        if (copies.FirstOrDefault(c => c is not null) is { } copy) return new FailbackVerdict(null, Copy: copy);
+        if (board.Primaries.WithArchiveBehind(running.Unit, home) is { } behind) return new FailbackVerdict(Cause: null) { Archive = behind.FullName };
+        if (board.Primaries.IsArchiveUnknown(running.Unit, home)) return new FailbackVerdict(Cause: null);
         var policy = running.Slots[0].Resource.Failback;
         var name = running.Names is [var one] ? one : running.Slots[0].Id.ToString();
-        return new Homecoming(policy.Kind == FailbackKind.Delayed
+        return new FailbackVerdict(policy.Kind == FailbackKind.Delayed
             ? new Cause(CauseCode.DelayedFailback, owner, home, name, (long)policy.Delay.TotalMilliseconds)
             : new Cause(CauseCode.Failback, owner, home, name));
     }
 
     /// <summary>The same for an explanation, without the clocks of the leader: a delay always counts as not over.</summary>
-    public static Homecoming Of(ClusterState state, Board board, SlotTopology topology, SlotState slot) =>
-        slot.IsPlaced ? Of(state, LeaderView.Blind, board, Running.With(state, topology, slot)) : new Homecoming(Cause: null);
+    public static FailbackVerdict Of(ClusterState state, Board board, SlotTopology topology, SlotState slot) =>
+        slot.IsPlaced ? Of(state, LeaderView.Blind, board, Running.With(state, topology, slot)) : new FailbackVerdict(Cause: null);
 
     /// <summary>What follows "it stays on n2"; empty: nobody has to know, because the configuration says so.</summary>
     public string WhyNot(Running running) => Apart is not null ? $", apart from {Apart}, which is on {running.Home}"
