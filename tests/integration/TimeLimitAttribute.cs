@@ -1,4 +1,5 @@
 using System.Reflection;
+using Drcm.Integration.Tests;
 using Xunit;
 using Xunit.v3;
 

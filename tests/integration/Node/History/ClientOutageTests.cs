@@ -12,6 +12,7 @@ namespace Drcm.Integration.Tests.Node.History;
 public sealed class ClientOutageTests : IDisposable
 {
     private const int End = 1000;
+    private const string Service = ShopLog.Service;
 
     private readonly AuditFile _file = new();
     private ShopLog _log = new();

@@ -1,5 +1,6 @@
 using Drcm.Integration.Tests.Cli;
 using Drcm.Integration.Tests.Node.Host.Scripts;
+using Drcm.Integration.Tests.Releases.Upgrades;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Xunit;
 

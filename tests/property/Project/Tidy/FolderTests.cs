@@ -44,7 +44,7 @@ public sealed partial class FolderTests
         var files = FilesOf(Path.Combine(Source, project)).ToArray();
 
         Assert.InRange(files.Select(f => FolderIn("", f)).OfType<string>().Distinct().Count(), 0, RoomsMax);
-        Assert.Empty(files.CountBy(f => Path.GetDirectoryName(f)!).Where(folder => folder.Value > FilesMax));
+        Assert.DoesNotContain(files.CountBy(f => Path.GetDirectoryName(f)!), folder => folder.Value > FilesMax);
     }
 
     [Theory]

@@ -2,7 +2,7 @@ using Drcm.Consensus.Inspection;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Tests.Storage;
 
-namespace Drcm.Consensus.Tests.Inspection;
+namespace Drcm.Consensus.Tests.Storage.Inspection;
 
 /// <summary>The check has to report "sound" exactly if the log can be opened, name the place of the damage, and change nothing.</summary>
 public sealed class LogCheckTests

@@ -1,4 +1,4 @@
-namespace Drcm.Consensus.Tests.Inspection;
+namespace Drcm.Consensus.Tests.Storage.Inspection;
 
 /// <summary>Damages the files of a log at random.</summary>
 internal static class Damage
