@@ -30,6 +30,9 @@ public static partial class SecretPlaces
     /// <summary>A comma belongs to a value unless another value or option follows it.</summary>
     private const string InnerComma = """,(?![\s"]|$|[\w-]+=)""";
 
+    /// <summary>The arguments of a program before the option with its password.</summary>
+    private const string Words = @"(\s+[^\s,]+){0,12}?\s+";
+
     /// <summary>In doubled quotes, as inside a quoted value of cm.cfg; in quotes; or up to a blank.</summary>
     private const string Value = """(""(?<secret>[^"]+)""|"(?<secret>[^"]*)"|'(?<secret>[^']*)'|"""
         + $$"""["']?(?<secret>(\\\s|[^\s,"']|["'](?=\w)|{{InnerComma}})+))""";
@@ -86,6 +89,10 @@ public static partial class SecretPlaces
         + $$"""|\b(mysql|mariadb)[\w-]*(\s+[^\s,]+){0,12}?\s+(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli(\s+[^\s,]+){0,12}?\s+(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
         + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""
+        + $$"""|\b(check_(mysql\w*|pgsql|radius|disk_smb)|mongo\w*|cqlsh|rabbitmqadmin){{Words}}(?-i:-p)\s*{{Value}}"""
+        + $$"""|\b(check_(ldaps?|smtp)|mosquitto_[ps]ub|sqlcmd){{Words}}(?-i:-P)\s*{{Value}}"""
+        + $$"""|\bcheck_(http|curl){{Words}}((?-i:-[ab])\s*|--authorization[\s=]+)["']?[\w.@-]+:{{Value}}"""
+        + $$"""|\b(check_snmp{{Words}}(?-i:-C)|snmp(get|walk){{Words}}(?-i:-c))\s*{{Value}}"""
         + $$"""|\bipmitool(\s+\S+){0,12}?\s+(?-i:-P)\s*{{Value}}"""
         + $$"""|(passw|secret|token)(?![\w.-]*(file|script|path)=)[\w.-]{1,40}={{Value}}"""
         + $$"""|([?&](auth|sig|signature)|_auth)={{Value}}""",

@@ -31,6 +31,23 @@ public sealed class ImportTests : IDisposable
     }
 
     [Fact]
+    public void Pacemaker_PasswordsInWhatIsLeft_AreNotPrinted()
+    {
+        var remarks = Remarks(PacemakerImport.Of(
+            """
+            <cib><configuration><nodes><node id="1" uname="n1"/></nodes>
+            <resources><bundle id="b"><podman image="db" options="-e DB_PASSWORD=Mark3r"/></bundle></resources>
+            <alerts><alert id="a" path="/bin/a">
+            <recipient id="r" value="https://u:Mark3r@example.com/"/></alert></alerts>
+            </configuration></cib>
+            """,
+            ""));
+
+        Assert.Contains("https://u:***@example.com/", remarks, StringComparison.Ordinal);
+        Assert.DoesNotContain("Mark3r", remarks, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Heartbeat_SwitchInCapitals_Counts() => Assert.Contains(
         "failback = manual", HeartbeatImport.Of($"{Read("heartbeat/ha.cf")}\nauto_failback Off\n", Read("heartbeat/haresources"), Read("heartbeat/authkeys"), "").Server);
 

@@ -33,7 +33,7 @@ internal sealed class HeartbeatRest(ImportedCluster cluster)
                     + "drcm import pacemaker reads them",
                 "watchdog" => $"{line.Text}: write self_fence = watchdog and watchdog = {line.Value} into "
                     + "[CM_SERVER] (docs/fencing.md)",
-                "respawn" or "apiauth" => $"{line.Text}: drcm starts no clients",
+                "respawn" or "apiauth" => $"{Secrets.Shown(line.Text)}: drcm starts no clients",
                 "ping" or "ping_group" when cluster.Nodes.Count != 2 =>
                     $"{line.Text}: a majority decides with this number of nodes; link_check in [CM_SERVER] asks "
                     + "such machines (docs/addresses.md)",

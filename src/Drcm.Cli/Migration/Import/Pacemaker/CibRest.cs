@@ -48,7 +48,8 @@ internal sealed class CibRest(ImportedCluster cluster)
         foreach (var (attribute, value) in element.Unused.Where(a => !PacemakerHints.IsUsual($"{a.Name}={a.Value}")))
         {
             if (element.Name == "op")
-                cluster.Leave($"{owner}: {attribute}={value} of {element["name"]} has no counterpart");
+                cluster.Leave(
+                    $"{owner}: {PacemakerHints.Shown(attribute, value)} of {element["name"]} has no counterpart");
             else cluster.Leave($"{name}: {PacemakerHints.Of(attribute, value)}");
         }
         ListAll(element, name);
@@ -84,7 +85,7 @@ internal sealed class CibRest(ImportedCluster cluster)
         if (element.Name == CibElement.Pair) return [PacemakerHints.Shown(element["name"], element["value"])];
         if (element.Children.IsEmpty && element.Attributes.All(a => a.Name == "id")) return [element.Id];
         return element.Unused.Where(a => element.Name != "op" || a.Name != "name")
-            .Select(a => a.Name == PcsConfig.Text ? a.Value : PacemakerHints.Shown(a.Name, a.Value))
+            .Select(a => a.Name == PcsConfig.Text ? Secrets.Shown(a.Value) : PacemakerHints.Shown(a.Name, a.Value))
             .Concat(element.Children.SelectMany(Content));
     }
 }

@@ -53,7 +53,8 @@ internal static class PacemakerHints
 
     /// <summary><c>name=value</c>, without passwords.</summary>
     public static string Shown(string name, string value) =>
-        SecretPlaces.IsSecret($"{name}=") ? $"{name}={Secrets.Hidden}" : $"{name}={value}";
+        SecretPlaces.IsSecret($"{name}=") ? $"{name}={Secrets.Hidden}"
+        : $"{name}={Secrets.Shown(value)}";
 
     /// <summary>The end of a sentence that begins with the name of an element.</summary>
     public static string Of(CibElement element) => element.Name switch
