@@ -30,7 +30,8 @@ internal sealed record KeepalivedTracked(string Block, ImmutableArray<Keepalived
             var given = Lines[0].After("weight") ?? Default?.Value;
             if (int.TryParse(given, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var weight))
                 return Math.Clamp(weight, -WeightMax, WeightMax);
-            return Block is "track_process" or "track_file" ? 1 : 0;
+            // The manual of keepalived names 1 for a process, too, but its source has 0.
+            return Block == "track_file" ? 1 : 0;
         }
     }
 
