@@ -10,9 +10,6 @@ internal sealed class CheckRun : IDisposable
     /// <summary>A look may take this long, even if it is made more often.</summary>
     private static readonly TimeSpan PatienceMin = TimeSpan.FromSeconds(1);
 
-    /// <summary>A check that waits for news still looks this often, because news can get lost.</summary>
-    private static readonly TimeSpan SettledInterval = TimeSpan.FromSeconds(30);
-
     private readonly CheckRecord _record;
     private readonly Probe _probe;
     private readonly Action _changed;
@@ -25,6 +22,9 @@ internal sealed class CheckRun : IDisposable
         (_record, _probe, _changed) = (record, probe, changed);
         probe.Changed = () => _news.Release();
     }
+
+    /// <summary>A check that waits for news still looks this often, because news can get lost.</summary>
+    public TimeSpan SettledInterval { get; init; } = TimeSpan.FromSeconds(30);
 
     public CheckRecord Record => _record;
 

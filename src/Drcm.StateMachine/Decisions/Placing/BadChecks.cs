@@ -28,12 +28,13 @@ internal sealed class BadChecks
     public bool AreNone => _bad.Count == 0;
 
     /// <summary>The weight of all checks of the unit that are not good on the node.</summary>
-    public int WeightOn(NodeId node, Unit unit)
+    /// <param name="hasIt">The unit is on the node. It leaves only for a check that was seen to be bad.</param>
+    public int WeightOn(NodeId node, Unit unit, bool hasIt)
     {
         var weight = 0;
         foreach (var check in unit.Checks)
         {
-            if (_bad.ContainsKey((node, check))) weight += _checks[check].Weight;
+            if (_bad.TryGetValue((node, check), out var why) && !(hasIt && why is "")) weight += _checks[check].Weight;
         }
         return weight;
     }

@@ -188,15 +188,19 @@ internal sealed class Board
     /// <summary>Whether more checks are good on another node that can take everything that runs together with the slot.</summary>
     private bool HasWorseChecks(int node, SlotTopology topology)
     {
-        var weight = _checks.WeightOn(Id(node), topology.Unit);
+        var weight = BadWeightOn(node, topology.Unit);
         if (weight == 0) return false;
         foreach (var other in topology.Candidates)
         {
-            if (other == node || _checks.WeightOn(Id(other), topology.Unit) >= weight) continue;
+            if (other == node || BadWeightOn(other, topology.Unit) >= weight) continue;
             if (CanServeAll(other, topology, out var worst) && worst is null && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id))) return true;
         }
         return false;
     }
+
+    private int BadWeightOn(int node, Unit unit) => _checks.WeightOn(
+        Id(node), unit,
+        hasIt: unit.Members.Any(m => _state.Slots.GetValueOrDefault(m.Id)?.IsPlacedOn(Id(node)) == true));
 
     /// <summary>Whether the node can take everything that runs together with the slot, apart from faults of links.</summary>
     /// <param name="worst">Worst fault of the links that these slots need; null: the links work.</param>
