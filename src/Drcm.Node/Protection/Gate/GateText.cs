@@ -21,8 +21,12 @@ internal static class GateText
         return $"{Beginning(node)}-{Convert.ToHexStringLower(digest, 0, 4)}";
     }
 
-    /// <summary>The name that this table has on another node with the same run directory.</summary>
-    internal static string TableOn(string node, string table) => Beginning(node) + table[table.LastIndexOf('-')..];
+    /// <summary>The tables of other nodes that have the same run directory.</summary>
+    /// <param name="listing">Lines such as <c>table inet NAME</c>.</param>
+    internal static IEnumerable<string> OfOtherNodes(string listing, string own) => listing.Split('\n')
+        .Select(line => line.Split(' ')[^1]).Distinct()
+        .Where(table => table != own && table.StartsWith("drcm-", StringComparison.Ordinal)
+            && table.EndsWith(own[own.LastIndexOf('-')..], StringComparison.Ordinal));
 
     private static string Beginning(string node) => $"drcm-{new string([.. node.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')])}";
 

@@ -57,7 +57,6 @@ internal sealed partial class KernelGate : IDisposable
     private Nftables? _nft;
     private bool _isUnusable;
     private volatile string? _lastProblem;
-    private volatile string[] _ofOthers = [];
     private volatile FrozenSet<ScopedAddress> _covered = [];
 
     /// <param name="table">Name of the gate's tables, see <see cref="GateText.TableName"/>.</param>
@@ -77,10 +76,6 @@ internal sealed partial class KernelGate : IDisposable
 
     /// <summary>Whether the kernel blocks this address when the lease has ended, even if this process does not run. On any thread.</summary>
     public bool Covers(ScopedAddress address) => _covered.Contains(address);
-
-    /// <summary>A ruleset that was saved on one of these nodes has its tables, which would block the addresses here. So they are
-    /// removed whenever the own tables are written.</summary>
-    public void Follow(IEnumerable<string> nodes) => _ofOthers = [.. nodes.Select(n => GateText.TableOn(n, _table)).Where(t => t != _table).Distinct()];
 
     public void Start() => _thread.Start();
 
@@ -176,7 +171,9 @@ internal sealed partial class KernelGate : IDisposable
         _text.Clear();
         if (isNew)
         {
-            foreach (var table in _ofOthers) GateText.AppendRemoval(_text, table);
+            // A ruleset that was saved on another node, or before a rename, would block the addresses here.
+            foreach (var table in GateText.OfOtherNodes(_nft!.ListTables(), _table))
+                GateText.AppendRemoval(_text, table);
             GateText.AppendTables(_text, _table, order.Gated, order.HasZones);
         }
         if (isNew || !AreSame(order.Open, _open)) GateText.AppendOpen(_text, _table, order);

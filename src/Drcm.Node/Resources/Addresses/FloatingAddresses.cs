@@ -127,7 +127,6 @@ internal sealed class FloatingAddresses : IDisposable
         lock (_lock)
         {
             _stopBudget = definition.Timing.StopBudget;
-            _gate.Follow(definition.Nodes.Select(n => n.Id.Value));
             _holder.Probe.Follow(definition.Timing.KeepAliveInterval);
             _listed = new Rows(definition.Resources.OfType<IpAddressDefinition>().Where(ip => mine.Contains(ip.Id)));
             _interfaces.Look(_listed.All.Select(ip => ip.Row));

@@ -124,8 +124,7 @@ public sealed class KernelGateTests
         await using var network = await CreateAsync();
         using var directory = new TemporaryDirectory();
         using var gate = Start(network, out var done);
-        gate.Follow(["other"]);
-        var (table, saved) = (GateText.TableOn("other", Table), new StringBuilder());
+        var (table, saved) = ($"drcm-former{Table[Table.LastIndexOf('-')..]}", new StringBuilder());
         GateText.AppendTables(saved, table, [Four, Six], hasZones: false);
         Order(gate, done, Long);
 
