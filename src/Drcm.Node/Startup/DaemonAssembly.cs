@@ -158,7 +158,7 @@ internal static class DaemonAssembly
         floating.Disturbed = address => loop.Notice((host, now) => host.Disturbed(now, address));
         floating.Noticed = (address, trouble, detail) => loop.Notice((host, now) => host.AddressNoticed(now, address, trouble, detail));
         floating.OwnAddressesSeen = addresses => loop.Notice((host, _) => host.OwnAddressesSeen(addresses));
-        mounts.Changed = (configuredAt, seen) => loop.Notice((host, _) => host.MountsSeen(configuredAt, seen));
+        mounts.Changed = (configuredAt, seen) => loop.Notice((host, now) => host.MountsSeen(now, configuredAt, seen));
         links.Changed = seen => loop.Notice((host, now) => host.LinksSeen(now, seen));
         checks.Changed = unfit => loop.Notice((host, _) => host.UnfitSeen(unfit));
         databases.Changed = (reports, unfit) => loop.Notice((host, _) => host.DatabasesSeen(reports, unfit));

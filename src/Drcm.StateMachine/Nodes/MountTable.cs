@@ -5,22 +5,26 @@ using Drcm.StateMachine.State;
 namespace Drcm.StateMachine.Nodes;
 
 /// <summary>Exclusive file systems that were mounted here without drcm. They are left alone, and the leader lets no other node mount them.</summary>
-internal sealed class MountTable(NodeCoreOptions options, Reconciler reconciler)
+/// <param name="isRead">False: this daemon does not look for mounts.</param>
+internal sealed class MountTable(bool isRead, Reconciler reconciler)
 {
     private ImmutableArray<SeenMount> _mounts = [];
     private ImmutableArray<ResourceId> _filesystems = [];
     private LogIndex _seenFor = LogIndex.None;
 
     /// <summary>Index of the configuration whose exclusive file systems were looked for.</summary>
-    public LogIndex SeenFor => options.LooksForMounts ? _seenFor : new LogIndex(long.MaxValue);
+    public LogIndex SeenFor => isRead ? _seenFor : new LogIndex(long.MaxValue);
 
     /// <summary>Mounts that drcm did not make.</summary>
     public ImmutableArray<MountReport> Outside => _mounts.IsEmpty
         ? []
         : MountReport.Bounded(_mounts.Where(m => m.Row is not { } row || !reconciler.Has(row)).Select(m => new MountReport(m.Filesystem.Nickname, m.Point)));
 
-    public void See(LogIndex configuredAt, ImmutableArray<SeenMount> mounts)
+    public void See(TimeSpan now, LogIndex configuredAt, ImmutableArray<SeenMount> mounts)
     {
+        // Until the repair, the users of a file system write into its empty mount point.
+        foreach (var row in _mounts.Except(mounts).Select(m => m.Row).OfType<ResourceId>())
+            reconciler.LookAgain(now, row);
         _seenFor = configuredAt;
         _mounts = mounts;
         _filesystems = [.. mounts.Select(m => m.Filesystem).Distinct()];

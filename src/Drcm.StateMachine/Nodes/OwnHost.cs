@@ -21,7 +21,7 @@ public sealed class OwnHost
         _effects = effects;
         _reconciler = reconciler;
         IsGuarded = options.IsGuarded;
-        Mounts = new MountTable(options, reconciler);
+        Mounts = new MountTable(options.LooksForMounts, reconciler);
         Links.See(now, options.Links);
         _badChecks = options.Unfit;
         _unfitDisks = options.LooksForMounts ? NotSeen(options) : [];
@@ -70,7 +70,8 @@ public sealed class OwnHost
 
     /// <summary>The table of mounts was read.</summary>
     /// <param name="configuredAt">Index of the configuration whose exclusive file systems were looked for.</param>
-    public void MountsSeen(LogIndex configuredAt, ImmutableArray<SeenMount> mounts) => Mounts.See(configuredAt, mounts);
+    public void MountsSeen(TimeSpan now, LogIndex configuredAt, ImmutableArray<SeenMount> mounts) =>
+        Mounts.See(now, configuredAt, mounts);
 
     /// <summary>systemd was asked for the units behind the services of cm.cfg.</summary>
     public void UnitsSeen(UnitNames units) => _reconciler.UnitsSeen(units);

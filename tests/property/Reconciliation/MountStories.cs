@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
 using Xunit;
 
@@ -59,6 +60,22 @@ public sealed class MountStories
         node.Run();
         Assert.Equal(RunPhase.Stopped, node.Reports.Single(r => r.Slot == slot).Phase);
         Assert.DoesNotContain("stop /srv/disk", node.Done);
+    }
+
+    /// <summary>Its users write into the empty mount point meanwhile.</summary>
+    [Fact]
+    public void Unmounted_ByHand_IsMountedAgainBeforeItsMonitorIsDue()
+    {
+        var node = new PretendedNode(Rows);
+        var table = node.NewMountTable();
+        table.See(node.Now, LogIndex.None, [new SeenMount(Disk, "/srv/disk", Disk)]);
+        node.Done.Clear();
+
+        node.Running.Remove("/srv/disk");
+        table.See(node.Now, LogIndex.None, []);
+        node.Run();
+
+        Assert.Contains("start /srv/disk", node.Done);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
 using Xunit;
@@ -183,6 +184,8 @@ internal sealed class PretendedNode : IReconcilerEffects
 
     /// <summary>systemd was asked for the names of units.</summary>
     public void SeeUnits(UnitNames units) => _reconciler.UnitsSeen(units);
+
+    public MountTable NewMountTable() => new(isRead: true, _reconciler);
 
     /// <summary>The kernel reports that a process of the resource has ended.</summary>
     public void EndProcess(ResourceId resource) => _reconciler.ProcessEnded(Now, resource);
