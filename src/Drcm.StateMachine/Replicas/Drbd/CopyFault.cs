@@ -7,7 +7,8 @@ public static class CopyFault
 {
     /// <param name="seen">Null: the resource is not up.</param>
     /// <param name="isOwner">The file system belongs on this node, so its copy is the one in use.</param>
-    /// <param name="isLast">The other nodes with a copy are down, so the log alone decides. DRBD 8.4 becomes <c>StandAlone</c> when a cable to them has no carrier.</param>
+    /// <param name="isLast">The other nodes with a copy are down or outdated, so the log alone decides.
+    /// DRBD 8.4 becomes <c>StandAlone</c> when a cable to them has no carrier.</param>
     /// <returns>A clause; null: the copy may be used.</returns>
     public static string? Of(string disk, DrbdState? seen, bool isOwner, bool isLast = false) => seen switch
     {

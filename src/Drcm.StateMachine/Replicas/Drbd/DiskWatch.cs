@@ -45,7 +45,7 @@ public sealed class DiskWatch(NodeId self, string disk)
         _silentFor = seen == DrbdState.Silent ? _silentFor + 1 : 0;
         if (seen is not { Disk: "" }) Seen = seen;
         Fault = _silentFor >= SilentLooks ? $"DRBD does not answer about {disk}; see what the kernel says: dmesg"
-            : CopyFault.Of(disk, Seen, slot?.IsPlacedOn(self) == true, isLast: others.All(n => state.Nodes.GetValueOrDefault(n.Id)?.Status == NodeStatus.Down));
+            : CopyFault.Of(disk, Seen, slot?.IsPlacedOn(self) == true, isLast: others.All(IsOut));
         // While DRBD is busy, it may name the resource without its disk. The former look is older than the log, so it proves nothing.
         if (seen is { Disk: "" }) return [];
         _isComingUp = seen is null || (_isComingUp && seen is { Disk: "Diskless", IsConnected: false });
@@ -57,6 +57,10 @@ public sealed class DiskWatch(NodeId self, string disk)
         var look = new Look(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
         if (slot.Owner != self) return [.. Current(look), .. isLeading ? Lost(look) : [], .. state.Level >= FeatureLevel.Fourth ? BesideOwner(look) : []];
         return [.. Thaw(look), .. seen.IsPrimary ? Current(look) : [], .. Behind(look, state.Level)];
+
+        // An owner goes on saying that it is StandAlone: nothing keeps it from what it has.
+        bool IsOut(NodeDefinition other) => state.Nodes.GetValueOrDefault(other.Id)?.Status == NodeStatus.Down
+            || (slot?.IsPlaced == false && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(other.Id) == true);
     }
 
     /// <summary>A host knows whether its peer has what it has written alone. It does not know the reverse, because DRBD notices a lost connection late.</summary>

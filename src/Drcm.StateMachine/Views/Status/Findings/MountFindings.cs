@@ -22,7 +22,8 @@ internal static class MountFindings
                 null => new(HealthLevel.Critical, "unknown", subjects, $"{has}, not by drcm, so no other node mounts it", release),
                 _ when owner == mount.Node => new(HealthLevel.Good, "foreign", subjects, $"{has} as well, not by drcm",
                     $"before it can move to another node, {Remedy(mount)}"),
-                _ when disk?.Copies.Any(c => c.Node == owner && c is { State: not null, IsPrimary: false }) == true => new(HealthLevel.Critical, "unknown", subjects,
+                _ when disk?.Copies.Any(c => c.Node == owner && c.IsPrimary) == false => new(
+                    HealthLevel.Critical, "unknown", subjects,
                     $"{mount.Node} is primary of {disk.Disk} without drcm, and has {mount.Filesystem} mounted {place}, so {owner} cannot mount it",
                     $"stop what uses it there, then run {release}"),
                 _ => new(HealthLevel.Critical, "unknown", subjects,
