@@ -21,6 +21,17 @@ public sealed partial class RoutedAddressesPageTests
     public void Rows_OfThePage_AreReadWithoutFindings(string example) =>
         Assert.Equal([], Read(example).Diagnostics.Select(d => d.Render("cm.cfg")));
 
+    /// <summary>Without these, drcm shows an address as running that no client reaches.</summary>
+    [Theory]
+    [InlineData("azure-lb port", "nc=/usr/bin/socat")]
+    [InlineData("aws-vpc-move-ip interface", "monapi=true")]
+    [InlineData("aws-vpc-move-ip interface", "probe=script")]
+    [InlineData("hetzner-ip.sh", "probe=script")]
+    [InlineData("net.len = 32", "net.len = 128")]
+    public void Recipe_OfThePage_HasWhatItsProviderNeeds(string recipe, string needed) => Assert.Contains(
+        Block().Matches(Page).Select(b => b.Value),
+        text => text.Contains(recipe, StringComparison.Ordinal) && text.Contains(needed, StringComparison.Ordinal));
+
     [Calm]
     [Theory]
     [MemberData(nameof(Examples))]
