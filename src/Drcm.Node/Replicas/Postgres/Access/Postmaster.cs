@@ -21,6 +21,9 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>It accepts sessions, and has not been told to stop.</summary>
     public bool IsReady { get; init; }
 
+    /// <summary>It is a standby with <c>hot_standby = off</c>: only a promotion lets sessions in.</summary>
+    public bool IsCold { get; init; }
+
     /// <summary>It has been told to stop. Its last checkpoint can take minutes.</summary>
     public bool IsStopping { get; init; }
 
@@ -41,7 +44,10 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
             && IsAtWork(id, files.Data)
             ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary)
             {
-                IsReady = state is "ready" or "standby", IsStopping = state is "stopping", Address = lines.ElementAtOrDefault(AddressLine)?.Trim() ?? "",
+                IsReady = state is "ready",
+                IsCold = state is "standby",
+                IsStopping = state is "stopping",
+                Address = lines.ElementAtOrDefault(AddressLine)?.Trim() ?? "",
             }
             : null;
     }
@@ -86,7 +92,13 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     /// <summary>The processes of the server that have this task in their title.</summary>
     public static IEnumerable<int> Named(DatabaseFiles files, string task) =>
-        Processes(files).Where(id => BestEffort.Read(() => File.ReadAllText($"/proc/{id}/cmdline"), "").Contains($": {task}", StringComparison.Ordinal));
+        Processes(files).Where(id => TitleOf(id).Contains($": {task}", StringComparison.Ordinal));
+
+    /// <summary>What the processes of the server do, as <c>ps</c> shows it.</summary>
+    public static IEnumerable<string> Titles(DatabaseFiles files) => Processes(files).Select(TitleOf);
+
+    private static string TitleOf(int id) =>
+        BestEffort.Read(() => File.ReadAllText($"/proc/{id}/cmdline"), "").TrimEnd('\0', ' ');
 
     /// <summary>After a crash, the file may name a process of another program. Each process of PostgreSQL works in the
     /// data directory, by whatever path. The name comes first, because the directory of another program may be on a server that hangs.</summary>

@@ -45,6 +45,17 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
     /// restart.</summary>
     public async Task<WalEnd> ReachSilenceAsync(CopyOrder order, CancellationToken cancellationToken)
     {
+        Task<WalEnd> ReachAsync(CancellationToken token) => ReachSilenceAsync(order, [], token);
+        if (await LockedCatalog.UnlessLockedAsync(site.Files, ReachAsync, cancellationToken) is { } end) return end;
+        site.Notice($"{site.Database}: PostgreSQL restarts, because sessions wait for a lock from the WAL");
+        await StopAtOnceAsync();
+        return await ReachSilenceAsync(order, [LockedCatalog.NoSessions], cancellationToken);
+    }
+
+    /// <param name="settings">For a start.</param>
+    private async Task<WalEnd> ReachSilenceAsync(
+        CopyOrder order, string[] settings, CancellationToken cancellationToken)
+    {
         // Ending the administrator's stop early would make it one of drcm, which a start follows.
         if (Server.Running is { IsStopping: true }) hold.RefuseStart();
         if (Origin.HasRunByHand)
@@ -64,7 +75,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
             archive.NoteStop();
         }
         Settings.Write("", SyncList.Closed);
-        if (isStartedSilent) await Server.StartAsync(cancellationToken);
+        if (isStartedSilent) await Server.StartAsync(settings, cancellationToken);
         else EndOverrides();
         site.Memory.EndPromotion();
         hold.MayStart = false;

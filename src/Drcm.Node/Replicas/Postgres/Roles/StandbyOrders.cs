@@ -50,6 +50,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         site.Memory.Follow(order.Loss);
         site.Memory.SetRunByHand(false);
         own.Origin.IsCompared |= state.Progress.IsReturning;
+        if (own.Server.Running is { IsCold: true }) await own.StopAtOnceAsync();
         if (own.Server.Running is null) await new StandbyStream(site, own.Settings).StartAsync(primary, own.Server, cancellationToken);
         hold.MayStart = false;
         await StreamAsync(order, cancellationToken);

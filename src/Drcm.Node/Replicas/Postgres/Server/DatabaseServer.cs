@@ -36,7 +36,11 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <summary>Starts the server as a standby, and waits until it accepts sessions or is a <see cref="ClosedStandby"/>.
     /// <see cref="DatabaseSettings.Write"/> comes first.</summary>
     /// <exception cref="DatabaseException">It did not start. The message has the reason from its log.</exception>
-    public async Task StartAsync(CancellationToken cancellationToken)
+    public Task StartAsync(CancellationToken cancellationToken) => StartAsync([], cancellationToken);
+
+    /// <param name="settings">They override the files: <c>NAME=VALUE</c>.</param>
+    /// <exception cref="DatabaseException">It did not start.</exception>
+    public async Task StartAsync(string[] settings, CancellationToken cancellationToken)
     {
         if (Running is null)
         {
@@ -49,9 +53,10 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         folders.MakeLog();
         string[] raised = [];
         // Finding out what a start needs takes longer than the start itself.
-        for (var attempt = 1; await WhyNotStartedAsync(raised, cancellationToken) is { } why; attempt++)
+        var attempts = 0;
+        while (await WhyNotStartedAsync([.. settings, .. raised], cancellationToken) is { } why)
         {
-            if (attempt == AttemptsMax) throw new DatabaseException(why);
+            if (++attempts == AttemptsMax) throw new DatabaseException(why);
             var former = raised;
             try
             {

@@ -59,6 +59,34 @@ public sealed class ClosedStandbyTests
         await trio[B].Database.UntilAsync("select count(*) from t", "101");
     }
 
+    /// <summary>As during <c>VACUUM FULL</c>. New sessions need the first catalog in this database, the second in all.
+    /// </summary>
+    [Theory]
+    [InlineData("pg_attribute")]
+    [InlineData("pg_authid")]
+    public async Task Takeover_PrimaryDiesWithALockOnACatalog_ACopyContinuesAndTheOtherFollows(string catalog)
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio[A].Database.AskAsync("create table t as select 1 as i");
+        await using var rewrite = await trio[A].Database.OpenAsync();
+        foreach (var statement in (string[])["begin", $"lock {catalog}"]) await rewrite.AskAsync(statement, Test);
+        var locked = (await rewrite.OneAsync("select pg_switch_wal()", Test))!;
+        const string Replayed = "select count(*) from pg_stat_get_wal_senders() where replay_lsn >= $1::pg_lsn";
+        await Wait.UntilAsync("both have it", async t => await rewrite.OneAsync(Replayed, t, locked) == "2", Test);
+        var name = trio[C].Memory.Memory.Name;
+
+        await trio.CutAsync(A);
+        trio.BeginTakeover();
+        await trio.UntilAsync(C, r => r.IsSilent);
+        trio.PromoteTo(B, (await trio.UntilAsync(B, r => r.IsSilent)).End, SyncList.Nobody);
+
+        await trio.UntilAsync(B, r => r.IsInForce);
+        await trio[B].Database.AskAsync("insert into t values (2)");
+        await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, Replayed: > 0 });
+        await trio[C].Database.UntilAsync("select count(*) from t", "2");
+        Assert.Equal(name, trio[C].Memory.Memory.Name);
+    }
+
     /// <summary>A recovery of the cluster compares these reports.</summary>
     [Fact]
     public async Task Follow_PrimaryIsLostForGood_ReportsAllItsWal()

@@ -1,0 +1,38 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>A standby that has replayed a lock on a system catalog, as that of <c>VACUUM FULL</c>, but not its end.
+/// Sessions wait until it gets more WAL or is promoted, also after a restart.</summary>
+internal static class LockedCatalog
+{
+    /// <summary>With this setting, the server is a <see cref="ClosedStandby"/>.</summary>
+    public const string NoSessions = "hot_standby=off";
+
+    /// <summary>Falling silent usually takes some milliseconds.</summary>
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Runs the work, and passes on what it throws.</summary>
+    /// <returns>Null: a local session waits for a lock, so the work was cancelled.</returns>
+    public static async Task<WalEnd?> UnlessLockedAsync(
+        DatabaseFiles files, Func<CancellationToken, Task<WalEnd>> start, CancellationToken cancellationToken)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var work = start(end.Token);
+        do
+        {
+            await ((Task)work.WaitAsync(LookInterval, CancellationToken.None))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (work.IsCompleted) return await work;
+        }
+        while (!Postmaster.Titles(files).Any(IsOfWaitingSession));
+        await end.CancelAsync();
+        await ((Task)work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        return work.IsCompletedSuccessfully ? await work : null;
+    }
+
+    private static bool IsOfWaitingSession(string title) =>
+        title.Contains(" [local] ", StringComparison.Ordinal) && title.EndsWith(" waiting", StringComparison.Ordinal);
+}
