@@ -48,8 +48,8 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
     /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s later.</summary>
     private const string Flush = "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
-    /// <summary>Returns when the standby has all WAL, and no session of a client is left that could write more. The server lets no new client in
-    /// until <see cref="DatabaseServer.LetClientsIn"/>.</summary>
+    /// <summary>Returns when the standby has all WAL, and the sessions of clients were told to end.
+    /// The server lets no new client in until <see cref="DatabaseServer.LetClientsIn"/>.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
@@ -70,7 +70,7 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
     private async Task<bool> EndSessionsAsync(CancellationToken cancellationToken)
     {
         var begun = Stopwatch.GetTimestamp();
-        var isDone = false;
+        var (isDone, hasAll) = (false, false);
         // A client that comes back at once could write a row that only another standby has. Then that one would have to take over.
         _ = Posix.Kill(server, DatabaseServer.Halt);
         try
@@ -82,10 +82,14 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
                 for (var look = 0; !isDone && look < LooksPerEnd; look++)
                 {
                     await Task.Delay(LookInterval, cancellationToken);
+                    hasAll = await session.OneAsync(HasAll, cancellationToken, to) is not null;
                     // The server may have started a session in its last moment.
-                    isDone = await session.OneAsync(HasAll, cancellationToken, to) is not null && await session.OneAsync(End, cancellationToken, DatabaseSession.Name) == "0";
+                    isDone = hasAll && await session.OneAsync(End, cancellationToken, DatabaseSession.Name) == "0";
                 }
             }
+            // Some sessions do not end, such as a parallel query, which waits for the halted server.
+            // The stop ends them.
+            isDone |= hasAll;
             return isDone;
         }
         finally

@@ -68,6 +68,29 @@ public sealed class HandoverTests
         Assert.Equal("on", await session.OneAsync("show synchronous_commit", CancellationToken.None));
     }
 
+    /// <summary>Its session cannot end while the main process is halted.</summary>
+    [Fact]
+    public async Task PrepareAsync_ParallelQueryRuns_EndsWhileItsSessionIsLeft()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var standby = await primary.MakeStandbyAsync();
+        await using var session = await primary.OpenAsync();
+        await using var client = await RowClient.OpenAsync(primary);
+        var test = TestContext.Current.CancellationToken;
+        await client.AskAsync(
+            "select set_config(name, 'on', false) from pg_settings where name ~ 'force_parallel_mode|debug_parallel_q'",
+            test);
+        var (id, query) = (client.ProcessId, client.AskAsync("select pg_sleep(3600)", test));
+        await primary.UntilAsync("select count(*) from pg_stat_activity where backend_type = 'parallel worker'", "1");
+        var server = primary.Server.Running!.Id;
+
+        await new PrimaryHandover(session, server, "copy").PrepareAsync(test);
+
+        Assert.NotNull(await session.OneAsync($"select 1 from pg_stat_activity where pid = {id}", test));
+        _ = Posix.Kill(server, Continue);
+        await Assert.ThrowsAsync<DatabaseException>(() => query);
+    }
+
     private static async Task<bool> WorksAsync(DatabaseSession client, TimeSpan time)
     {
         try
