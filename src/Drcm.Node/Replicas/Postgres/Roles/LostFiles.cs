@@ -28,7 +28,7 @@ internal sealed partial class LostFiles(CopySite site, MaintenanceHold hold, Own
     /// <summary>Whether sessions need the memory depends on the version. So a login decides, which is not worth a line in the server's log otherwise.</summary>
     private async Task<string?> OfMemoryAsync(Postmaster server, CancellationToken cancellationToken)
     {
-        if (!server.IsReady || !RemovedMemory().IsMatch(BestEffort.Read(() => File.ReadAllText($"/proc/{server.Id}/maps"), ""))) return null;
+        if (!server.IsReady || !HasRemovedMemory(server)) return null;
         try
         {
             await using var session = await DatabaseSession.OpenAsync(server, site.Files.Owner, cancellationToken);
@@ -38,6 +38,15 @@ internal sealed partial class LostFiles(CopySite site, MaintenanceHold hold, Own
         {
             return e.IsOfLostFile ? "its shared memory is gone (see RemoveIPC in logind.conf)" : null;
         }
+    }
+
+    /// <summary>A segment of System V always looks deleted. Its removal takes its key away.</summary>
+    private static bool HasRemovedMemory(Postmaster server)
+    {
+        var maps = BestEffort.Read(() => File.ReadAllText($"/proc/{server.Id}/maps"), "");
+        return RemovedMemory().IsMatch(maps) || BestEffort.Read(() => File.ReadAllLines("/proc/sysvipc/shm"), [])
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Any(row => row is ["0", _, _, _, var creator, ..] && creator == $"{server.Id}");
     }
 
     [GeneratedRegex(@"/(PostgreSQL|mmap)\.\d+ \(deleted\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]

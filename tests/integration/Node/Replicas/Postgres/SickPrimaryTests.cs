@@ -178,6 +178,30 @@ public sealed class SickPrimaryTests
     }
 
     [Fact]
+    public async Task Serve_MemoryOfSystemVIsRemoved_EndsIfItRefusesSessions()
+    {
+        await using var trio = await DatabaseTrio.StartAsync("dynamic_shared_memory_type = sysv");
+        var database = trio[Primary].Database;
+        var before = database.Server.Running!.Id;
+        string[] segments =
+        [
+            .. from line in await File.ReadAllLinesAsync("/proc/sysvipc/shm", Test)
+               let row = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+               where row[4] == $"{before}"
+               select $"--shmem-id={row[1]}",
+        ];
+
+        using var removal = System.Diagnostics.Process.Start("ipcrm", segments);
+        await removal.WaitForExitAsync(Test);
+
+        Assert.Equal(0, removal.ExitCode);
+        await Wait.UntilAsync(
+            "it has ended, or accepts a session",
+            async _ => database.Server.Running?.Id != before || await AcceptsAsync(database),
+            Test);
+    }
+
+    [Fact]
     public async Task Serve_NoSessionIsAccepted_StillGetsItsList()
     {
         await using var trio = await DatabaseTrio.StartAsync();
