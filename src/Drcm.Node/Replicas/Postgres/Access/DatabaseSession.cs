@@ -16,8 +16,9 @@ internal sealed class DatabaseSession : IAsyncDisposable
     private const string Database = "postgres";
 
     /// <summary>What a site sets for its clients must not change drcm's statements.</summary>
-    private const string Settings = "-c search_path=pg_catalog -c synchronous_commit=on -c default_transaction_isolation=read\\ committed "
-        + "-c default_transaction_read_only=off -c statement_timeout=0 -c lock_timeout=0 -c idle_in_transaction_session_timeout=0";
+    public const string Settings = "-c role=none -c search_path=pg_catalog -c synchronous_commit=on "
+        + "-c default_transaction_isolation=read\\ committed -c default_transaction_read_only=off "
+        + "-c statement_timeout=0 -c lock_timeout=0 -c idle_in_transaction_session_timeout=0";
 
     private Task _statement = Task.CompletedTask;
     private readonly NpgsqlDataSource _source;

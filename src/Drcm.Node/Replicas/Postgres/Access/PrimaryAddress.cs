@@ -13,8 +13,9 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
 
     private const int ConnectSeconds = 5;
 
-    /// <summary>The password for PostgreSQL's own programs.</summary>
-    public ImmutableArray<string> Environment => Password.Length > 0 ? [$"PGPASSWORD={Password}"] : [];
+    /// <summary>The password and the settings for PostgreSQL's own programs.</summary>
+    public ImmutableArray<string> Environment =>
+        [$"PGOPTIONS={DatabaseSession.Settings}", .. Password.Length > 0 ? (string[])[$"PGPASSWORD={Password}"] : []];
 
     /// <summary>The content of a <c>passfile</c>.</summary>
     public string PasswordLine => $"*:*:*:*:{Password.Replace("\\", "\\\\", StringComparison.Ordinal).Replace(":", "\\:", StringComparison.Ordinal)}\n";

@@ -68,7 +68,8 @@ public sealed class SiteHabitsTests
         // A role's function would run as the superuser in drcm's sessions, and the server would never count as a primary.
         await database.AskAsync("""
             set synchronous_commit = local; alter database postgres set search_path = public, pg_catalog;
-            create function public.pg_is_in_recovery() returns boolean language sql as 'select true'
+            create function public.pg_is_in_recovery() returns boolean language sql as 'select true';
+            create role app; alter database postgres set role app
             """);
 
         await ServeAsync(await new DatabaseSearch().FindAsync(files.Data, Test), database.Beside("copy"));
