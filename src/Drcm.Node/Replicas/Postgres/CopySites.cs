@@ -61,6 +61,7 @@ internal sealed class CopySites(
             Deleted = folder => Deleted(name, folder),
             SetAside = why => SetAside(name, why),
             Nodes = () => NodesOf(row.Id),
+            Clients = () => ClientAddress.Of(configured(), row.Id),
             HasSlots = () => configured().Resources.OfType<PostgresDefinition>().Any(r => r.Id == row.Id && r.SyncCopies > 1),
         };
     }

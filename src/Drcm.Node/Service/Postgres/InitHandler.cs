@@ -67,7 +67,8 @@ internal sealed class InitHandler
         try
         {
             var address = nodes.First(n => n.Id == _self).KeepAliveAddresses[0];
-            var own = await OwnLook.TakeAsync(_self.Value, row, address, nodes.Length, cancellationToken);
+            var clients = ClientAddress.Of(topology.Definition, id);
+            var own = await OwnLook.TakeAsync(_self.Value, row, address, clients, nodes.Length, cancellationToken);
             var others = await Task.WhenAll(nodes.Where(n => n.Id != _self).Select(n => AskAsync(n.Id, own.Needs, cancellationToken)));
             return (plan with
             {

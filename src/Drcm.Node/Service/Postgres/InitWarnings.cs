@@ -66,7 +66,8 @@ internal static class InitWarnings
                 + $"{(tables.Count > TablesMax ? $" and {tables.Count - TablesMax} more" : "")}. To keep their rows, first run ALTER TABLE … SET LOGGED");
         }
         foreach (var question in (string[])[Overridden, Slots]) found.AddRange((await session.AskAsync(question, cancellationToken)).Select(row => row[0]!));
-        found.AddRange((await SettingFaults.OfRolesAsync(session, cancellationToken)).Select(clause => char.ToUpperInvariant(clause[0]) + clause[1..]));
+        var clauses = await SettingFaults.OfCommitsAsync(session, cancellationToken);
+        found.AddRange(clauses.Concat(UnreadableFiles.Find(files)).Select(c => char.ToUpperInvariant(c[0]) + c[1..]));
         found.AddRange(new ServerEnvironment(files).Ending(server));
         return found.ToImmutable();
     }

@@ -31,7 +31,8 @@ internal sealed record OwnLook(
     /// <param name="nodes">How many nodes have a copy.</param>
     /// <exception cref="DatabaseException">There is no PostgreSQL, or it does not answer.</exception>
     public static async Task<OwnLook> TakeAsync(
-        string self, PostgresDefinition row, string address, int nodes, CancellationToken cancellationToken)
+        string self, PostgresDefinition row, string address, ImmutableArray<ClientAddress> clients, int nodes,
+        CancellationToken cancellationToken)
     {
         var files = await new DatabaseSearch().FindAsync(row.Cluster, cancellationToken);
         if (Postmaster.Of(files) is not { } server)
@@ -39,6 +40,8 @@ internal sealed record OwnLook(
         await using var session = await OpenAsync(server, files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
         var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken)).ToBuilder();
+        if ((await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoClients(clients) is { } deaf)
+            problems.Add(deaf);
         var timeline = int.Parse(facts[2]!, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         problems.AddRange(facts[0] == "t"
             ? [$"PostgreSQL on {self} is a standby; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it"]

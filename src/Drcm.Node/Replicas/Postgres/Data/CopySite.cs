@@ -46,6 +46,8 @@ internal sealed record CopySite(
     /// <summary>Addresses from which nodes copy the data; empty: they use the local socket, as the superuser.</summary>
     public Func<ImmutableArray<string>> Nodes { get; init; } = () => [];
 
+    public Func<ImmutableArray<ClientAddress>> Clients { get; init; } = () => [];
+
     /// <summary>Commits wait for more than one standby, so each needs a slot (<see cref="CopySlots"/>).</summary>
     public Func<bool> HasSlots { get; init; } = () => false;
 

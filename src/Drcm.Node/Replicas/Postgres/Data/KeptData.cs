@@ -35,7 +35,7 @@ internal static class KeptData
     public static string[] Unrecorded(CopySite site) => BestEffort.Read<string[]>(
         () =>
         [
-            .. ((string[])[$"{Diverged}*", $"{Replaced}*", $"{BaseBackup.New}*", "new", "old"])
+            .. ((string[])[$"{Diverged}*", $"{Replaced}*", $"{BaseBackup.New}*", "new", "old", "settings"])
                 .SelectMany(ending => Directory.GetDirectories(Path.GetDirectoryName(site.Files.Data)!, $"{Path.GetFileName(site.Files.Data)}.{ending}"))
                 .Except(site.Folders.All.Select(f => f.Path), StringComparer.Ordinal).Order(StringComparer.Ordinal),
         ],

@@ -79,7 +79,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         string[] faults =
         [
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
-            .. await SettingFaults.OfRolesAsync(session, cancellationToken), .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
+            .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
+            .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
+            .. order is Serve ? UnreadableFiles.Find(site.Files) : [],
         ];
         IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
         IgnoresSettings = faults.Any(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal) || f.EndsWith(LockedLogin.Effect, StringComparison.Ordinal));

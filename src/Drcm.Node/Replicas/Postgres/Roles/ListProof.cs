@@ -72,7 +72,7 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     private async Task ProveAsync(
         Postmaster server, DatabaseSession session, bool waits, CancellationToken cancellationToken)
     {
-        await using var probe = await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken);
+        await using var probe = await LockedLogin.OpenAsync(server, files, cancellationToken);
         while (true)
         {
             var commit = probe.AskAsync(Commit, CancellationToken.None);

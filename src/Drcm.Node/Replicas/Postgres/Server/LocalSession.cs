@@ -23,7 +23,7 @@ internal sealed class LocalSession(DatabaseFiles files) : IAsyncDisposable
         await DisposeAsync();
         // A smart shutdown lets no client in, and waits until all sessions have ended.
         if (server.IsStopping) throw new DatabaseException("PostgreSQL is shutting down");
-        _session = await OpenAsync(server, cancellationToken);
+        _session = await LockedLogin.OpenAsync(server, files, cancellationToken);
         _server = server.Id;
         _ = await _session.AskAsync(NoLimits, cancellationToken);
         return _session;
@@ -33,17 +33,5 @@ internal sealed class LocalSession(DatabaseFiles files) : IAsyncDisposable
     {
         if (_session is { } session) await session.DisposeAsync();
         _session = null;
-    }
-
-    private async Task<DatabaseSession> OpenAsync(Postmaster server, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken);
-        }
-        catch (DatabaseException e) when (server.IsPrimary && LockedLogin.RemedyFor(e, files.Owner.Name) is { } remedy)
-        {
-            throw new DatabaseException(remedy, e.InnerException);
-        }
     }
 }

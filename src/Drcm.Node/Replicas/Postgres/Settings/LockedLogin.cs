@@ -28,6 +28,20 @@ internal static class LockedLogin
             _ => null,
         };
 
+    /// <exception cref="DatabaseException">With the remedy, if a primary refuses the session in this way.</exception>
+    public static async Task<DatabaseSession> OpenAsync(
+        Postmaster server, DatabaseFiles files, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken);
+        }
+        catch (DatabaseException e) when (server.IsPrimary && RemedyFor(e, files.Owner.Name) is { } remedy)
+        {
+            throw new DatabaseException(remedy, e.InnerException);
+        }
+    }
+
     /// <returns>Null: the session was refused for another reason.</returns>
     public static string? RemedyFor(DatabaseException refusal, string user) =>
         (refusal.IsLockedOut ? refusal.InnerException : null) switch

@@ -1,4 +1,3 @@
-using System.Net;
 using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
@@ -51,6 +50,14 @@ internal static class SettingFaults
         where starts_with(s, 'synchronous_commit=') and lower(split_part(s, '=', 2)) in {DoesNotWait} and not pg_is_in_recovery() order by 1
         """;
 
+    /// <summary>A subscription has its own value, by default <c>off</c>. No row is sent to it twice.</summary>
+    private const string HastySubscriptions = $"""
+        select '{LosesRows} of a subscription; in database ' || quote_ident(datname) || ', run ALTER SUBSCRIPTION '
+          || quote_ident(subname) || ' SET (synchronous_commit = on)'
+        from pg_subscription join pg_database d on d.oid = subdbid
+        where subenabled and lower(subsynccommit) in {DoesNotWait} and not pg_is_in_recovery() order by 1
+        """;
+
     /// <summary>A standby needs at least the values of its WAL, and drcm starts each server as a standby.</summary>
     private static readonly string Lowered = $"""
         select 'set ' || f.name || ' to at least ' || s.setting || ' in ' || f.sourcefile || ':' || f.sourceline
@@ -66,11 +73,6 @@ internal static class SettingFaults
         from pg_tablespace where oid >= 16384 and not pg_is_in_recovery() having count(*) > 0
         """;
 
-    private const string Listening = """
-        select setting, coalesce(sourcefile || ':' || sourceline, 'the command line') from pg_settings
-        where name = 'listen_addresses' and source <> 'default'
-        """;
-
     /// <param name="address">Where the other nodes reach the server; null: they do not.</param>
     /// <param name="nodes">How many nodes have a copy.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -80,23 +82,20 @@ internal static class SettingFaults
         // A base backup uses two senders.
         var found = await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}");
         found.Add([await LockedLogin.FindAsync(session, cancellationToken)]);
-        found.AddRange(await session.AskAsync(Hasty, cancellationToken));
         found.AddRange(await session.AskAsync(Broken, cancellationToken));
         found.AddRange(await session.AskAsync(Lowered, cancellationToken));
         found.AddRange(await session.AskAsync(Tablespaces, cancellationToken));
-        if (address is not null && await session.AskAsync(Listening, cancellationToken) is [[{ } value, var place]] && !IsReached(value, address))
-        {
-            found.Add([$"add {address} to listen_addresses in {place} and restart PostgreSQL, or no standby connects"]);
-        }
+        if (address is not null)
+            found.Add([(await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoStandbys(address)]);
         return [.. found.Select(row => row[0]).OfType<string>()];
     }
 
-    /// <summary>Roles and databases whose commits do not wait for a standby. A site may want that, so <c>init</c> does not refuse them.</summary>
+    /// <summary>Files, roles, databases and subscriptions whose commits do not wait for a standby. A site may want
+    /// that, so <c>init</c> does not refuse them.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<IEnumerable<string>> OfRolesAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        (await session.AskAsync(HastyRoles, cancellationToken)).Select(row => row[0]!);
-
-    /// <summary>A host name may stand for any address, but not <c>localhost</c>.</summary>
-    private static bool IsReached(string listened, string address) => listened.Split(',', StringSplitOptions.TrimEntries).Any(l =>
-        l is "*" or "0.0.0.0" or "::" || (IPAddress.TryParse(l, out var one) ? one.Equals(IPAddress.Parse(address)) : l is not ("" or "localhost")));
+    public static async Task<IEnumerable<string>> OfCommitsAsync(
+        DatabaseSession session, CancellationToken cancellationToken) =>
+        (await session.AskAsync(Hasty, cancellationToken))
+            .Concat(await session.AskAsync(HastyRoles, cancellationToken))
+            .Concat(await session.AskAsync(HastySubscriptions, cancellationToken)).Select(row => row[0]!);
 }

@@ -48,6 +48,8 @@ internal sealed class StandbyLikeness(CopySite site)
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task<string?> WhyClosedAsync(Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
     {
+        if ((await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(site.Clients()) is { } deaf)
+            return deaf;
         foreach (var row in await own.AskAsync(Locales, cancellationToken))
         {
             try

@@ -68,8 +68,22 @@ public sealed class OwnLookTests
         Assert.Contains(problem, Assert.Single((await TakeAsync(database)).Problems.Except(before)), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task TakeAsync_ListensOnlyOnItsOwnAddress_NamesTheFloatingOne()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        database.Listen();
+        await database.StartPlainAsync();
+
+        Assert.Contains(
+            (await TakeAsync(database)).Problems,
+            p => p.EndsWith("or it refuses the clients of 192.0.2.50", StringComparison.Ordinal));
+    }
+
     private static bool IsAboutTheRole(string problem) => problem.Contains("ALTER ROLE drcm RENAME TO", StringComparison.Ordinal);
 
     private static Task<OwnLook> TakeAsync(TestDatabase database) => OwnLook.TakeAsync(
-        "n1", new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = database.Files.Data }, "192.0.2.1", 3, Test);
+        "n1",
+        new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = database.Files.Data },
+        "192.0.2.1", [new ClientAddress("192.0.2.50", IsCertain: true)], 3, Test);
 }

@@ -1,4 +1,5 @@
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Xunit;
 
@@ -29,7 +30,6 @@ public sealed class SettingFaultsTests
 
     [Theory]
     [InlineData("work_mem = '5MB' oops", "postgresql.conf:", "ignores all changes")]
-    [InlineData("synchronous_commit = off", "postgresql.conf:", "a takeover loses rows")]
     [InlineData("max_wal_senders = 2", "set max_wal_senders = 4 in ", "or no standby connects")]
     [InlineData("fsync = off", "set fsync = on in ", "a power cut destroys the data")]
     [InlineData("listen_addresses = 'localhost, 127.0.0.1'", "add 192.0.2.1 to listen_addresses in ", "or no standby connects")]
@@ -45,6 +45,63 @@ public sealed class SettingFaultsTests
         var faults = await SettingFaults.FindAsync(session, Own, 3, None);
 
         Assert.Contains(faults, f => f.Contains(place, StringComparison.Ordinal) && f.Contains(remedy, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task OfCommitsAsync_FileHasLocal_WarnsAndIsNoReasonToRefuse()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await File.AppendAllTextAsync(database.Files.Settings, "synchronous_commit = local\n");
+        await database.StartPlainAsync();
+        await using var session = await database.OpenAsync();
+
+        Assert.Matches(
+            @"^set synchronous_commit = on in .*postgresql\.conf:\d+, or a takeover loses rows$",
+            Assert.Single(await SettingFaults.OfCommitsAsync(session, None)));
+        Assert.Empty(await SettingFaults.FindAsync(session, null, 3, None));
+    }
+
+    [Fact]
+    public async Task OfCommitsAsync_SubscriptionWithDefaults_IsNamedUntilItsRemedyHasRun()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await database.AskAsync(
+            "create subscription \"Feed\" connection 'host=/nowhere' publication p with (connect = false)");
+        await database.AskAsync("alter subscription \"Feed\" enable");
+        await using var session = await database.OpenAsync();
+
+        var fault = Assert.Single(await SettingFaults.OfCommitsAsync(session, None));
+
+        Assert.StartsWith("a takeover loses rows of a subscription; in database postgres", fault);
+        await database.AskAsync(fault.Split(", run ")[1]);
+        Assert.Empty(await SettingFaults.OfCommitsAsync(session, None));
+    }
+
+    [Theory]
+    [InlineData("*", "192.0.2.50", true, false)]
+    [InlineData("0.0.0.0", "192.0.2.50", true, false)]
+    [InlineData("0.0.0.0", "2001:db8::50", true, true)]
+    [InlineData("localhost,192.0.2.1", "192.0.2.50", true, true)]
+    [InlineData("localhost,192.0.2.1", "192.0.2.50", false, false)]
+    [InlineData("localhost,192.0.2.50", "192.0.2.50", false, true)]
+    public void WhyNoClients_FloatingAddress_NeedsAllAddresses(
+        string setting, string address, bool isCertain, bool isRefused) => Assert.Equal(
+        isRefused,
+        new ListenAddresses([.. setting.Split(',')], "here").WhyNoClients([new(address, isCertain)]) is not null);
+
+    [Fact]
+    public async Task Find_FileOfRootInTheDataDirectory_IsNamed()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        await using var database = await TestDatabase.MakeAsync();
+        var path = Path.Combine(database.Files.Data, "postgresql.conf.bak");
+        await File.WriteAllTextAsync(path, "mine", None);
+        Assert.Empty(UnreadableFiles.Find(database.Files));
+
+        File.SetUnixFileMode(path, UnixFileMode.UserRead);
+
+        Assert.Contains($"read {path}, or move it away", Assert.Single(UnreadableFiles.Find(database.Files)));
     }
 
     /// <summary>drcm starts each server as a standby, and a standby needs at least the values of its WAL.</summary>

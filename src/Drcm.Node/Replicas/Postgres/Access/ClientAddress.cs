@@ -1,0 +1,30 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+
+namespace Drcm.Node.Replicas.Postgres.Access;
+
+/// <summary>A floating address that runs together with a database, or on one of its standbys.</summary>
+/// <param name="IsCertain">Clients use it for the database: no service or application runs with it.</param>
+internal sealed record ClientAddress(string Address, bool IsCertain)
+{
+    public static ImmutableArray<ClientAddress> Of(ClusterDefinition definition, ResourceId database)
+    {
+        var standbyChecks = definition.Checks.Where(c => IsOfStandby(c, database)).Select(c => c.Nickname).ToArray();
+        return
+        [
+            .. from slot in Topology.Of(definition).Slots.Values
+               where slot.Unit.Databases.Contains(database) || slot.Unit.Checks.Intersect(standbyChecks).Any()
+               let address = (slot.Resource as IpAddressDefinition)?.Address
+               where address is not null
+               select new ClientAddress(address, !slot.Unit.Members.Any(MayServeInstead)),
+        ];
+    }
+
+    private static bool IsOfStandby(CheckDefinition check, ResourceId database) =>
+        CheckTarget.Parse(check.Target) is { Kind: CheckKind.Standby } target
+        && CheckTarget.Standby(target.Of)?.Database == database.Nickname;
+
+    /// <summary>Such as pgbouncer, or another database with its own address.</summary>
+    private static bool MayServeInstead(SlotTopology member) =>
+        member.Id.Resource.Kind is ResourceKind.Service or ResourceKind.Application || member.Unit.Databases.Length > 1;
+}
