@@ -24,7 +24,7 @@ internal sealed class MountTable(bool isRead, Reconciler reconciler)
     {
         // Until the repair, the users of a file system write into its empty mount point.
         foreach (var row in _mounts.Except(mounts).Select(m => m.Row).OfType<ResourceId>())
-            reconciler.LookAgain(now, row);
+            reconciler.MountEnded(now, row);
         _seenFor = configuredAt;
         _mounts = mounts;
         _filesystems = [.. mounts.Select(m => m.Filesystem).Distinct()];

@@ -217,6 +217,14 @@ public partial class Reconciler
         LookAgain(now, id);
     }
 
+    /// <summary>A file system has left the table of mounts. Unless drcm stops it, that counts like the end of a
+    /// process.</summary>
+    internal void MountEnded(TimeSpan now, ResourceId id)
+    {
+        if (_resources.GetValueOrDefault(id) is { Phase: LocalPhase.Running, Action: not { Kind: ActionKind.Stop } })
+            ProcessEnded(now, id);
+    }
+
     /// <summary>The monitor has started the resource again, or has run too early to notice that it is gone. So the next monitor follows soon, as after a start.
     /// If a process ends while a monitor runs, the next one is due at once.</summary>
     private static void ConfirmAfterEnd(LocalResource resource, TimeSpan now)

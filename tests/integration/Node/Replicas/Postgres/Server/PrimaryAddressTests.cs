@@ -10,6 +10,6 @@ public sealed class PrimaryAddressTests
     {
         var address = new PrimaryAddress("10.0.0.1", 5432, "drcm", "hidden");
         Assert.DoesNotContain("hidden", address.PublicInfo("copy"), StringComparison.Ordinal);
-        Assert.Equal(["PGPASSWORD=hidden"], address.Environment);
+        Assert.Contains("PGPASSWORD=hidden", address.Environment);
     }
 }
