@@ -33,7 +33,7 @@ public sealed class CheckRecord(CheckDefinition check)
 
     public CheckDefinition Check { get; } = check;
 
-    /// <summary>Why the check is not good; null: it is. Before the first look, nobody knows.</summary>
+    /// <summary>Why the check is not good; null: it is. The reason is empty until looks have decided.</summary>
     public UnfitReport? Report { get; private set; } = new UnfitReport(check.Name, "");
 
     /// <summary>The check has failed again and again, so nothing fails back to this node yet; null: it has not.</summary>
@@ -47,10 +47,13 @@ public sealed class CheckRecord(CheckDefinition check)
     {
         var before = (Report, Unsteady);
         var why = look.Why is { } said ? Words.Clip(said.Length > 0 ? said.ToString() : "no reason is known", UnfitReport.WhyCharsMax) : null;
-        var isFirst = Report is { Why: "" };
-        _against = why is null == Report is null ? 0 : _against + 1;
-        if (isFirst || (_against > 0 && (look.IsEnd || _against >= (why is null ? Check.Rise : Check.Fall)))) Turn(why, now);
-        else if (why is not null && Report is { } known && known.Why != why && now - _reason.At >= _reason.Pause) Tell(why, now, Doubled(_reason.Pause, ReasonPauseMax));
+        var isUnknown = Report is { Why: "" };
+        _against = !isUnknown && why is null == Report is null ? 0 : _against + 1;
+        var needed = look.IsEnd ? 1 : why is not null ? Check.Fall : isUnknown ? 1 : Check.Rise;
+        if (_against >= needed) Turn(why, now);
+        else if (why is not null && Report is { Why: not "" } known && known.Why != why
+            && now - _reason.At >= _reason.Pause)
+            Tell(why, now, Doubled(_reason.Pause, ReasonPauseMax));
         if (Report is null && now >= _trustedAt) Unsteady = null;
         // What has ended may run again already.
         IsSettled = why == Report?.Why && !look.IsEnd && (Report is not null || Unsteady is null);

@@ -13,14 +13,14 @@ public sealed class CheckRecordTests
     private TimeSpan _now;
 
     [Fact]
-    public void Take_FirstLook_DecidesAlone()
+    public void Take_FirstLook_DecidesAloneOnlyIfItIsGood()
     {
         Assert.Equal("", _record.Report?.Why);
         Assert.True(Take(Look.Good));
         Assert.Null(_record.Report);
 
         var sick = new CheckRecord(Row(fall: 3, rise: 2));
-        Assert.True(sick.Take(Bad, _now));
+        Assert.Equal([false, false, true], Enumerable.Range(0, 3).Select(_ => sick.Take(Bad, _now)));
         Assert.Equal("it does not answer", sick.Report?.Why);
     }
 
@@ -52,7 +52,7 @@ public sealed class CheckRecordTests
     [Fact]
     public void Take_ReasonChangesWithEachLook_TellsEverFewerOfThem()
     {
-        Take(Bad);
+        Take(Bad with { IsEnd = true });
 
         int[] told = [.. Enumerable.Range(1, 60).Where(second => Take(new Look($"reason {second}")))];
 
@@ -86,7 +86,7 @@ public sealed class CheckRecordTests
     [Fact]
     public void For_ChangedRow_KeepsWhatIsKnownOfTheSameThing()
     {
-        Take(Bad);
+        Take(Bad with { IsEnd = true });
         Assert.Equal(_record.Report, _record.For(Row(fall: 1, rise: 1)).Report);
         Assert.Equal("", _record.For(Row(fall: 1, rise: 1) with { Target = "file /other" }).Report?.Why);
     }

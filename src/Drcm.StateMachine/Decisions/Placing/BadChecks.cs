@@ -8,6 +8,7 @@ internal sealed class BadChecks
 {
     private readonly ImmutableSortedDictionary<string, CheckDefinition> _checks;
     private readonly SortedDictionary<(NodeId Node, string Check), string> _bad = [];
+    private readonly HashSet<NodeId> _behind = [];
 
     public BadChecks(ClusterState state, LeaderView view)
     {
@@ -15,7 +16,9 @@ internal sealed class BadChecks
         if (_checks.IsEmpty) return;
         foreach (var node in state.Nodes.Values)
         {
-            var known = CurrentReports.Of(view, node) is { } heard
+            var heard = CurrentReports.Of(view, node);
+            if (heard?.Report.Applied < state.ConfiguredAt) _behind.Add(node.Id);
+            var known = heard is not null
                 ? heard.Report.Unfit.Select(u => (u.What, u.Why))
                 : node.Unfit.Select(u => (What: u.Key, u.Value.Why));
             foreach (var (what, why) in known)
@@ -26,6 +29,9 @@ internal sealed class BadChecks
     }
 
     public bool AreNone => _bad.Count == 0;
+
+    /// <summary>The node has not read the newest configuration, so it may not know a check.</summary>
+    public bool IsBehind(NodeId node) => _behind.Contains(node);
 
     /// <summary>The weight of all checks of the unit that are not good on the node.</summary>
     /// <param name="hasIt">The unit is on the node. It leaves only for a check that was seen to be bad.</param>

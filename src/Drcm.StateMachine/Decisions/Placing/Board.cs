@@ -193,14 +193,16 @@ internal sealed class Board
         foreach (var other in topology.Candidates)
         {
             if (other == node || BadWeightOn(other, topology.Unit) >= weight) continue;
+            if (_checks.IsBehind(Id(other)) && Has(node, topology.Unit)) continue;
             if (CanServeAll(other, topology, out var worst) && worst is null && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id))) return true;
         }
         return false;
     }
 
-    private int BadWeightOn(int node, Unit unit) => _checks.WeightOn(
-        Id(node), unit,
-        hasIt: unit.Members.Any(m => _state.Slots.GetValueOrDefault(m.Id)?.IsPlacedOn(Id(node)) == true));
+    private int BadWeightOn(int node, Unit unit) => _checks.WeightOn(Id(node), unit, Has(node, unit));
+
+    private bool Has(int node, Unit unit) =>
+        unit.Members.Any(m => _state.Slots.GetValueOrDefault(m.Id)?.IsPlacedOn(Id(node)) == true);
 
     /// <summary>Whether the node can take everything that runs together with the slot, apart from faults of links.</summary>
     /// <param name="worst">Worst fault of the links that these slots need; null: the links work.</param>
