@@ -31,7 +31,7 @@ public static partial class SecretPlaces
     private const string InnerComma = """,(?![\s"]|$|[\w-]+=)""";
 
     /// <summary>The arguments of a program before the option with its password.</summary>
-    private const string Words = @"(\s+[^\s,]+){0,12}?\s+";
+    private const string Words = @"(\s+\S*[^\s,]){0,12}?\s+";
 
     /// <summary>In doubled quotes, as inside a quoted value of cm.cfg; in quotes; or up to a blank.</summary>
     private const string Value = """(""(?<secret>[^"]+)""|"(?<secret>[^"]*)"|'(?<secret>[^']*)'|"""
@@ -86,8 +86,8 @@ public static partial class SecretPlaces
         $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
         + $$"""|({{Passwords}})("\s*:\s*|:\s+){{Value}}|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
         + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token))\s+{{Value}}|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
-        + $$"""|\b(mysql|mariadb)[\w-]*(\s+[^\s,]+){0,12}?\s+(?-i:-p){{Value}}"""
-        + $$"""|\b(redis|valkey)-cli(\s+[^\s,]+){0,12}?\s+(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
+        + $$"""|\b(mysql|mariadb)[\w-]*{{Words}}(?-i:-p){{Value}}"""
+        + $$"""|\b(redis|valkey)-cli{{Words}}(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
         + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""
         + $$"""|\b(check_(mysql\w*|pgsql|radius|disk_smb)|mongo\w*|cqlsh|rabbitmqadmin){{Words}}(?-i:-p)\s*{{Value}}"""
         + $$"""|\b(check_(ldaps?|smtp)|mosquitto_[ps]ub|sqlcmd){{Words}}(?-i:-P)\s*{{Value}}"""

@@ -70,6 +70,8 @@ public sealed class SecretsTests : IDisposable
     [InlineData("webhook, \"url=https://h?for=a,b\", name=chat", "webhook, \"url=https://h?***\", name=chat")]
     [InlineData("/usr/lib/check_mysql -P 3306 -u mon -p abc", "/usr/lib/check_mysql -P 3306 -u mon -p ***")]
     [InlineData("mongosh -u mon -p abc --eval 1", "mongosh -u mon -p *** --eval 1")]
+    [InlineData("check_http -e 200,301 -a ann:abc", "check_http -e 200,301 -a ann:***")]
+    [InlineData("mysql -h a,b -pabc", "mysql -h a,b -p***")]
     [InlineData("check_ldap -p 389 -P abc", "check_ldap -p 389 -P ***")]
     [InlineData("check_http -p 80 -a ann:abc -u /", "check_http -p 80 -a ann:*** -u /")]
     [InlineData("check_snmp -H sw -C abc -c 5", "check_snmp -H sw -C *** -c 5")]
