@@ -16,6 +16,7 @@ internal sealed partial class AddressMonitor : IDisposable
 
     private const uint Groups = 0x1 | 0x10 | 0x100;
     private const ushort ChangedLink = 16;
+    private const int LinkIndexAt = 4;
 
     private readonly AddressHolder _holder;
     private readonly Action<InterfaceAddress> _removed;
@@ -24,6 +25,7 @@ internal sealed partial class AddressMonitor : IDisposable
     private readonly Lock _reading = new();
     private readonly WakeUp _end = new();
     private readonly Dictionary<uint, string> _names = [];
+    private readonly HashSet<uint> _changedLinks = [];
     private NetlinkSocket? _watch;
     private volatile IReadOnlyList<IpAddressDefinition> _refreshed = [];
     private (IReadOnlyList<IpAddressDefinition>? Held, IpAddressDefinition[] Rows, HashSet<ScopedAddress> Addresses) _refreshing = (null, [], []);
@@ -43,6 +45,10 @@ internal sealed partial class AddressMonitor : IDisposable
 
     /// <summary>Receives all addresses of the host at the start, and within <see cref="RefreshInterval"/> after <see cref="ListAgain"/>; on the monitor's thread.</summary>
     public Action<List<InterfaceAddress>>? Listed { get; set; }
+
+    /// <summary>Receives the addresses of an interface that has changed, for example its MAC address; on the
+    /// monitor's thread.</summary>
+    public Action<InterfaceAddress>? Relinked { get; set; }
 
     public void ListAgain() => _isToList = true;
 
@@ -97,8 +103,7 @@ internal sealed partial class AddressMonitor : IDisposable
                 due = MonotonicClock.Now + RefreshInterval;
                 Refresh();
                 if (!_isToList) continue;
-                _isToList = false;
-                Listed?.Invoke(NetlinkAddresses.List());
+                List();
             }
             catch (IOException e)
             {
@@ -112,6 +117,19 @@ internal sealed partial class AddressMonitor : IDisposable
             _watch?.Dispose();
             _watch = null;
         }
+    }
+
+    private void List()
+    {
+        uint[] changed;
+        lock (_reading)
+        {
+            (_isToList, changed) = (false, [.. _changedLinks]);
+            _changedLinks.Clear();
+        }
+        var all = NetlinkAddresses.List();
+        Listed?.Invoke(all);
+        foreach (var address in all.Where(a => changed.Contains(a.Link))) Relinked?.Invoke(address);
     }
 
     private void Refresh()
@@ -156,7 +174,11 @@ internal sealed partial class AddressMonitor : IDisposable
         var rest = watch.Receive();
         while (NetlinkSocket.Next(ref rest, out var message))
         {
-            if (message.Type == ChangedLink) _isToList = true;
+            if (message.Type == ChangedLink)
+            {
+                _isToList = true;
+                _changedLinks.Add(BitConverter.ToUInt32(message.Body[LinkIndexAt..]));
+            }
             if (message.Type is not (NetlinkAddresses.NewAddress or NetlinkAddresses.DeletedAddress) || NetlinkAddresses.Read(message.Body, _names) is not { } changed) continue;
             if (message.Type == NetlinkAddresses.NewAddress) Added?.Invoke(changed);
             else if (!_holder.WasOwn(changed)) _removed(changed);

@@ -56,6 +56,7 @@ internal sealed class FloatingAddresses : IDisposable
         holder.RoutesLost = RoutesLost;
         _monitor.Added = Added;
         _monitor.Listed = Listed;
+        _monitor.Relinked = AnnounceAgain;
         claims.Claimed = Claimed;
     }
 
@@ -269,6 +270,13 @@ internal sealed class FloatingAddresses : IDisposable
     private ImmutableArray<ScopedAddress> Leased()
     {
         lock (_lock) return _leaseEnd is { } end && MonotonicClock.Now < end ? _open : [];
+    }
+
+    /// <summary>The neighbours may have a former MAC address of its interface.</summary>
+    private void AnnounceAgain(InterfaceAddress relinked)
+    {
+        foreach (var address in Leased().Where(a => a.Address.Equals(relinked.Address)))
+            _announcer.AnnounceOnce(address);
     }
 
     /// <summary>Rows by their address. Rows with <c>probe=script</c> are left out, because only their script knows what the address is.</summary>

@@ -3,6 +3,7 @@ using Drcm.Node.Host.Network;
 using Drcm.Node.Resources.Addresses;
 using Drcm.Node.Resources.Announcements;
 using Drcm.TestHosts;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Hosts;
@@ -22,6 +23,31 @@ public sealed class AnnouncementTests
             ["FFFFFFFFFFFF02000088000B08060001080006040001" + "02000088000B0A580064" + "0000000000000A580064",
              "FFFFFFFFFFFF02000088000B08060001080006040002" + "02000088000B0A580064" + "02000088000B0A580064"],
             frames.Select(Convert.ToHexString));
+    }
+
+    [Fact]
+    public async Task Monitor_InterfaceGetsAnotherMac_NamesItsAddress()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        await using var network = await TestNetwork.CreateAsync(1, Test);
+        var (host, address) = (network.Hosts[0], IPAddress.Parse("10.88.0.100"));
+        await host.RunAsync(["ip", "address", "add", $"{address}/24", "dev", "eth0"], Test);
+        var (listed, relinked) = (Signal(), Signal());
+        using var monitor = new AddressMonitor(
+            new AddressHolder(new NeighbourProbe()), _ => { }, NullLogger<AddressMonitor>.Instance)
+        {
+            Listed = _ => listed.TrySetResult(),
+            Relinked = a => _ = a.Address.Equals(address) && relinked.TrySetResult(),
+        };
+        host.Within(monitor.Start);
+        await listed.Task.WaitAsync(Test);
+
+        var change = await host.RunAsync(["ip", "link", "set", "eth0", "address", "02:00:00:88:00:77"], Test);
+
+        Assert.Equal(0, change.ExitCode);
+        await relinked.Task.WaitAsync(Test);
+
+        static TaskCompletionSource Signal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     [Fact]
