@@ -9,25 +9,38 @@ internal static class UnreadableFiles
     /// <summary>A look is made every few seconds, and a status has little room.</summary>
     private const int EntriesMax = 1000, ShownMax = 1;
 
+    private static readonly EnumerationOptions AllThatIsReadable =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
     /// <returns>Clauses with the remedy.</returns>
     public static string[] Find(DatabaseFiles files) => BestEffort.Read<string[]>(
         () => files.Owner.Read<string[]>(() =>
         [
-            .. new DirectoryInfo(files.Data).EnumerateFileSystemInfos().Take(EntriesMax).Where(IsUnreadable)
+            .. new SiteEntries(files).All.SelectMany(Within).Take(EntriesMax).Where(e => IsUnreadable(files, e))
                 .Select(entry => entry.FullName).Order(StringComparer.Ordinal).Take(ShownMax)
                 .Select(path => $"let {files.Owner.Name} read {path}, or move it away: "
                     + "until then, no node gets a new copy"),
         ]),
         []);
 
+    private static IEnumerable<FileSystemInfo> Within(FileSystemInfo entry) =>
+        entry is DirectoryInfo { LinkTarget: null } folder
+            ? folder.EnumerateFileSystemInfos("*", AllThatIsReadable).Prepend(entry)
+            : [entry];
+
     /// <summary>PostgreSQL skips links. A file without a size may be a pipe, so it is not opened.</summary>
-    private static bool IsUnreadable(FileSystemInfo entry)
+    private static bool IsUnreadable(DatabaseFiles files, FileSystemInfo entry)
     {
         try
         {
             if (entry.LinkTarget is not null) return false;
             if (entry is DirectoryInfo folder) _ = folder.EnumerateFileSystemInfos().Any();
             else if (entry is FileInfo { Length: > 0 }) File.OpenHandle(entry.FullName).Dispose();
+            else
+            {
+                return FileFacts.Of(entry.FullName)?.User == 0 && files.Owner.User != 0
+                    && (entry.UnixFileMode & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == 0;
+            }
             return false;
         }
         catch (Exception e) when (e is UnauthorizedAccessException or IOException)

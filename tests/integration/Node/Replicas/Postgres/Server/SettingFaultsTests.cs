@@ -90,13 +90,16 @@ public sealed class SettingFaultsTests
         isRefused,
         new ListenAddresses([.. setting.Split(',')], "here").WhyNoClients([new(address, isCertain)]) is not null);
 
-    [Fact]
-    public async Task Find_FileOfRootInTheDataDirectory_IsNamed()
+    [Theory]
+    [InlineData("postgresql.conf.bak", "mine")]
+    [InlineData("conf.d/site.bak", "")]
+    public async Task Find_FileOfRootInTheDataDirectory_IsNamed(string name, string text)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         await using var database = await TestDatabase.MakeAsync();
-        var path = Path.Combine(database.Files.Data, "postgresql.conf.bak");
-        await File.WriteAllTextAsync(path, "mine", None);
+        var path = Path.Combine(database.Files.Data, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        await File.WriteAllTextAsync(path, text, None);
         Assert.Empty(UnreadableFiles.Find(database.Files));
 
         File.SetUnixFileMode(path, UnixFileMode.UserRead);
