@@ -40,7 +40,13 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
         await FinishAsync(session, cancellationToken);
     }
 
-    /// <summary>The same for a server that accepts no session yet.</summary>
+    /// <summary>Ends the sessions of clients if the replay waits for one of them.</summary>
+    /// <returns>Whether the server is a primary.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<bool> FreeReplayAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        await session.OneAsync(Question, cancellationToken, DatabaseSession.Name) == "f";
+
+    /// <summary>Promotes a server that accepts no session yet.</summary>
     /// <exception cref="DatabaseException">The server has ended.</exception>
     public async Task RunClosedAsync(ClosedStandby closed, LocalSession local, SyncList list, CancellationToken cancellationToken)
     {
@@ -52,7 +58,7 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
 
     private async Task FinishAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
-        while (await session.OneAsync(Question, cancellationToken, DatabaseSession.Name) != "f")
+        while (!await FreeReplayAsync(session, cancellationToken))
         {
             if (await limits.HoldUpAsync(session, cancellationToken)) throw new DatabaseException("its WAL needs higher limits than it has");
             await Task.Delay(LookInterval, cancellationToken);

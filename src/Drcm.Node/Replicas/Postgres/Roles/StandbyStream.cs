@@ -97,6 +97,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
             {
                 // The process that replays is also the one that starts a receiver.
                 await holds.EndAsync(session, cancellationToken);
+                _ = await StandbyPromotion.FreeReplayAsync(session, cancellationToken);
                 var position = WalText.Position(await session.OneAsync(Position, cancellationToken));
                 if (position is not null && await IsGoneAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)) return false;
                 asked = Stopwatch.GetTimestamp();

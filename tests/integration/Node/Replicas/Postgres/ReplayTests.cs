@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.TestHosts;
@@ -11,6 +12,28 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 public sealed class ReplayTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Follow_QueryHoldsUpTheReplay_IsEndedForTheNewPrimary()
+    {
+        await using var trio = await DatabaseTrio.StartAsync("max_standby_streaming_delay = -1");
+        var (old, other) = (DatabaseTrio.Names[0], DatabaseTrio.Names[2]);
+        await trio[old].Database.AskAsync("create table held ()");
+        await trio[other].Database.UntilAsync("select count(*) from pg_class where relname = 'held'", "1");
+        await using var reader = await trio[other].Database.OpenAsync();
+        foreach (var statement in (string[])["set application_name = reader", "begin", "select from held"])
+            await reader.AskAsync(statement, Test);
+        await trio[old].Database.AskAsync("truncate held");
+        await trio[other].Database.UntilAsync(
+            "select wait_event_type from pg_stat_activity where backend_type = 'startup'", "Lock");
+
+        var end = (await trio.StopAsync(old)).End;
+        await trio.UntilAsync(other, r => r.IsSilent);
+        trio.PromoteTo(old, end, SyncList.Nobody);
+
+        await trio.UntilAsync(other, r => r.Receipt == WalReceipt.Streaming && r.End.Timeline > end.Timeline);
+        await Assert.ThrowsAsync<DatabaseException>(() => reader.AskAsync("select 1", Test));
+    }
 
     [Fact]
     public async Task Follow_ReplayIsDelayedByAFileOrByAlterSystem_ReplaysAtOnce()
