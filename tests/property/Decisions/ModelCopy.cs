@@ -22,6 +22,9 @@ internal sealed class ModelCopy(string database, NodeId node)
     /// <summary>PostgreSQL has not answered its daemon for D. That ends with <see cref="IsSlow"/>.</summary>
     public void Stall() => (IsSlow, _last) = (true, _last with { Role = CopyRole.Down });
 
+    /// <summary>It has received no WAL for D. That ends with <see cref="IsSlow"/>.</summary>
+    public void LosePrimary() => (IsSlow, _last) = (true, _last with { Receipt = WalReceipt.Lost });
+
     public void Fill(bool isFull) => _last = _last with { IsUnable = isFull };
 
     /// <summary>Changes what its reports say besides role and position.</summary>

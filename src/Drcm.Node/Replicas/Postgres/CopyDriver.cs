@@ -41,7 +41,10 @@ internal sealed class CopyDriver : IAsyncDisposable
     private volatile CopyOrder? _done;
     private volatile bool _hasFailedToBegin;
     private long? _firstFailure;
-    private long _streamedAt = Stopwatch.GetTimestamp();
+
+    /// <summary>The first look that has found no stream since the last one that did, or since the order; 0: none.
+    /// </summary>
+    private long _unconnectedAt;
 
     public CopyDriver(CopySite site)
     {
@@ -104,6 +107,7 @@ internal sealed class CopyDriver : IAsyncDisposable
     {
         var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType();
         if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order))) return;
+        if (!isSame) _unconnectedAt = 0;
         _order = order;
         _cancel.Cancel();
         _cancel = new CancellationTokenSource();
@@ -137,7 +141,9 @@ internal sealed class CopyDriver : IAsyncDisposable
         var look = answer?.Look ?? (server is { IsReady: false } ? progress.Closed : null);
         if (look is not null) _site.Memory.Know(copy, look.Known);
         var memory = _site.Memory.Memory;
-        if (look is { IsStreaming: true }) _streamedAt = Stopwatch.GetTimestamp();
+        if (look is { IsStreaming: true }) _unconnectedAt = 0;
+        // A query that waits for a lock says nothing about the stream. The primary reports a standby that hangs.
+        else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = Stopwatch.GetTimestamp();
         var isPrimary = look is { IsPrimary: true };
         // Without a primary, a standby shows only what it has replayed.
         var end = progress.Silent ?? (look is { End.Timeline: > 0 } ? look.End : memory.Known);
@@ -210,7 +216,8 @@ internal sealed class CopyDriver : IAsyncDisposable
     private WalReceipt ReceiptOf(CopyProgress progress, CopyLook? look) => look switch
     {
         { IsStreaming: true } => WalReceipt.Streaming,
-        _ when progress.IsReturning || Stopwatch.GetElapsedTime(_streamedAt) >= _site.LostAfter => WalReceipt.Lost,
+        _ when progress.IsReturning => WalReceipt.Lost,
+        _ when _unconnectedAt is not 0 and var at && Stopwatch.GetElapsedTime(at) >= _site.LostAfter => WalReceipt.Lost,
         _ => WalReceipt.Waiting,
     };
 

@@ -147,5 +147,7 @@ internal static class ReplicatedDatabases
     }
 
     private static HeardCopy? CopyOf(LeaderView view, NodeState node, string name) =>
-        CurrentReports.Of(view, node)?.Report.Databases.FirstOrDefault(d => d.Database == name) is { } report ? new HeardCopy(node.Id, report) : null;
+        CurrentReports.Of(view, node)?.Report.Databases.FirstOrDefault(d => d.Database == name) is { } report
+            ? new HeardCopy(node.Id, report) { IsOverdue = !CurrentReports.IsFresh(view, node) }
+            : null;
 }

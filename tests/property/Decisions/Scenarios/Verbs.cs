@@ -75,6 +75,7 @@ internal static class Verbs
         ["behind"] = (run, words) => Copies(run, words, copy => copy.Lag()),
         ["weak"] = (run, words) => Copies(run, words, copy => copy.IsWeak = true),
         ["sound"] = (run, words) => Copies(run, words, copy => copy.IsWeak = false),
+        ["unconnected"] = (run, words) => Copies(run, words, copy => copy.LosePrimary()),
         ["slow"] = (run, words) => Copies(run, words, copy => copy.IsSlow = true),
         ["stall"] = (run, words) => Copies(run, words, copy => copy.Stall()),
         ["unconfirmed"] = (run, words) => Copies(run, words[..3], copy => copy.Say(r => r with { Stalled = [.. words.Skip(4)] })),

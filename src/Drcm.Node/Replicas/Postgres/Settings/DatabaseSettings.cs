@@ -67,6 +67,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
         include {Quote(files.Settings)}
         hba_file = {Quote(files.OwnAccess)}
         hot_standby = on
+        update_process_title = on
         wal_log_hints = on
         restart_after_crash = off
         wal_retrieve_retry_interval = '100ms'

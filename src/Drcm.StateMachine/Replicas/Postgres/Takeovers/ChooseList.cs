@@ -30,6 +30,9 @@ internal static class ChooseList
     {
         // A new leader does not know yet which node has which copy.
         if (!view.Up.All(n => view.Of(n) is not null)) return database.List.Copies;
-        return view.Copies.Where(c => view.IsLasting(c) && c.Report.Receipt != WalReceipt.Lost).Select(c => c.Report.Copy).Intersect(database.List.Copies);
+        // Standbys may notice the death of the primary before the log does. They have to stay its successors.
+        var mayBeDead = view.Copies.Any(c => c.Node == database.Last.Node && c.IsOverdue);
+        return view.Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != WalReceipt.Lost))
+            .Select(c => c.Report.Copy).Intersect(database.List.Copies);
     }
 }

@@ -77,4 +77,8 @@ public sealed record DatabaseView
 }
 
 /// <summary>A node's newest report about its copy.</summary>
-public sealed record HeardCopy(NodeId Node, CopyReport Report);
+public sealed record HeardCopy(NodeId Node, CopyReport Report)
+{
+    /// <summary>The node has been silent for half of D, and may be dead.</summary>
+    public bool IsOverdue { get; init; }
+}

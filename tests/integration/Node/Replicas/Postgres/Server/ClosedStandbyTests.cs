@@ -66,7 +66,7 @@ public sealed class ClosedStandbyTests
     [InlineData("pg_authid")]
     public async Task Takeover_PrimaryDiesWithALockOnACatalog_ACopyContinuesAndTheOtherFollows(string catalog)
     {
-        await using var trio = await DatabaseTrio.StartAsync();
+        await using var trio = await DatabaseTrio.StartAsync("update_process_title = off");
         await trio[A].Database.AskAsync("create table t as select 1 as i");
         await using var rewrite = await trio[A].Database.OpenAsync();
         foreach (var statement in (string[])["begin", $"lock {catalog}"]) await rewrite.AskAsync(statement, Test);
@@ -85,6 +85,20 @@ public sealed class ClosedStandbyTests
         await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, Replayed: > 0 });
         await trio[C].Database.UntilAsync("select count(*) from t", "2");
         Assert.Equal(name, trio[C].Memory.Memory.Name);
+    }
+
+    /// <summary>Otherwise it would leave the list, and could not take over.</summary>
+    [Fact]
+    public async Task Report_QueriesWaitForALockOnACatalog_HasNotLostThePrimary()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        trio.HungAfter = TimeSpan.FromSeconds(6);
+        await using var rewrite = await trio[A].Database.OpenAsync();
+
+        foreach (var statement in (string[])["begin", "lock pg_authid", "select pg_switch_wal()"])
+            await rewrite.AskAsync(statement, Test);
+
+        Assert.Equal(WalReceipt.Waiting, (await trio.UntilAsync(B, r => r.IsHung)).Receipt);
     }
 
     /// <summary>A recovery of the cluster compares these reports.</summary>
