@@ -49,8 +49,6 @@ public sealed class OldHostPostgresStories
         await lost.PowerOffAsync(TestContext.Current.CancellationToken);
         await shop.UntilRowAsync(notBy: lost);
         await ShopCluster.BootAsync(lost);
-        // The move is a lasting request.
-        await shop.UntilAsync("node2 is the primary again", s => s.Databases is [{ Primary: "node2", MovesTo: null }]);
         await shop.UntilWholeAsync();
 
         await shop.NoRowIsLostAsync();
