@@ -39,7 +39,7 @@ internal static class UnreadableFiles
             else
             {
                 return FileFacts.Of(entry.FullName)?.User == 0 && files.Owner.User != 0
-                    && (entry.UnixFileMode & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == 0;
+                    && (entry.UnixFileMode & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == UnixFileMode.None;
             }
             return false;
         }
