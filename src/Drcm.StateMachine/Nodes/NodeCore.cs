@@ -206,7 +206,9 @@ public partial class NodeCore
             Foreign = _reconciler.Foreign,
             Triggers = _reconciler.Triggers,
             Links = _host.Links.Reports,
-            Unfit = State.Level >= FeatureLevel.Third ? _host.Unfit(State.Nodes.GetValueOrDefault(_options.Self)) : [],
+            Unfit = State.Level >= FeatureLevel.Third
+                ? _host.Unfit(State.Definition, State.Nodes.GetValueOrDefault(_options.Self))
+                : [],
             Addresses = _reconciler.Notices.Reports,
             Databases = State.Level >= FeatureLevel.Third ? _host.Databases : [],
             Disks = State.Level >= FeatureLevel.Third ? _host.Disks : [],

@@ -12,7 +12,7 @@ public sealed class OwnHost
     private readonly INodeEffects _effects;
     private readonly Reconciler _reconciler;
     private readonly OwnReadiness _readiness = new();
-    private ImmutableArray<UnfitReport> _badChecks;
+    private readonly OwnChecks _checks;
     private ImmutableArray<UnfitReport> _unfitCopies = [];
     private ImmutableArray<UnfitReport> _unfitDisks = [];
 
@@ -23,7 +23,7 @@ public sealed class OwnHost
         IsGuarded = options.IsGuarded;
         Mounts = new MountTable(options.LooksForMounts, reconciler);
         Links.See(now, options.Links);
-        _badChecks = options.Unfit;
+        _checks = new OwnChecks(options.Self, options.Unfit);
         _unfitDisks = options.LooksForMounts ? NotSeen(options) : [];
     }
 
@@ -38,9 +38,10 @@ public sealed class OwnHost
 
     /// <summary>What this host cannot serve at present.</summary>
     /// <param name="known">This node in the log.</param>
-    internal ImmutableArray<UnfitReport> Unfit(NodeState? known)
+    internal ImmutableArray<UnfitReport> Unfit(ClusterDefinition? definition, NodeState? known)
     {
-        var all = _badChecks.AddRange(DatabaseReasons.ToSend(_unfitCopies, known)).AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
+        var all = _checks.Reports(definition).AddRange(DatabaseReasons.ToSend(_unfitCopies, known))
+            .AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
         return all.Length <= UnfitReport.CountMax ? all : [.. all.OrderBy(u => HostFault.Of(u.What) is not null).Take(UnfitReport.CountMax)];
     }
 
@@ -80,7 +81,9 @@ public sealed class OwnHost
     public void LinksSeen(TimeSpan now, ImmutableArray<SeenLink> links) => Links.See(now, links);
 
     /// <summary>All checks that are not good or not steady at present.</summary>
-    public void UnfitSeen(ImmutableArray<UnfitReport> bad) => _badChecks = bad;
+    /// <param name="made">The checks that the daemon makes; default: all, at any time.</param>
+    public void UnfitSeen(ImmutableArray<UnfitReport> bad, ImmutableArray<CheckDefinition> made = default) =>
+        _checks.See(bad, made);
 
     /// <summary>The present state of this host's copies of DRBD resources.</summary>
     /// <param name="unfit">Copies that nobody may use.</param>

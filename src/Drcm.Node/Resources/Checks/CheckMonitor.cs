@@ -36,8 +36,8 @@ internal sealed partial class CheckMonitor : IDisposable
     /// <summary>This node's copy of a replicated database; null: it has none.</summary>
     public Func<string, CopyReport?> CopyOf { get; init; } = _ => null;
 
-    /// <summary>Receives all checks that are not good or not steady, after each change.</summary>
-    public Action<ImmutableArray<UnfitReport>>? Changed { get; set; }
+    /// <summary>After each change: the checks that are not good or not steady, and all that are made.</summary>
+    public Action<ImmutableArray<UnfitReport>, ImmutableArray<CheckDefinition>>? Changed { get; set; }
 
     public void Start()
     {
@@ -86,7 +86,7 @@ internal sealed partial class CheckMonitor : IDisposable
             run.Start();
         }
         foreach (var gone in former.Values) gone.Dispose();
-        Tell();
+        Tell(areRenewed: true);
     }
 
     private Probe ProbeOf(CheckDefinition check)
@@ -107,17 +107,19 @@ internal sealed partial class CheckMonitor : IDisposable
         };
     }
 
-    private void Tell()
+    private void Tell() => Tell(areRenewed: false);
+
+    private void Tell(bool areRenewed)
     {
         lock (_lock)
         {
             ImmutableArray<UnfitReport> unfit = [.. _runs.Values.Select(r => r.Report).OfType<UnfitReport>()];
             ImmutableArray<UnfitReport> unsteady = [.. _runs.Values.Select(r => r.Record.Unsteady).OfType<UnfitReport>()];
-            if (unfit.SequenceEqual(_told) && unsteady.SequenceEqual(_unsteady)) return;
+            if (!areRenewed && unfit.SequenceEqual(_told) && unsteady.SequenceEqual(_unsteady)) return;
             foreach (var bad in unfit.Where(u => u.Why.Length > 0 && !_told.Contains(u))) LogBad(bad.What, bad.Why);
             foreach (var good in _told.Where(t => t.Why.Length > 0 && !unfit.Any(u => u.What == t.What) && _runs.Values.Any(r => r.Record.Check.Name == t.What))) LogGood(good.What);
             (_told, _unsteady) = (unfit, unsteady);
-            Changed?.Invoke(unfit.AddRange(unsteady));
+            Changed?.Invoke(unfit.AddRange(unsteady), _wanted);
         }
     }
 
