@@ -20,7 +20,8 @@ internal static class OverridingSettings
     public static ImmutableArray<string> Names { get; } =
     [
         "primary_conninfo", "primary_slot_name", "synchronous_standby_names", "restart_after_crash", "wal_log_hints", "hot_standby", "hba_file",
-        "recovery_target_timeline", "wal_retrieve_retry_interval", "promote_trigger_file", ReplayHolds.Delay, .. OfRestores,
+        "recovery_target_timeline", "wal_retrieve_retry_interval", "promote_trigger_file", "update_process_title",
+        ReplayHolds.Delay, .. OfRestores,
     ];
 
     /// <summary>Whether a server runs with one of <see cref="OfRestores"/>, as a query.</summary>

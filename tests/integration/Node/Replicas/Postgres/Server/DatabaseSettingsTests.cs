@@ -11,6 +11,20 @@ public sealed class DatabaseSettingsTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Fact]
+    public async Task Write_EachSettingAfterTheSitesFile_CannotBeOverriddenByAlterSystem()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+
+        database.Settings.Write("", SyncList.Closed);
+
+        var lines = await File.ReadAllLinesAsync(database.Files.OwnSettings, TestContext.Current.CancellationToken);
+        var names = lines.Where(l => l.Length > 0).Select(l => l.Split(' ')[0])
+            .SkipWhile(name => name != "include").Skip(1).ToArray();
+        Assert.NotEmpty(names);
+        Assert.All(names, name => Assert.Contains(name, OverridingSettings.Names));
+    }
+
+    [Fact]
     public async Task Write_FileWithQuotes_ReachesTheServer()
     {
         await using var database = await TestDatabase.MakePrimaryAsync();
