@@ -116,6 +116,8 @@ install_on() {
     "$hosts" push "$1" "$work/blocks" /usr/local/bin/blocks
     "$hosts" push "$1" "$work/report-detach" /usr/local/bin/report-detach
     printf '[Service]\nExecStart=/usr/local/bin/blocks\n' | on "$1" sh -c 'cat >/etc/systemd/system/blocks.service'
+    # drbdadm gives drbdsetup five seconds, which an emulated host may exceed.
+    on "$1" sed -i 's/^global {/& cmd-timeout-short 120;/' /etc/drbd.d/global_common.conf
     if [[ -n $modules ]]; then
         "$hosts" push "$1" "$modules" "/lib/modules/$(on "$1" uname -r)/updates"
         on "$1" sh -ec 'rmmod drbd; depmod; modprobe drbd_transport_tcp'
