@@ -53,6 +53,15 @@ internal sealed class SiteEntries(DatabaseFiles files)
     public bool CanCopy(FileSystemInfo entry) => !MountEntry.Within(entry.FullName).Any() && BestEffort.Read(
         () => Within(entry).All(e => IsOwners(e) && (e.LinkTarget is not null || e.UnixFileMode.HasFlag(UnixFileMode.UserRead))), false);
 
+    /// <summary>pg_rewind overwrites what the primary has too, and fails at a key with the mode 0400. Only for entries
+    /// of which a copy is saved.</summary>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public void MakeWritable() => files.Owner.Do(() =>
+    {
+        foreach (var entry in All.SelectMany(Within).Where(e => e.LinkTarget is null && IsOwners(e)))
+            entry.UnixFileMode |= UnixFileMode.UserWrite;
+    });
+
     public static long BytesOf(FileSystemInfo entry) => Within(entry).OfType<FileInfo>().Where(f => f.LinkTarget is null).Sum(f => f.Length);
 
     /// <exception cref="IOException">Not all is copied.</exception>

@@ -50,6 +50,7 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
             _settings.Restore();
             throw new DatabaseException($"{left} cannot be saved before a rewind");
         }
+        new SiteEntries(files).MakeWritable();
         string[] words = ["-D", files.Data, "--source-server", $"{primary.PublicInfo("drcm_rewind")} dbname=postgres"];
         _ = await new DatabasePrograms(files).RunAsync("pg_rewind", words, Patience, cancellationToken, environment: primary.Environment);
         // Two histories may have the same timeline number. Then pg_rewind succeeds, and has done nothing.

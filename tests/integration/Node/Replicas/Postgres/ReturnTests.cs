@@ -38,6 +38,7 @@ public sealed class ReturnTests
             {
                 Directory.CreateDirectory($"{data}/conf.d");
                 foreach (var file in own) File.WriteAllText($"{data}/{file}", data);
+                File.SetUnixFileMode($"{data}/server.key", UnixFileMode.UserRead);
             }
         });
 
@@ -48,6 +49,7 @@ public sealed class ReturnTests
         var folder = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(old.Files.Data)!, "data.diverged-*"));
         Assert.NotEmpty(Directory.GetFiles(folder));
         Assert.All(own, file => Assert.Equal(old.Files.Data, File.ReadAllText($"{old.Files.Data}/{file}")));
+        Assert.Equal(UnixFileMode.UserRead, File.GetUnixFileMode($"{old.Files.Data}/server.key"));
         Assert.Equal(old.Beside("wal"), new FileInfo(old.Files.Wal).LinkTarget);
     }
 
