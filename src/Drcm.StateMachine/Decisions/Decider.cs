@@ -39,10 +39,10 @@ public static class Decider
         FailureCounts.Expire,
         FinishMoves.Run,
         RestartInTurn.Run,
-        StopSlots.Run,
-        MoveUnits.Run,
+        UnlessFull(StopSlots.Run),
+        UnlessFull(MoveUnits.Run),
         Handovers.Gather,
-        StartSlots.Run,
+        UnlessFull(StartSlots.Run),
         Handovers.Cancel,
         FenceNodes.Run,
         SettleTiming.Run,
@@ -86,6 +86,12 @@ public static class Decider
         }
         return plan.ToDecision();
     }
+
+    /// <summary>For steps that may judge every slot. The next decision follows a full batch at once.</summary>
+    private static Action<Plan, LeaderView> UnlessFull(Action<Plan, LeaderView> step) => (plan, view) =>
+    {
+        if (!plan.IsFull) step(plan, view);
+    };
 
     private static void Follow(Plan plan, LeaderView view)
     {

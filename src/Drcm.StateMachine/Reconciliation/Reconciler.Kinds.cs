@@ -46,6 +46,7 @@ public partial class Reconciler
                where other.Id.Kind.StartsBefore(kind) && !other.IsGrouped && !(kind == ResourceKind.Filesystem && IsAddressOnDisk(other))
                where other.Phase != LocalPhase.Running && other.FailuresInRow + other.StopFailures == 0
                where wanted.TryGetValue(other.Id, out var slot) ? slot.Id.Home == home : IsArriving(state, new SlotId(other.Id, home))
+               orderby other.Id
                select other,
         ];
     }

@@ -82,9 +82,8 @@ public partial class Reconciler
         resource.StopFailures++;
         resource.StopProblem = Words.Clip(Ending(result));
         resource.NextStop = now + Backoff(resource.StopFailures);
-        foreach (var record in _slots.Values)
+        foreach (var record in RecordsOf(resource.Id))
         {
-            if (record.Slot.Resource != resource.Id) continue;
             record.Detail = Words.Clip($"stop {Ending(result)}");
             record.IsConflict = false;
             // The resource cannot start here while a part from an earlier token is left. Past the threshold, another node takes it.
@@ -103,9 +102,9 @@ public partial class Reconciler
             resource.FailuresInRow = 0;
             resource.NextTry = TimeSpan.Zero;
         }
-        foreach (var record in _slots.Values)
+        foreach (var record in RecordsOf(resource.Id))
         {
-            if (resource.IsToRestart || record.Slot.Resource != resource.Id || record.Token > token) continue;
+            if (resource.IsToRestart || record.Token > token) continue;
             record.IsFinished = true;
             record.Detail = Words.Clip(how);
         }
@@ -171,9 +170,9 @@ public partial class Reconciler
     {
         resource.FailuresInRow++;
         resource.NextTry = now + (result.IsFinal ? BackoffMax : Backoff(resource.FailuresInRow));
-        foreach (var record in _slots.Values)
+        foreach (var record in RecordsOf(resource.Id))
         {
-            if (record.Slot.Resource != resource.Id || record.IsFinished || resource.IsMaintained || resource.IsForgiven) continue;
+            if (record.IsFinished || resource.IsMaintained || resource.IsForgiven) continue;
             // A start that cannot succeed on this node moves the resource at once.
             record.Failures += result.IsFinal ? resource.Row.MigrationThreshold : 1;
             record.Detail = Words.Clip(detail);

@@ -9,7 +9,7 @@ public partial class Reconciler
     private LocalResource[]? _awake;
 
     /// <summary>All resources that are here, may be here, or are to be started or looked at; sorted.</summary>
-    private LocalResource[] Awake => _awake ??= [.. _resources.Values.Where(r => !r.IsAsleep)];
+    private LocalResource[] Awake => _awake ??= [.. _resources.Values.Where(r => !r.IsAsleep).OrderBy(r => r.Id)];
 
     private void Wake(LocalResource resource)
     {

@@ -29,9 +29,19 @@ public partial class Reconciler
 
     private SlotRecord Record(SlotState slot)
     {
-        if (_slots.TryGetValue(slot.Id, out var record) && record.Token == slot.Token) return record;
-        return _slots[slot.Id] = new SlotRecord(slot.Id, slot.Token);
+        var records = RecordsOf(slot.Id.Resource);
+        for (var i = 0; i < records.Count; i++)
+        {
+            if (records[i].Slot != slot.Id) continue;
+            return records[i].Token == slot.Token ? records[i] : records[i] = new SlotRecord(slot.Id, slot.Token);
+        }
+        records.Add(new SlotRecord(slot.Id, slot.Token));
+        return records[^1];
     }
+
+    /// <summary>One for each home of the resource whose slot this node has had.</summary>
+    private List<SlotRecord> RecordsOf(ResourceId id) =>
+        _records.TryGetValue(id, out var records) ? records : _records[id] = [];
 
     private protected virtual bool IsFinished(SlotState slot) => Record(slot).IsFinished;
 

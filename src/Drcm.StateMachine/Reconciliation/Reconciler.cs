@@ -22,8 +22,8 @@ public partial class Reconciler
     private readonly NodeId _self;
     private readonly Incarnation _incarnation;
     private readonly ClusterDefinition? _own;
-    private readonly SortedDictionary<ResourceId, LocalResource> _resources = [];
-    private readonly SortedDictionary<SlotId, SlotRecord> _slots = [];
+    private readonly Dictionary<ResourceId, LocalResource> _resources = [];
+    private readonly Dictionary<ResourceId, List<SlotRecord>> _records = [];
     private readonly Dictionary<ResourceId, RunEntry> _adopted;
 
     /// <summary>Actions that this step requests.</summary>

@@ -19,10 +19,11 @@ internal sealed record SlotTable(Slots All)
     {
         var known = _found is { } found && found.Under == topology ? found : null;
         if (known?.At == _trail) return known.NotAtRest;
-        var (kept, unknown) = known is not null && _trail.Since(known.At) is { } changed
-            ? (known.NotAtRest.RemoveRange(changed), changed.Select(c => All.GetValueOrDefault(c)).OfType<SlotState>())
-            : (Slots.Empty, All.Values);
-        var notAtRest = kept.SetItems(unknown.Where(s => !IsAtRest(s, topology)).Select(s => KeyValuePair.Create(s.Id, s)));
+        var notAtRest = known is not null && _trail.Since(known.At) is { } changed
+            ? known.NotAtRest.RemoveRange(changed).SetItems(
+                changed.Select(c => All.GetValueOrDefault(c)).OfType<SlotState>()
+                    .Where(s => !IsAtRest(s, topology)).Select(s => KeyValuePair.Create(s.Id, s)))
+            : AllNotAtRest(topology);
         _found = new Found(topology, _trail, notAtRest);
         return notAtRest;
     }
@@ -31,11 +32,24 @@ internal sealed record SlotTable(Slots All)
     public SlotTable With(Slots all, SlotId[] changed) => new(all) { _found = _found, _trail = _trail.Then(changed) };
 
     /// <summary>At least those slots that were added, changed or removed; sorted.</summary>
-    public SortedSet<SlotId> ChangedSince(SlotTable older) => _trail.Since(older._trail) ?? [.. older.All.Keys, .. All.Keys];
+    public SortedSet<SlotId> ChangedSince(SlotTable older) =>
+        KnownChangesSince(older) ?? [.. older.All.Keys, .. All.Keys];
+
+    /// <summary>Null: any slot may have changed.</summary>
+    public SortedSet<SlotId>? KnownChangesSince(SlotTable older) => _trail.Since(older._trail);
 
     public bool Equals(SlotTable? other) => ReferenceEquals(All, other?.All);
 
     public override int GetHashCode() => All.Count;
+
+    /// <summary>At a start few are at rest: to remove those is quicker than to sort the others.</summary>
+    private Slots AllNotAtRest(Topology topology)
+    {
+        var byRest = All.ToLookup(s => IsAtRest(s.Value, topology));
+        return byRest[true].Count() < byRest[false].Count()
+            ? All.RemoveRange(byRest[true].Select(s => s.Key))
+            : Slots.Empty.SetItems(byRest[false]);
+    }
 
     private static bool IsAtRest(SlotState slot, Topology topology) => slot is
     {

@@ -1,5 +1,7 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model.Uses;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
@@ -32,11 +34,14 @@ public static class PredictedView
             Disks = definition.Resources.OfType<FilesystemDefinition>().Select(f => f.Drbd).OfType<string>().Distinct()
                 .ToImmutableSortedDictionary(d => d, d => new DiskState(d) { GuardedFor = new LogIndex(1) }, StringComparer.Ordinal),
         };
+        // The definition as the leader will store it. A large one is then read and related only once.
+        var text = CanonicalText.Under(UseRule.Second, CanonicalText.Render(definition));
+        definition = DefinitionText.Read(text, out _) ?? definition;
         var reports = definition.Nodes.Where(n => n.IsActive)
             .Select(n => new HeardReport(FirstReport(n.Id) with { Databases = FirstCopies(definition, n.Id) }, IsFresh: true)).ToArray();
         var view = Of(first, reports);
         var leader = new ForecastLeader(first, view);
-        leader.Ask(TimeSpan.Zero, new Configure(CanonicalText.Render(definition)) { Reports = view.Reports });
+        leader.Ask(TimeSpan.Zero, new Configure(text) { Reports = view.Reports });
         var cluster = new Forecast(leader.State, view, RunTimes.None);
         cluster.Settle();
         foreach (var slot in Topology.Of(definition).Databases)
