@@ -36,6 +36,7 @@ public partial class NodeCore
     {
         var before = State.Version;
         var applied = Apply(index, batch);
+        _watch.Follow(State, applied.State);
         Project(now, applied.State);
         _effects.Applied(index, term, batch, applied.Events);
         _leader.Committed(before, index, batch.Actor);
@@ -53,6 +54,7 @@ public partial class NodeCore
         Take(now, () =>
         {
             _effects.Restored(State.Version, state);
+            _watch.Follow(ClusterState.Empty, state);
             Project(now, state);
             _file.Follow(State);
             _leader.Follow(now, State);

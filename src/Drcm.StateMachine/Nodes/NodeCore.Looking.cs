@@ -76,6 +76,7 @@ public partial class NodeCore
                 ? []
                 : [.. Upgrade.Behind(State, definition, heard, _options.Level).Where(b => b.Release is not null || State.Nodes[b.Node].Status != NodeStatus.Up)],
             Unstopped = _reconciler.Unstopped,
+            Violation = Violation,
             Outsiders = new Outsiders(State, LeaderView.Blind with { Reports = heard }),
             DiscardedIn = _lease.View.Histories.DiscardedIn,
             RefusedForGood = _lease.Refused.ToImmutableSortedDictionary(r => r.Key, r => now - r.Value),

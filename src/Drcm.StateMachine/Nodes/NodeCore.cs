@@ -30,6 +30,7 @@ public partial class NodeCore
     private readonly OwnHost _host;
     private readonly Leader _leader;
     private readonly Leaving _leaving;
+    private readonly StateWatch _watch;
     private NodeReport? _reported;
     private TimeSpan? _lastStep;
     private bool _isDiscarded;
@@ -60,11 +61,15 @@ public partial class NodeCore
         _originals = new OriginalHosts(lease.View, effects);
         _host = new OwnHost(options, now, effects, reconciler);
         _leader = new Leader(options, effects, lease, pair, _file, _fencing, DecideInOwnHistory);
+        _watch = new StateWatch(effects.Note);
         _leaving = new Leaving(options, effects, lease, pair, reconciler);
     }
 
     /// <summary>The projection: the state of the cluster according to the log entries that this node has applied.</summary>
     public ClusterState State { get; private set; } = ClusterState.Empty;
+
+    /// <summary>How <see cref="State"/> violates the <see cref="Invariants"/>; null: it does not.</summary>
+    public string? Violation => _watch.Violation;
 
     /// <summary>When <see cref="Tick"/> is due if there is no other input before.</summary>
     public TimeSpan NextWake { get; private set; }
@@ -145,7 +150,7 @@ public partial class NodeCore
     /// then set aside.</summary>
     private Decision DecideInOwnHistory(Command command) => NewerHistory is { } newer
         ? new Decision([], [new Refusal(RefusalCode.NotYet, $"{newer.Owner} has begun a newer history of the cluster; this node joins it when it reaches {newer.Owner}")])
-        : Decide(command);
+        : _watch.Checked(State, Decide(command));
 
     private void GoAlone(bool hasWatched) => _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
 

@@ -19,6 +19,9 @@ public sealed record NodeSnapshot(
     string Trouble,
     string WhyNotAlone)
 {
+    /// <inheritdoc cref="NodeCore.Violation"/>
+    public string? Violation { get; init; }
+
     /// <summary>Resources that could not be stopped here.</summary>
     public ImmutableArray<UnstoppedResource> Unstopped { get; init; } = [];
 

@@ -199,7 +199,9 @@ internal sealed class History
         for (; _checked < _cluster.Log.Count && Violation is null; _checked++)
         {
             var (index, batch, applied) = _cluster.Log[_checked];
-            Violation = _ledger.Enter(index, before, batch, applied) ?? StateInvariants.Check(applied.State).FirstOrDefault();
+            Violation = _ledger.Enter(index, before, batch, applied)
+                ?? Invariants.OfChange(before, applied.State).FirstOrDefault()
+                ?? StateInvariants.Check(applied.State).FirstOrDefault();
         }
     }
 }

@@ -252,6 +252,10 @@ internal sealed class World
         Database?.Advance();
         Drbd?.Advance();
         _overlaps.Check(_hosts);
+        foreach (var host in _hosts)
+        {
+            if (host.Core?.Violation is { } violation) Fail(violation);
+        }
         if (_checkedEntries == Log.Count) return;
         _checkedEntries = Log.Count;
         if (StateInvariants.Check(Truth) is { IsEmpty: false } broken) Fail(string.Join("; ", broken));

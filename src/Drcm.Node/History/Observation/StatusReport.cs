@@ -67,6 +67,7 @@ internal static class StatusReport
             Unfit = [.. UnfitNode.Of(seen.State).Select(u => new UnfitLine(u.Node.Value, u.What, Secrets.Shown(u.Known.Why), u.Known.Since, [.. u.Served.Select(s => s.ToString())]))],
             Databases = [.. seen.Databases.Select(d => DatabaseLine.Of(d, seen.State))],
             Disks = [.. seen.Disks.Select(DiskLine.Of)],
+            Violation = seen.Violation,
             Wishes = WishLine.Of(seen.State, now),
             UpgradeWaitsFor = [.. seen.Behind.Select(b => new BehindLine(b.Node.Value, b.Release))],
             Recovery = Recovery(identity, seen),

@@ -36,6 +36,10 @@ public sealed record ClusterStatus(
     /// <summary>Why the answering node takes no part in the log now, because its disk refuses writes; null if it takes part.</summary>
     public string? LogTrouble { get; init; }
 
+    /// <summary>What is wrong with the state that follows from the log, by a fault of drcm; null: nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Violation { get; init; }
+
     /// <summary>What a node with an empty spool waits for before it joins a cluster or starts a new one; null if it does not wait.</summary>
     public string? LogWaiting { get; init; }
 

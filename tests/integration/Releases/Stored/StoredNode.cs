@@ -2,8 +2,6 @@ using System.Text.Json;
 using Drcm.Integration.Tests.Cli;
 using Drcm.Node.History.AuditTool;
 using Drcm.Node.History.Observation;
-using Drcm.StateMachine;
-using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Xunit;
 
@@ -14,12 +12,17 @@ internal sealed class StoredNode(string spool)
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>The state after the entry of that index, or after the newest one.</summary>
+    /// <summary>The state after the entry of that index, or after the newest one. Each entry must keep the
+    /// invariants.</summary>
     public ClusterState State(long upTo = long.MaxValue)
     {
         var state = ClusterState.Empty;
         foreach (var entry in StoredEntries.Read(spool, 0).Where(e => e.Index <= upTo))
-            state = entry.IsSnapshot ? AppliedEntry.Restore(entry) : Transition.Apply(state, new LogIndex(entry.Index), EventCodec.Decode(entry.Payload)).State;
+        {
+            var (next, _) = AppliedEntry.Take(state, entry);
+            Assert.Empty(Invariants.OfChange(state, next));
+            state = next;
+        }
         return state;
     }
 

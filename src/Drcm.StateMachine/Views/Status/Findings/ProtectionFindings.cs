@@ -14,6 +14,12 @@ internal static class ProtectionFindings
     {
         var self = status.Cluster.Node;
         if (status.LogWaiting is { } waiting) yield return new(Critical, "no-log", [self], $"{self} has no log yet: {waiting}");
+        if (status.Violation is { } violation)
+        {
+            yield return new(Critical, "wrong-state", [self],
+                $"By a fault of drcm, the state of the cluster is wrong: {violation}",
+                "check that nothing exclusive runs twice, and send the archive of drcm report to the developers");
+        }
         if (status.Trouble is { } trouble)
         {
             yield return new(Degraded, "node-trouble", [self], $"{self} has trouble of its own: {trouble}",
