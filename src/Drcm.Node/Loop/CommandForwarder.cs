@@ -1,6 +1,6 @@
-using System.Text.Json;
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
@@ -13,8 +13,8 @@ namespace Drcm.Node.Loop;
 /// <summary>Sends an operator's command to the leader, whichever node that is, and returns the result. If the result is unknown, looks for the command in the log.</summary>
 internal sealed class CommandForwarder
 {
-    /// <summary>Kind of request for <see cref="IPeerRequests"/>: a command on its way to the leader.</summary>
-    public const byte RequestKind = 16;
+    private static readonly PeerCall<ForwardedCommand, CommandAnswer> Call =
+        new(PeerKind.Command, ControlJson.Default.ForwardedCommand, ControlJson.Default.CommandAnswer);
 
     /// <summary>Pause before the leader is asked again, if it was just elected or is about to lose its role.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
@@ -27,7 +27,7 @@ internal sealed class CommandForwarder
     public CommandForwarder(string self, IReplicatedLog log, IPeerRequests peers, NodeLoop loop)
     {
         (_self, _log, _peers, _loop) = (self, log, peers, loop);
-        peers.Serve(RequestKind, AnswerAsync);
+        Call.Serve(peers, AnswerAsync, why => CommandAnswer.Refused(RefusalCode.Invalid, why));
     }
 
     /// <summary>Answers within <see cref="ControlProtocol.CommandPatience"/>, or slightly later.</summary>
@@ -87,11 +87,9 @@ internal sealed class CommandForwarder
         string leader, string actor, ControlRequest request, Command command, CancellationToken cancellationToken)
     {
         if (leader == _self) return await _loop.SubmitAsync(actor, command, cancellationToken);
-        var body = JsonSerializer.SerializeToUtf8Bytes(new ForwardedCommand(actor, request), ControlJson.Default.ForwardedCommand);
         try
         {
-            var answer = await _peers.AskAsync(leader, RequestKind, body, cancellationToken);
-            return JsonSerializer.Deserialize(answer.Span, ControlJson.Default.CommandAnswer) ?? Unknown($"{leader} gave an empty answer");
+            return await Call.AskAsync(_peers, leader, new ForwardedCommand(actor, request), cancellationToken);
         }
         catch (PeerUnreachableException e) when (!e.MayHaveArrived)
         {
@@ -101,30 +99,15 @@ internal sealed class CommandForwarder
         {
             return Unknown(e.Message);
         }
-        catch (JsonException)
-        {
-            return Unknown($"{leader} gave an answer that this release cannot read");
-        }
     }
 
     /// <summary>Answers another node that asks this one as the leader.</summary>
-    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
+    private async Task<CommandAnswer> AnswerAsync(string _, ForwardedCommand asked, CancellationToken cancellationToken)
     {
-        CommandAnswer answer;
-        try
-        {
-            var forwarded = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.ForwardedCommand);
-            var (command, whyNot) = forwarded is null ? (null, ["an empty command"]) : OperatorCommands.Read(forwarded.Actor, forwarded.Request);
-            answer = command is null
-                ? CommandAnswer.Refused(RefusalCode.Invalid, whyNot)
-                : await _loop.SubmitAsync(forwarded!.Actor, command, cancellationToken);
-        }
-        catch (JsonException e)
-        {
-            answer = CommandAnswer.Refused(
-                RefusalCode.Invalid, $"{asked.From} sent a command that this release cannot read: {e.Message}");
-        }
-        return JsonSerializer.SerializeToUtf8Bytes(answer, ControlJson.Default.CommandAnswer);
+        var (command, whyNot) = OperatorCommands.Read(asked.Actor, asked.Request);
+        return command is null
+            ? CommandAnswer.Refused(RefusalCode.Invalid, whyNot)
+            : await _loop.SubmitAsync(asked.Actor, command, cancellationToken);
     }
 
     /// <summary>Reads everything that is committed now, and checks whether the command is in it. If not, it may still be committed later, so the result stays unknown.</summary>

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Replicas.Directories;
@@ -11,8 +11,8 @@ namespace Drcm.Node.Replicas.Directories;
 /// to other nodes.</summary>
 internal sealed class PushReceiver
 {
-    /// <summary>Kind of <see cref="IPeerRequests"/>.</summary>
-    public const byte RequestKind = 18;
+    private static readonly PeerCall<PeerQuestion, PeerAnswer> Call =
+        new(PeerKind.Push, PushJson.Default.PeerQuestion, PushJson.Default.PeerAnswer);
 
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
@@ -24,7 +24,7 @@ internal sealed class PushReceiver
     public PushReceiver(NodeId self, IPeerRequests peers, CopyHistory copies, PushGates gates, Func<Task<ClusterState>> look)
     {
         (_self, _peers, _copies, _gates, _look) = (self, peers, copies, gates, look);
-        peers.Serve(RequestKind, AnswerAsync);
+        Call.Serve(peers, AnswerOrRefuseAsync, why => No(why));
     }
 
     /// <summary>Never throws because the other node is unreachable or sends an invalid answer.</summary>
@@ -32,37 +32,25 @@ internal sealed class PushReceiver
     {
         try
         {
-            var answer = await _peers.AskAsync(node.Value, RequestKind, JsonSerializer.SerializeToUtf8Bytes(question, PushJson.Default.PeerQuestion), cancellationToken);
-            return JsonSerializer.Deserialize(answer.Span, PushJson.Default.PeerAnswer) ?? No($"{node} gave an empty answer");
+            return await Call.AskAsync(_peers, node.Value, question, cancellationToken);
         }
         catch (PeerUnreachableException e)
         {
             return No($"drcmd of {node} cannot be asked: {e.Message}");
         }
-        catch (JsonException)
-        {
-            return No($"{node} gave an answer that this release cannot read");
-        }
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
+    private async Task<PeerAnswer> AnswerOrRefuseAsync(
+        string from, PeerQuestion question, CancellationToken cancellationToken)
     {
-        PeerAnswer answer;
         try
         {
-            answer = JsonSerializer.Deserialize(asked.Body.Span, PushJson.Default.PeerQuestion) is { } question
-                ? await AnswerAsync(new NodeId(asked.From), question, cancellationToken)
-                : No("an empty question");
-        }
-        catch (JsonException)
-        {
-            answer = No($"{_self} cannot read the question: use the same release on both nodes");
+            return await AnswerAsync(new NodeId(from), question, cancellationToken);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            answer = No($"{_self}: {e.Message}");
+            return No($"{_self}: {e.Message}");
         }
-        return JsonSerializer.SerializeToUtf8Bytes(answer, PushJson.Default.PeerAnswer);
     }
 
     private async Task<PeerAnswer> AnswerAsync(NodeId from, PeerQuestion question, CancellationToken cancellationToken)

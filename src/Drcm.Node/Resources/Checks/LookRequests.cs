@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Views.Status;
@@ -10,9 +11,6 @@ namespace Drcm.Node.Resources.Checks;
 /// the answer is empty while it goes on.</summary>
 internal sealed class LookRequests(NodeId self, ReadinessMonitor monitor, HostReadiness host)
 {
-    /// <summary>Kind of request for <see cref="IPeerRequests"/>.</summary>
-    public const byte RequestKind = 41;
-
     /// <summary>Most looks at the same time, and most findings in an answer.</summary>
     private const int LooksMax = 4;
 
@@ -22,7 +20,7 @@ internal sealed class LookRequests(NodeId self, ReadinessMonitor monitor, HostRe
 
     private readonly Dictionary<Guid, Task<ImmutableArray<UnfitReport>?>> _looks = [];
 
-    public void Open(IPeerRequests requests) => requests.Serve(RequestKind, AnswerAsync);
+    public void Open(IPeerRequests requests) => requests.Serve(PeerKind.HostCheck, AnswerAsync);
 
     private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest request, CancellationToken cancellationToken)
     {

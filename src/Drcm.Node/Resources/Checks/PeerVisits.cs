@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Text.Json;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model;
@@ -14,8 +14,8 @@ namespace Drcm.Node.Resources.Checks;
 /// <summary>Tests the way to another node and asks it for its clock and its files; answers the same questions.</summary>
 internal sealed class PeerVisits
 {
-    /// <summary>Kind of request for <see cref="IPeerRequests"/>.</summary>
-    private const byte RequestKind = 40;
+    private static readonly PeerCall<VisitQuestion, VisitAnswer> Call =
+        new(PeerKind.Visit, VisitJson.Default.VisitQuestion, VisitJson.Default.VisitAnswer);
 
     /// <summary>A lost datagram is no closed port.</summary>
     private const int Rounds = 4;
@@ -43,7 +43,7 @@ internal sealed class PeerVisits
     public PeerVisits(NodeId self, IPeerRequests requests, UdpLink udp, Func<Task<ClusterDefinition?>> definition)
     {
         (_self, _requests, _udp, _definition) = (self, requests, udp, definition);
-        requests.Serve(RequestKind, AnswerAsync);
+        Call.Serve(requests, AnswerAsync);
     }
 
     /// <summary>Digests of the scripts and templates of this node, by path. Compiled programs are left out, because they
@@ -63,7 +63,7 @@ internal sealed class PeerVisits
             var files = await AskAsync(peer, new VisitQuestion(VisitStep.Files), cancellationToken);
             return sight with { Files = files.Files ?? [] };
         }
-        catch (Exception e) when (e is PeerUnreachableException or JsonException or ObjectDisposedException)
+        catch (Exception e) when (e is PeerUnreachableException or ObjectDisposedException)
         {
             var isBroken = sight.Clock is null && e.InnerException is not null;
             return isBroken && await WhyClosedAsync(places.Log, cancellationToken) is { } why
@@ -97,23 +97,18 @@ internal sealed class PeerVisits
             : sight.With(HostFaultKind.Mtu, $"packets of {mtu} bytes to {place.Address} are lost, small ones arrive");
     }
 
-    private async Task<VisitAnswer> AskAsync(NodeId peer, VisitQuestion question, CancellationToken cancellationToken)
-    {
-        var body = JsonSerializer.SerializeToUtf8Bytes(question, VisitJson.Default.VisitQuestion);
-        var answer = await _requests.AskAsync(peer.Value, RequestKind, body, cancellationToken);
-        return JsonSerializer.Deserialize(answer.Span, VisitJson.Default.VisitAnswer) ?? throw new JsonException();
-    }
+    private Task<VisitAnswer> AskAsync(NodeId peer, VisitQuestion question, CancellationToken cancellationToken) =>
+        Call.AskAsync(_requests, peer.Value, question, cancellationToken);
 
-    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest request, CancellationToken cancellationToken)
+    private async Task<VisitAnswer> AnswerAsync(
+        string from, VisitQuestion question, CancellationToken cancellationToken)
     {
-        var question = JsonSerializer.Deserialize(request.Body.Span, VisitJson.Default.VisitQuestion) ?? throw new JsonException();
-        if (question.Step == VisitStep.Announce) _udp.Probes.Expect(request.From, question.Token);
+        if (question.Step == VisitStep.Announce) _udp.Probes.Expect(from, question.Token);
         var definition = await _definition().WaitAsync(cancellationToken);
-        var answer = new VisitAnswer(TimeProvider.System.GetUtcNow(), _udp.Probes.Largest(request.From, question.Token))
+        return new VisitAnswer(TimeProvider.System.GetUtcNow(), _udp.Probes.Largest(from, question.Token))
         {
             Files = question.Step == VisitStep.Files && definition is not null ? OwnFiles(definition) : null,
         };
-        return JsonSerializer.SerializeToUtf8Bytes(answer, VisitJson.Default.VisitAnswer);
     }
 
     /// <summary>Only the kernels take part in this, so a daemon that is slow does not look like a firewall.</summary>

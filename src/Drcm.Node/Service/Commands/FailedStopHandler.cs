@@ -1,6 +1,6 @@
-using System.Text.Json;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Loop;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Syntax;
@@ -14,8 +14,8 @@ namespace Drcm.Node.Service.Commands;
 /// is no leader.</summary>
 internal sealed class FailedStopHandler
 {
-    /// <summary>Kind of request for <see cref="IPeerRequests"/>.</summary>
-    public const byte RequestKind = 20;
+    private static readonly PeerCall<ForwardedCommand, CommandAnswer> Call =
+        new(PeerKind.FailedStop, ControlJson.Default.ForwardedCommand, ControlJson.Default.CommandAnswer);
 
     private readonly string _self;
     private readonly IPeerRequests _peers;
@@ -24,7 +24,7 @@ internal sealed class FailedStopHandler
     public FailedStopHandler(string self, IPeerRequests peers, NodeLoop loop)
     {
         (_self, _peers, _loop) = (self, peers, loop);
-        peers.Serve(RequestKind, AnswerAsync);
+        Call.Serve(peers, (_, asked, cancellationToken) => HelpAsync(asked.Actor, asked.Request, cancellationToken));
     }
 
     public static bool Takes(string command) => command is ControlProtocol.ResourceStopped or ControlProtocol.ResourceStopByNewRow;
@@ -39,23 +39,12 @@ internal sealed class FailedStopHandler
         if (node == _self) return await HelpAsync(actor, request, cancellationToken);
         try
         {
-            var body = JsonSerializer.SerializeToUtf8Bytes(new ForwardedCommand(actor, request), ControlJson.Default.ForwardedCommand);
-            var answer = await _peers.AskAsync(node, RequestKind, body, cancellationToken);
-            return JsonSerializer.Deserialize(answer.Span, ControlJson.Default.CommandAnswer) ?? Refused($"{node} gave an empty answer");
+            return await Call.AskAsync(_peers, node, new ForwardedCommand(actor, request), cancellationToken);
         }
-        catch (Exception e) when (e is PeerUnreachableException or JsonException)
+        catch (PeerUnreachableException e)
         {
             return Refused($"{node}, where it may run, cannot be asked: {e.Message}", $"if that host is switched off, confirm it: drcm node confirm-down {ShellWords.Quoted(node)}");
         }
-    }
-
-    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
-    {
-        var forwarded = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.ForwardedCommand);
-        var answer = forwarded is null
-            ? CommandAnswer.Refused(RefusalCode.Invalid, "an empty command")
-            : await HelpAsync(forwarded.Actor, forwarded.Request, cancellationToken);
-        return JsonSerializer.SerializeToUtf8Bytes(answer, ControlJson.Default.CommandAnswer);
     }
 
     private async Task<CommandAnswer> HelpAsync(string actor, ControlRequest request, CancellationToken cancellationToken)

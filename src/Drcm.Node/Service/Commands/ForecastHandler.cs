@@ -1,9 +1,9 @@
-using System.Text.Json;
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
 using Drcm.Node.History.Audit;
 using Drcm.Node.History.AuditTool;
 using Drcm.Node.Loop;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
@@ -18,8 +18,8 @@ namespace Drcm.Node.Service.Commands;
 /// did, so it makes the forecast.</summary>
 internal sealed class ForecastHandler
 {
-    /// <summary>Kind of request for <see cref="IPeerRequests"/>.</summary>
-    private const byte RequestKind = 26;
+    private static readonly PeerCall<ForwardedCommand, ControlAnswer> Call =
+        new(PeerKind.Forecast, ControlJson.Default.ForwardedCommand, ControlJson.Default.ControlAnswer);
 
     /// <summary>How much of the history is read for the times of starts and stops.</summary>
     private const int EntriesMax = 5_000;
@@ -34,7 +34,7 @@ internal sealed class ForecastHandler
     public ForecastHandler(string self, IReplicatedLog log, IPeerRequests peers, NodeLoop loop, string history)
     {
         (_self, _log, _peers, _loop, _history) = (self, log, peers, loop, history);
-        peers.Serve(RequestKind, AnswerAsync);
+        Call.Serve(peers, AnswerAsync);
     }
 
     /// <param name="actor"><c>operator:NAME</c>.</param>
@@ -47,14 +47,11 @@ internal sealed class ForecastHandler
         if (leader == _self) return await MakeAsync(actor, request, cancellationToken);
         try
         {
-            var body = JsonSerializer.SerializeToUtf8Bytes(new ForwardedCommand(actor, request),
-                ControlJson.Default.ForwardedCommand);
-            var told = await _peers.AskAsync(leader, RequestKind, body, cancellationToken);
-            var answer = JsonSerializer.Deserialize(told.Span, ControlJson.Default.ControlAnswer);
-            return answer?.Forecast is { } forecast ? (forecast, "")
-                : (null, answer?.Error ?? $"{leader} gave an empty answer");
+            var answer = await Call.AskAsync(_peers, leader, new ForwardedCommand(actor, request), cancellationToken);
+            return answer.Forecast is { } forecast ? (forecast, "")
+                : (null, answer.Error ?? $"{leader} gave an empty answer");
         }
-        catch (Exception e) when (e is PeerUnreachableException or JsonException)
+        catch (PeerUnreachableException e)
         {
             return (null, $"{leader}, which leads, cannot make a forecast: {e.Message}");
         }
@@ -68,14 +65,10 @@ internal sealed class ForecastHandler
             () => StateFile.Of(state, Times(_history, state), ProductVersion.Short, TimeProvider.System.GetUtcNow()), cancellationToken);
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
+    private async Task<ControlAnswer> AnswerAsync(string _, ForwardedCommand asked, CancellationToken cancellationToken)
     {
-        var forwarded = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.ForwardedCommand);
-        var (answer, whyNot) = forwarded is null
-            ? (null, "an empty request")
-            : await MakeAsync(forwarded.Actor, forwarded.Request, cancellationToken);
-        var told = answer is null ? ControlAnswer.Refused(whyNot, "", 1) : new ControlAnswer(Forecast: answer);
-        return JsonSerializer.SerializeToUtf8Bytes(told, ControlJson.Default.ControlAnswer);
+        var (answer, whyNot) = await MakeAsync(asked.Actor, asked.Request, cancellationToken);
+        return answer is null ? ControlAnswer.Refused(whyNot, "", 1) : new ControlAnswer(Forecast: answer);
     }
 
     private async Task<(ForecastAnswer? Answer, string WhyNot)> MakeAsync(

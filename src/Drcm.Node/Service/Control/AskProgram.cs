@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine.Configuration.HostChecks;
@@ -37,7 +38,7 @@ internal static class AskProgram
     {
         try
         {
-            var answer = await asking.AskAsync(node, PeerStatusHandler.RequestKind, CancellationToken.None);
+            var answer = await asking.AskAsync(node, PeerKind.Status, CancellationToken.None);
             return new NodeAnswer(node, JsonSerializer.Deserialize(answer.Span, ControlJson.Default.ClusterStatus), null);
         }
         catch (Exception e) when (e is PeerUnreachableException or JsonException)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Protocol;
@@ -10,14 +11,11 @@ namespace Drcm.Node.Service.Control;
 /// links have been up, and what it is about to decide.</summary>
 internal static class LeaderWhy
 {
-    /// <summary>Kind of request for <see cref="IPeerRequests"/>.</summary>
-    private const byte RequestKind = 27;
-
     /// <summary>After this time, the node answers itself.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     public static void Open(IPeerRequests requests, ControlHandler handler) => requests.Serve(
-        RequestKind,
+        PeerKind.Why,
         async (asked, cancellationToken) =>
         {
             var (answers, whyNot) = await handler.OwnWhyAsync(
@@ -33,7 +31,7 @@ internal static class LeaderWhy
         patience.CancelAfter(Patience);
         try
         {
-            var told = await requests.AskAsync(leader, RequestKind, Encoding.UTF8.GetBytes(name), patience.Token);
+            var told = await requests.AskAsync(leader, PeerKind.Why, Encoding.UTF8.GetBytes(name), patience.Token);
             return JsonSerializer.Deserialize(told.Span, ControlJson.Default.WhyAnswer);
         }
         catch (Exception e) when (e is PeerUnreachableException or JsonException

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Control;
@@ -7,10 +8,7 @@ namespace Drcm.Node.Service.Control;
 /// <summary>Answers clients that have the auth key with this node's status, on the log's port. It is the same answer as that of the control socket.</summary>
 internal static class PeerStatusHandler
 {
-    /// <summary>Kind of request for <see cref="IPeerRequests"/>.</summary>
-    public const byte RequestKind = 24;
-
     public static void Open(IPeerRequests requests, IControlHandler handler) => requests.Serve(
-        RequestKind,
+        PeerKind.Status,
         async (_, cancellationToken) => JsonSerializer.SerializeToUtf8Bytes(await handler.StatusAsync(cancellationToken), ControlJson.Default.ClusterStatus));
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Resources.Checks;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
@@ -58,7 +59,7 @@ internal static class ReadyProgram
         {
             try
             {
-                var answer = await asking.AskAsync(node, LookRequests.RequestKind, Body(question), CancellationToken.None);
+                var answer = await asking.AskAsync(node, PeerKind.HostCheck, Body(question), CancellationToken.None);
                 if (answer.IsEmpty) continue;
                 return JsonSerializer.Deserialize(answer.Span, ReadinessJson.Default.ReadinessAnswer) ?? throw new JsonException();
             }

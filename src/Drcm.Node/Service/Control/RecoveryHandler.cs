@@ -3,6 +3,7 @@ using Drcm.Consensus.Membership;
 using Drcm.Consensus.Transport;
 using Drcm.Node.History.Observation;
 using Drcm.Node.Loop;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
@@ -17,9 +18,6 @@ namespace Drcm.Node.Service.Control;
 /// (docs/internals/adr/0011-recovery.md).</summary>
 internal sealed class RecoveryHandler
 {
-    /// <summary>Kind of <see cref="IPeerRequests"/> that asks a node how far its log reaches.</summary>
-    private const byte RequestKind = 19;
-
     /// <summary>A node that is reachable answers within milliseconds.</summary>
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(3);
 
@@ -32,7 +30,7 @@ internal sealed class RecoveryHandler
     public RecoveryHandler(NodeIdentity identity, ClusterLog log, NodeLoop loop, EventHistory history, TimeProvider wallClock)
     {
         (_identity, _log, _loop, _history, _wallClock) = (identity, log, loop, history, wallClock);
-        log.Requests.Serve(RequestKind, (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(BytesOf(log.Tip)));
+        log.Requests.Serve(PeerKind.LogTip, (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(BytesOf(log.Tip)));
     }
 
     public async Task<RecoveryPlan> PlanAsync(CancellationToken cancellationToken)
@@ -81,7 +79,7 @@ internal sealed class RecoveryHandler
         patience.CancelAfter(AnswerPatience);
         try
         {
-            var answer = await _log.Requests.AskAsync(node.Value, RequestKind, default, patience.Token);
+            var answer = await _log.Requests.AskAsync(node.Value, PeerKind.LogTip, default, patience.Token);
             return answer.Length < 2 * sizeof(long) ? null : (BinaryPrimitives.ReadInt64BigEndian(answer.Span), BinaryPrimitives.ReadInt64BigEndian(answer.Span[sizeof(long)..]));
         }
         catch (Exception e) when (e is PeerUnreachableException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

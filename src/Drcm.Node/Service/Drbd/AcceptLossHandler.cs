@@ -1,5 +1,6 @@
 using Drcm.Consensus.Transport;
 using Drcm.Node.Loop;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Replicas.Drbd;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Decisions.Drbd;
@@ -11,9 +12,6 @@ namespace Drcm.Node.Service.Drbd;
 /// <summary>Answers <c>drcm drbd accept-loss</c>. When the log has accepted the loss, the node that continues lifts DRBD's own mark.</summary>
 internal sealed class AcceptLossHandler
 {
-    /// <summary>Kind of <see cref="IPeerRequests"/>: the name of a resource. The answer is a line for the operator, or empty.</summary>
-    private const byte RequestKind = 45;
-
     private static readonly TimeSpan AnswerWithin = RequestLimits.AnswerTimeout / 2;
 
     private readonly IPeerRequests _peers;
@@ -24,7 +22,7 @@ internal sealed class AcceptLossHandler
     public AcceptLossHandler(IPeerRequests peers, NodeLoop loop, CommandForwarder commands, OutdatedMark mark)
     {
         (_peers, _loop, _commands, _mark) = (peers, loop, commands, mark);
-        peers.Serve(RequestKind, AnswerAsync);
+        peers.Serve(PeerKind.DrbdMark, AnswerAsync);
     }
 
     /// <returns>Null: there is no leader.</returns>
@@ -37,7 +35,8 @@ internal sealed class AcceptLossHandler
         string line;
         try
         {
-            line = Encoding.UTF8.GetString((await _peers.AskAsync(node, RequestKind, Encoding.UTF8.GetBytes(disk), cancellationToken)).Span);
+            var told = await _peers.AskAsync(node, PeerKind.DrbdMark, Encoding.UTF8.GetBytes(disk), cancellationToken);
+            line = Encoding.UTF8.GetString(told.Span);
         }
         catch (PeerUnreachableException e)
         {

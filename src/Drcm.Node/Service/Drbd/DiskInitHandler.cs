@@ -1,5 +1,5 @@
-using System.Text.Json;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 using Drcm.StateMachine.Views.Protocol;
 
@@ -8,8 +8,8 @@ namespace Drcm.Node.Service.Drbd;
 /// <summary>Passes orders of <c>drcm drbd init</c> to their node, and answers those for this one. A long step runs on while it is asked for again.</summary>
 internal sealed class DiskInitHandler
 {
-    /// <summary>Kind of <see cref="IPeerRequests"/>.</summary>
-    private const byte RequestKind = 29;
+    private static readonly PeerCall<DiskOrder, DiskHost> Call =
+        new(PeerKind.DrbdInit, ControlJson.Default.DiskOrder, ControlJson.Default.DiskHost);
 
     private readonly Lock _lock = new();
     private readonly IPeerRequests _peers;
@@ -19,26 +19,19 @@ internal sealed class DiskInitHandler
     public DiskInitHandler(IPeerRequests peers, DiskInit init)
     {
         (_peers, _init) = (peers, init);
-        peers.Serve(RequestKind, AnswerAsync);
+        Call.Serve(peers, (_, order, cancellationToken) => AnswerAsync(order, cancellationToken));
     }
 
     public async Task<DiskHost> AskAsync(string node, DiskOrder order, CancellationToken cancellationToken)
     {
         try
         {
-            var answer = await _peers.AskAsync(node, RequestKind, JsonSerializer.SerializeToUtf8Bytes(order, ControlJson.Default.DiskOrder), cancellationToken);
-            return JsonSerializer.Deserialize(answer.Span, ControlJson.Default.DiskHost)!;
+            return await Call.AskAsync(_peers, node, order, cancellationToken);
         }
         catch (PeerUnreachableException e)
         {
             return new DiskHost(node, $"it cannot be asked: {e.Message}");
         }
-    }
-
-    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
-    {
-        var order = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.DiskOrder)!;
-        return JsonSerializer.SerializeToUtf8Bytes(await AnswerAsync(order, cancellationToken), ControlJson.Default.DiskHost);
     }
 
     private async Task<DiskHost> AnswerAsync(DiskOrder order, CancellationToken cancellationToken)

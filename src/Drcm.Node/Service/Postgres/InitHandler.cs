@@ -1,6 +1,6 @@
-using System.Text.Json;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Loop;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.StateMachine;
@@ -16,8 +16,8 @@ namespace Drcm.Node.Service.Postgres;
 /// promotion in the log makes the nodes do the rest.</summary>
 internal sealed class InitHandler
 {
-    /// <summary>Kind of <see cref="IPeerRequests"/> that asks a node whether it can copy the data.</summary>
-    private const byte RequestKind = 28;
+    private static readonly PeerCall<PostgresNeeds, PostgresHost> Call =
+        new(PeerKind.PostgresInit, ControlJson.Default.PostgresNeeds, ControlJson.Default.PostgresHost);
 
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
@@ -28,7 +28,7 @@ internal sealed class InitHandler
     public InitHandler(NodeId self, IPeerRequests peers, NodeLoop loop, OwnCopies copies, CommandForwarder commands)
     {
         (_self, _peers, _loop, _copies, _commands) = (self, peers, loop, copies, commands);
-        peers.Serve(RequestKind, AnswerAsync);
+        Call.Serve(peers, (_, needs, cancellationToken) => new HostLook(_self, needs).RunAsync(cancellationToken));
     }
 
     /// <param name="name">Nickname of the database.</param>
@@ -90,21 +90,12 @@ internal sealed class InitHandler
     {
         try
         {
-            var body = JsonSerializer.SerializeToUtf8Bytes(needs, ControlJson.Default.PostgresNeeds);
-            var answer = await _peers.AskAsync(node.Value, RequestKind, body, cancellationToken);
-            return JsonSerializer.Deserialize(answer.Span, ControlJson.Default.PostgresHost)!;
+            return await Call.AskAsync(_peers, node.Value, needs, cancellationToken);
         }
         catch (PeerUnreachableException)
         {
             return new PostgresHost(node.Value, "", IsSilent: true);
         }
-    }
-
-    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
-    {
-        var needs = JsonSerializer.Deserialize(asked.Body.Span, ControlJson.Default.PostgresNeeds)!;
-        var host = await new HostLook(_self, needs).RunAsync(cancellationToken);
-        return JsonSerializer.SerializeToUtf8Bytes(host, ControlJson.Default.PostgresHost);
     }
 
     /// <summary>The name of the own copy, which it gets when it is looked at for the first time.</summary>

@@ -4,6 +4,7 @@ using Drcm.Consensus;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Loop;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
@@ -44,14 +45,17 @@ internal sealed partial class KeyRotator
     public KeyRotator(NodeId self, KeyRing ring, NodeLoop loop, IReplicatedLog log, IPeerRequests requests, ILogger<KeyRotator> logger)
     {
         (_self, _ring, _loop, _log, _requests, _logger) = (self, ring, loop, log, requests, logger);
-        _requests.Serve(KeyRequest.Kind, AnswerAsync);
+        _requests.Serve(PeerKind.Key, AnswerAsync);
     }
 
     /// <summary>Starts a rotation, or reports the progress of the present one; on any node.</summary>
     /// <exception cref="PeerUnreachableException">The leader does not answer.</exception>
-    public async Task<KeyAnswer> AskLeaderAsync(string verb, CancellationToken cancellationToken) => _log.Leadership.Leader is { } leader
-        ? KeyAnswer.Read(await _requests.AskAsync(leader, KeyRequest.Kind, new KeyRequest(verb).ToBytes(), cancellationToken))
-        : new KeyAnswer(false, "no leader is known");
+    public async Task<KeyAnswer> AskLeaderAsync(string verb, CancellationToken cancellationToken)
+    {
+        if (_log.Leadership.Leader is not { } leader) return new KeyAnswer(false, "no leader is known");
+        var request = new KeyRequest(verb).ToBytes();
+        return KeyAnswer.Read(await _requests.AskAsync(leader, PeerKind.Key, request, cancellationToken));
+    }
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -169,7 +173,7 @@ internal sealed partial class KeyRotator
     {
         try
         {
-            return KeyAnswer.Read(await _requests.AskAsync(node, KeyRequest.Kind, request.ToBytes(), cancellationToken));
+            return KeyAnswer.Read(await _requests.AskAsync(node, PeerKind.Key, request.ToBytes(), cancellationToken));
         }
         catch (Exception e) when (e is PeerUnreachableException or JsonException)
         {

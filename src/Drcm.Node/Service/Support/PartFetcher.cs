@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Service.Control;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Views.Protocol;
@@ -53,7 +54,7 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets)
             for (var isLast = false; !isLast;)
             {
                 var request = new PieceRequest(_run, bytesMax, (int)packed.Length);
-                var answer = await asking.AskAsync(node, PieceRequest.Kind, request.Write(), deadline);
+                var answer = await asking.AskAsync(node, PeerKind.ReportPiece, request.Write(), deadline);
                 if (answer.IsEmpty || packed.Length > 2L * bytesMax) throw new IOException($"{node} sends no report");
                 packed.Write(answer.Span[1..]);
                 isLast = answer.Span[0] == PieceRequest.Last;
@@ -81,7 +82,7 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets)
         {
             if (part.Result != ReportNode.OlderRelease)
                 return part.Find(NodePart.Status) is { } sent ? part with { Status = Read(sent) } : part;
-            var status = Read(await asking.AskAsync(part.Node, PeerStatusHandler.RequestKind, deadline));
+            var status = Read(await asking.AskAsync(part.Node, PeerKind.Status, deadline));
             var file = new ReportFile(NodePart.Status, HiddenState.Of(status, secrets));
             return part with { Status = status, Files = file.Content.Length <= bytesMax ? [file] : [] };
         }

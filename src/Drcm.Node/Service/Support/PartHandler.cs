@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Host.Files;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Service.Control;
 
 namespace Drcm.Node.Service.Support;
@@ -11,10 +12,8 @@ namespace Drcm.Node.Service.Support;
 /// <param name="Offset">Packed bytes that have arrived.</param>
 internal readonly record struct PieceRequest(long Run, int BytesMax, int Offset)
 {
-    /// <summary>Kind of <see cref="IPeerRequests"/>. The answer is <see cref="More"/> or <see cref="Last"/>, then the
-    /// piece, which is empty while the part is being made.</summary>
-    public const byte Kind = 32;
-
+    /// <summary>An answer is <see cref="More"/> or <see cref="Last"/>, then the piece, which is empty while the part is
+    /// being made.</summary>
     public const byte More = 0;
 
     public const byte Last = 1;
@@ -55,7 +54,7 @@ internal sealed class PartHandler(ReportPlace place, IControlHandler daemon)
     private readonly Dictionary<long, Task<byte[]>> _parts = [];
 
     public static void Open(IPeerRequests requests, ReportPlace place, IControlHandler daemon) =>
-        requests.Serve(PieceRequest.Kind, new PartHandler(place, daemon).AnswerAsync);
+        requests.Serve(PeerKind.ReportPiece, new PartHandler(place, daemon).AnswerAsync);
 
     private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)
     {

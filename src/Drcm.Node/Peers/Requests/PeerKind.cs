@@ -1,0 +1,48 @@
+namespace Drcm.Node.Peers.Requests;
+
+/// <summary>All requests between nodes, apart from those of the log, which has the numbers up to 15. A number never
+/// changes, and is never used again: nodes of two releases work in one cluster.</summary>
+internal static class PeerKind
+{
+    /// <summary>An operator's command on its way to the leader.</summary>
+    public const byte Command = 16;
+
+    /// <summary>A step of <c>drcm auth rotate</c>.</summary>
+    public const byte Key = 17;
+
+    /// <summary>Whether the node accepts the copy of a directory.</summary>
+    public const byte Push = 18;
+
+    /// <summary>How far the node's log reaches, for <c>drcm cluster recover</c>.</summary>
+    public const byte LogTip = 19;
+
+    /// <summary>An operator's decision about a stop that has failed on the node.</summary>
+    public const byte FailedStop = 20;
+
+    /// <summary>The node's status, for clients that have the auth key.</summary>
+    public const byte Status = 24;
+
+    /// <summary>What a command would do; to the leader.</summary>
+    public const byte Forecast = 26;
+
+    /// <summary><c>drcm why</c>; to the leader.</summary>
+    public const byte Why = 27;
+
+    /// <summary>Whether the node can copy a database, for <c>drcm postgres init</c>.</summary>
+    public const byte PostgresInit = 28;
+
+    /// <summary>A step of <c>drcm drbd init</c>.</summary>
+    public const byte DrbdInit = 29;
+
+    /// <summary>A piece of the node's files, for <c>drcm report</c>.</summary>
+    public const byte ReportPiece = 32;
+
+    /// <summary>The node's clock and files, and which probes have arrived there.</summary>
+    public const byte Visit = 40;
+
+    /// <summary>A check of the node's host, for <c>drcmd ready</c>.</summary>
+    public const byte HostCheck = 41;
+
+    /// <summary>Lifts DRBD's mark from the named resource. The answer is a line for the operator, or empty.</summary>
+    public const byte DrbdMark = 45;
+}
