@@ -18,8 +18,8 @@ internal static class UnreadableFiles
         [
             .. new SiteEntries(files).All.SelectMany(Within).Take(EntriesMax).Where(e => IsUnreadable(files, e))
                 .Select(entry => entry.FullName).Order(StringComparer.Ordinal).Take(ShownMax)
-                .Select(path => $"let {files.Owner.Name} read {path}, or move it away: "
-                    + "until then, no node gets a new copy"),
+                .Select(path => $"let {files.Owner.Name} {(IsClosed(path) ? "write to" : "read")} {path}, "
+                    + "or move it away: until then, no node gets a new copy"),
         ]),
         []);
 
@@ -28,14 +28,19 @@ internal static class UnreadableFiles
             ? folder.EnumerateFileSystemInfos("*", AllThatIsReadable).Prepend(entry)
             : [entry];
 
+    /// <summary>A base backup gives a folder its mode before it fills it.</summary>
+    private static bool IsClosed(string path) => Directory.Exists(path)
+        && (File.GetUnixFileMode(path) & (UnixFileMode.UserRead | UnixFileMode.UserWrite)) == UnixFileMode.UserRead;
+
     /// <summary>PostgreSQL skips links. A file without a size may be a pipe, so it is not opened.</summary>
     private static bool IsUnreadable(DatabaseFiles files, FileSystemInfo entry)
     {
         try
         {
             if (entry.LinkTarget is not null) return false;
-            if (entry is DirectoryInfo folder) _ = folder.EnumerateFileSystemInfos().Any();
-            else if (entry is FileInfo { Length: > 0 }) File.OpenHandle(entry.FullName).Dispose();
+            if (entry is DirectoryInfo folder)
+                return folder.EnumerateFileSystemInfos().Any() && IsClosed(folder.FullName);
+            if (entry is FileInfo { Length: > 0 }) File.OpenHandle(entry.FullName).Dispose();
             else
             {
                 return FileFacts.Of(entry.FullName)?.User == 0 && files.Owner.User != 0

@@ -17,6 +17,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     private readonly DatabaseSettings _settings = new(site.Files, site.Nodes);
     private readonly StandbyLikeness _likeness = new(site);
     private readonly CopySlots _slots = new();
+    private readonly UnappliedCommits _unapplied = new(site);
     private (long At, bool IsPrimary)? _compared;
     private string _closed = "";
     private bool _isMasked;
@@ -82,6 +83,8 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
             .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
             .. order is Serve ? UnreadableFiles.Find(site.Files) : [],
+            await SettingFaults.OfPortAsync(session, site.Database, site.Files.Port, cancellationToken) ?? "",
+            (order is Serve ? await _unapplied.FindAsync(session, cancellationToken) : null) ?? "",
         ];
         IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
         IgnoresSettings = faults.Any(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal) || f.EndsWith(LockedLogin.Effect, StringComparison.Ordinal));

@@ -67,6 +67,11 @@ internal static class SettingFaults
         where name in {ServerLimits.Names} and case when f.setting ~ '^[0-9]+$' then f.setting::numeric < s.setting::int end
         """;
 
+    private const string Port = """
+        select setting, sourcefile || ':' || sourceline from pg_file_settings
+        where lower(name) = 'port' order by seqno desc limit 1
+        """;
+
     /// <summary>Each change of them reaches the standbys, but a base backup does not.</summary>
     private const string Tablespaces = """
         select 'move the tables in ' || string_agg(pg_tablespace_location(oid), ', ') || ' to pg_default, and drop their tablespaces: drcm cannot copy them, and a standby without the directory stops'
@@ -89,6 +94,16 @@ internal static class SettingFaults
             found.Add([(await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoStandbys(address)]);
         return [.. found.Select(row => row[0]).OfType<string>()];
     }
+
+    /// <summary>Standbys look for their primary at the port that the daemon has found at its start.</summary>
+    /// <returns>A clause with the remedy; null: the files still have that port.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<string?> OfPortAsync(
+        DatabaseSession session, string database, int port, CancellationToken cancellationToken) =>
+        await session.AskAsync(Port, cancellationToken) is [[var wanted, var place]] && wanted != $"{port}"
+            ? $"{place} changes the port, which a move would leave without standbys; run drcm resource stop "
+                + $"postgres:{database}, restart drcm on each node, then start the database"
+            : null;
 
     /// <summary>Files, roles, databases and subscriptions whose commits do not wait for a standby. A site may want
     /// that, so <c>init</c> does not refuse them.</summary>

@@ -7,7 +7,7 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 internal sealed class StandbyLikeness(CopySite site)
 {
     /// <summary>Each needs a session.</summary>
-    private const int LocalesMax = 20;
+    private const int DatabasesMax = 20;
 
     /// <summary>Lines for replication name other nodes. Options may have a password.</summary>
     private const string Access = $"""
@@ -21,7 +21,12 @@ internal sealed class StandbyLikeness(CopySite site)
 
     private static readonly string Locales = $"""
         select min(datname::text), datcollate, datctype from pg_database where datallowconn
-        group by 2, 3 having not bool_or(datname = current_database()) order by 1 limit {LocalesMax}
+        group by 2, 3 having not bool_or(datname = current_database()) order by 1 limit {DatabasesMax}
+        """;
+
+    /// <summary>The newest first.</summary>
+    private static readonly string Databases = $"""
+        select datname from pg_database where datallowconn and not datistemplate order by oid desc limit {DatabasesMax}
         """;
 
     private string[] _lacking = [];
@@ -31,25 +36,30 @@ internal sealed class StandbyLikeness(CopySite site)
     public async Task<string> WhyNotAlikeAsync(Postmaster server, DatabaseSession own, PrimaryAddress primary, CancellationToken cancellationToken)
     {
         if (await WhyClosedAsync(server, own, cancellationToken) is { } why) return why;
+        if (await WhyNoFunctionsAsync(server, own, cancellationToken) is { } lack) return lack;
         await using var other = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
         if (await own.OneAsync(Archives, cancellationToken) is var mode && await other.OneAsync(Archives, cancellationToken) is var wanted && mode != wanted)
             return $"archive_mode is {mode} there, and {wanted} on the primary; give all nodes the same settings for the archive";
-        string[] lacking = [.. (await LinesAsync(other, cancellationToken)).Except(await LinesAsync(own, cancellationToken), StringComparer.Ordinal)];
+        var (there, here) = (await LinesAsync(other, cancellationToken), await LinesAsync(own, cancellationToken));
+        string[] lacking = [.. there.Except(here, StringComparer.Ordinal)];
         // The status can be read without a login.
         if (lacking.Length > 0 && !lacking.SequenceEqual(_lacking)) site.Notice($"{site.Database}: {site.Files.Access} lacks these lines of the primary: {string.Join("; ", lacking)}");
         _lacking = lacking;
         if (lacking.Length > 0) return "its pg_hba.conf lacks lines of the primary, which its log names; copy that file from there";
+        if (here.Except(there, StringComparer.Ordinal).Any(line => line.EndsWith(" reject", StringComparison.Ordinal)))
+            return "its pg_hba.conf rejects clients that the primary's does not; copy that file from there";
         var settings = await SettingsAsync(own, cancellationToken);
         settings.SymmetricExceptWith(await SettingsAsync(other, cancellationToken));
         return settings.Count == 0 ? "" : $"run the same ALTER SYSTEM on both, for {string.Join(", ", settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal))}";
     }
 
-    /// <summary>A clause with the remedy; null: the host has the locales of all databases.</summary>
+    /// <summary>A clause with the remedy; null: the host has what sessions need in all databases.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task<string?> WhyClosedAsync(Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
     {
         if ((await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(site.Clients()) is { } deaf)
             return deaf;
+        if (await NeededLibraries.OfSessionsAsync(own, cancellationToken) is { } refused) return refused;
         foreach (var row in await own.AskAsync(Locales, cancellationToken))
         {
             try
@@ -61,6 +71,25 @@ internal sealed class StandbyLikeness(CopySite site)
                 // Other errors are about drcm's login there.
                 if (e.IsOfLocale)
                     return $"it cannot open the database {row[0]}; install the locale {string.Join(" and ", row[1..].Distinct())}, then run drcm postgres restart {site.Database}";
+            }
+        }
+        return null;
+    }
+
+    private async Task<string?> WhyNoFunctionsAsync(
+        Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
+    {
+        foreach (var database in (await own.AskAsync(Databases, cancellationToken)).Select(row => row[0]!))
+        {
+            try
+            {
+                var owner = site.Files.Owner;
+                await using var session = await DatabaseSession.OpenAsync(server, owner, cancellationToken, database);
+                if (await NeededLibraries.OfFunctionsAsync(session, database, cancellationToken) is { } why) return why;
+            }
+            catch (DatabaseException e) when (!e.IsTimeout)
+            {
+                // drcm may not log in there, or the database was dropped.
             }
         }
         return null;

@@ -107,6 +107,35 @@ public sealed class SettingFaultsTests
         Assert.Contains($"read {path}, or move it away", Assert.Single(UnreadableFiles.Find(database.Files)));
     }
 
+    [Fact]
+    public async Task Find_FolderThatItsOwnerMayNotWrite_IsNamed()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var folder = Path.Combine(database.Files.Data, "certificates");
+        database.Files.Owner.Do(() => File.WriteAllText($"{Directory.CreateDirectory(folder).FullName}/key", "mine"));
+        File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        var found = UnreadableFiles.Find(database.Files);
+        File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+
+        Assert.Contains($"write to {folder}, or move it away", Assert.Single(found));
+        Assert.Empty(UnreadableFiles.Find(database.Files));
+    }
+
+    [Fact]
+    public async Task OfPortAsync_FileHasAnotherPort_NamesTheStepsBeforeARestart()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        await using var session = await database.OpenAsync();
+        var port = database.Address.Port;
+        Assert.Null(await SettingFaults.OfPortAsync(session, "shop", port, None));
+
+        await File.AppendAllTextAsync(database.Files.Settings, $"port = {port + 1}\n", None);
+
+        var fault = await SettingFaults.OfPortAsync(session, "shop", port, None);
+        Assert.Contains("drcm resource stop postgres:shop", fault);
+    }
+
     /// <summary>drcm starts each server as a standby, and a standby needs at least the values of its WAL.</summary>
     [Fact]
     public async Task FindAsync_FewerConnectionsAfterTheNextStart_SaysThatItWouldFail()

@@ -32,10 +32,34 @@ public sealed class StandbyLikenessTests
         await AllowAsync(standby, Line);
         Assert.Equal("", await CompareAsync(standby, primary));
 
+        await AllowAsync(standby, "host all app 192.0.2.0/24 reject");
+        Assert.StartsWith("its pg_hba.conf rejects", await CompareAsync(standby, primary), StringComparison.Ordinal);
+
         await primary.AskAsync("create database far");
         await primary.AskAsync("update pg_database set datcollate = 'xx_XX.UTF-8', datctype = 'xx_XX.UTF-8' where datname = 'far'");
         await standby.UntilAsync("select datcollate from pg_database where datname = 'far'", "xx_XX.UTF-8");
         Assert.StartsWith("it cannot open the database far; install the locale xx_XX.UTF-8,", await CompareAsync(standby, primary), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task WhyNotAlike_CatalogNamesALibraryThatIsMissing_NamesIt()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var standby = await primary.MakeStandbyAsync();
+        await primary.AskAsync("create role app");
+        await primary.AskAsync("alter role app set session_preload_libraries = 'plpgsql', '$libdir/site'");
+        await standby.UntilAsync("select count(*) from pg_db_role_setting where setrole = to_regrole('app')", "1");
+        Assert.Equal(
+            "it refuses sessions that preload the library $libdir/site; install that library",
+            await CompareAsync(standby, primary));
+
+        await primary.AskAsync("alter role app reset all");
+        await primary.AskAsync("update pg_proc set probin = '$libdir/postgis-3' where proname = 'dsnowball_init'");
+        await standby.UntilAsync("select probin from pg_proc where proname = 'dsnowball_init'", "$libdir/postgis-3");
+        Assert.StartsWith(
+            "it lacks the library $libdir/postgis-3, which functions in the database postgres need",
+            await CompareAsync(standby, primary),
+            StringComparison.Ordinal);
     }
 
     private static async Task AllowAsync(TestDatabase database, string lines)

@@ -1,0 +1,45 @@
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Libraries that the catalog names and this host lacks. The catalog is replicated, and the files are not. A
+/// server starts without them, and then refuses sessions or functions.</summary>
+internal static class NeededLibraries
+{
+    /// <summary>What <c>ALTER DATABASE</c> and <c>ALTER ROLE</c> have each new session load.</summary>
+    private const string Preloaded = """
+        select btrim(name, ' "') from pg_db_role_setting, unnest(setconfig) setting,
+          unnest(string_to_array(substring(setting from '^session_preload_libraries=(.*)'), ',')) name
+        """;
+
+    private const string OfFunctions = "select distinct probin from pg_proc";
+
+    /// <summary>Of all databases.</summary>
+    /// <returns>A clause with the remedy; null: none is missing.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<string?> OfSessionsAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        await session.OneAsync(FirstMissing(Preloaded), cancellationToken) is { } library
+            ? $"it refuses sessions that preload the library {library}; install that library"
+            : null;
+
+    /// <summary>Of the database of that session.</summary>
+    /// <inheritdoc cref="OfSessionsAsync"/>
+    public static async Task<string?> OfFunctionsAsync(
+        DatabaseSession session, string database, CancellationToken cancellationToken) =>
+        await session.OneAsync(FirstMissing(OfFunctions), cancellationToken) is { } library
+            ? $"it lacks the library {library}, which functions in the database {database} need; install its package"
+            : null;
+
+    /// <summary>Looks wherever one of the versions 13 to 18 would.</summary>
+    private static string FirstMissing(string names) => $"""
+        with needed(name) as ({names}),
+        folders(folder) as (
+          select replace(entry, '$libdir', setting) || '/' from pg_config,
+            unnest(string_to_array(current_setting('dynamic_library_path') || ':$libdir', ':')) entry
+          where name = 'PKGLIBDIR'
+          union select '')
+        select min(name) from needed where name <> '' and not exists (
+          select from folders, unnest(array['', '.so']) ending
+          where (pg_stat_file(folder || replace(name, '$libdir/', '') || ending, true)).isdir is false)
+        """;
+}
