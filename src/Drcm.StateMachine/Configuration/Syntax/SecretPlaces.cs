@@ -85,6 +85,7 @@ public static partial class SecretPlaces
     [GeneratedRegex(
         $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
         + $$"""|({{Passwords}})("\s*:\s*|:\s+){{Value}}|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
+        + $$"""|({{Passwords}})\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
         + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token))\s+{{Value}}|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
         + $$"""|\b(mysql|mariadb)[\w-]*{{Words}}(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli{{Words}}(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""

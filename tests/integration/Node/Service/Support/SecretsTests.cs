@@ -42,6 +42,7 @@ public sealed class SecretsTests : IDisposable
     [InlineData("a, http://ann:ab'cd@h:81/a@b", "a, http://ann:***@h:81/a@b", "ab'cd")]
     [InlineData("a, psql postgresql://ann:ab/cd@h/db", "a, psql postgresql://ann:***@h/db", "ab/cd")]
     [InlineData("a, u:g, mysqladmin -u root -pMy5ql ping", "a, u:g, mysqladmin -u root -p*** ping", "My5ql")]
+    [InlineData("""a, curl -d "{\"password\":\"Js0n\"}" x""", """a, curl -d "{\"password\":\"***\"}" x""", "Js0n")]
     [InlineData("a, curl -H 'Authorization: Bearer B3arer' x", "a, curl -H 'Authorization: Bearer ***' x", "B3arer")]
     [InlineData(
         "a, curl https://h/ping/0f1e2d3c4b5a69788796a5b4", "a, curl https://h/ping/***", "0f1e2d3c4b5a69788796a5b4")]
