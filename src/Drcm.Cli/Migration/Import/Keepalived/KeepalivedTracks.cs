@@ -123,6 +123,12 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
         if (ways.Length > 1)
             cluster.Leave($"{what}: the files differ ({string.Join("; ", ways.Select(Secrets.Shown))}), and a check is the same on every "
                 + $"node: {Secrets.Shown(check.Target)}");
+        if (CheckTarget.Parse(check.Target) is { Kind: CheckKind.Service or CheckKind.Process }
+            && check.Options.Any(o => o.StartsWith("fall=", StringComparison.Ordinal) && o != "fall=1"))
+        {
+            cluster.Leave($"{what}: it became the check '{check.Target}', which is bad as soon as that ends, "
+                + "whatever fall says; to let a quick restart pass, write the command in its place");
+        }
         return check;
     }
 }
