@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
@@ -16,6 +17,8 @@ internal static class FinishMoves
             if (plan.IsFull) return;
             if (board.CandidateOf(topology, target) is not (>= 0 and var candidate))
                 plan.Emit(new MoveExpired(slot.Id), $"{target} is no longer listed for {slot.Id}: the requested move is cancelled");
+            // In a maintenance, daemons are restarted and hosts rebooted. What counts is the target afterwards.
+            else if (Maintenance.Covers(plan.State, slot.Id)) continue;
             else if (board.WhyAny(candidate, topology, slot) is { } obstacle)
                 plan.Emit(new MoveExpired(slot.Id), $"{obstacle.Clause(slot.Id)}: the requested move of {slot.Id} is cancelled");
             else if (target == slot.Id.Home && slot.IsPlacedOn(target))
