@@ -125,7 +125,7 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
         _waitsUntil = null;
         _hasNews = false;
         _restsUntil = now;
-        if (_commands.Take(c => decide(Informed(now, c))) is var (asked, actor))
+        if (_commands.Take(c => decide(Completion.Of(c.Command, _state, View(now)))) is var (asked, actor))
         {
             Propose(now, asked, actor);
             return;
@@ -168,6 +168,8 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
     public LeaderView View(TimeSpan now) => new()
     {
         Reports = lease.HeardReports(now),
+        Reachable = Reachable(now),
+        ConfirmedOff = pair.IsConfirmed ? pair.Peer : null,
         Self = options.Self,
         Edited = file.Edited,
         KnowsSolo = options.MayGoSolo,
@@ -222,40 +224,7 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
         return true;
     }
 
-    /// <summary>Adds what the leader knows beyond the log. An operator may confuse two hosts, so a confirmation is refused while any node still receives
-    /// messages from the host.</summary>
-    private Command Informed(TimeSpan now, CommandQueue.Waiting asked) => asked switch
-    {
-        { Command: ConfirmFenced fenced } => fenced with
-        {
-            HeardBy = HeardBy(now, fenced.Node),
-            OriginalHeardBy = Originals.HeardBy(lease.HeardReports(now), fenced.Node),
-            IsGoneBy = pair.IsConfirmed && fenced.Node == pair.Peer,
-        },
-        { Command: AcceptRowLoss loss } => loss with
-        {
-            View = View(now),
-            HeardBy = _state.Databases.GetValueOrDefault(loss.Database) is { } database ? HeardBy(now, database.Last.Node) : [],
-        },
-        { Command: ReportDisk disk } => disk with
-        {
-            HasWatched = pair.HasWatched, IsHeard = disk.Node == options.Self || lease.HeardReports(now).GetValueOrDefault(disk.Node) is { IsFresh: true },
-        },
-        { Command: WishCommand wish } => wish.By(_state, lease.HeardReports(now)),
-        { Command: Configure configure } => configure with { Reports = lease.HeardReports(now) },
-        _ => asked.Command,
-    };
-
-    /// <summary>Nodes that receive messages from the given node: this one if a message arrived within D, and voters that have expired the node but report it as
-    /// reachable again.</summary>
-    private ImmutableArray<NodeId> HeardBy(TimeSpan now, NodeId node)
-    {
-        var by = ImmutableSortedSet.CreateBuilder<NodeId>();
-        if (_state.Definition is { } definition && lease.View.HeardAt(node) is { } at && now - at < definition.Timing.DeadAfter) by.Add(options.Self);
-        foreach (var (other, heard) in lease.HeardReports(now))
-        {
-            if (heard.IsFresh && heard.Report.Expiries.Any(e => e.Node == node && e.IsHeard)) by.Add(other);
-        }
-        return [.. by];
-    }
+    private ImmutableArray<NodeId> Reachable(TimeSpan now) => _state.Definition is { Timing.DeadAfter: var silence }
+        ? [.. _state.Nodes.Keys.Where(node => now - lease.View.HeardAt(node) < silence)]
+        : [];
 }

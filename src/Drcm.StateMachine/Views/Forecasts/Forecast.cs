@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Reconciliation;
@@ -120,13 +121,7 @@ public sealed class Forecast
 
     private Decision Obey(Command command)
     {
-        var decision = _leader.Ask(_now, command switch
-        {
-            Configure c => c with { Reports = Reports() },
-            WishCommand c => c.By(State, Reports()),
-            AcceptRowLoss c => c with { View = _leader.View(_now, Reports()) },
-            _ => command,
-        });
+        var decision = _leader.Ask(_now, Completion.Of(command, State, _leader.View(_now, Reports())));
         if (command is Configure) FollowRows();
         if (command is AcceptLoss loss && !decision.Events.IsEmpty && _reports.TryGetValue(loss.Node, out var heard))
             _reports[loss.Node] = heard with { Report = DiskReports.WithoutMark(heard.Report, loss.Disk) };
