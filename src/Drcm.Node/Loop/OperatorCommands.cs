@@ -5,6 +5,7 @@ using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Views.Protocol;
+using static Drcm.StateMachine.Views.Protocol.ControlProtocol;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Loop;
@@ -15,52 +16,73 @@ internal static class OperatorCommands
     /// <summary>Most findings in one answer.</summary>
     private const int LinesMax = 50;
 
-    public static bool IsOne(string command) => command is ControlProtocol.ConfigApply or ControlProtocol.ConfirmDown
-        or ControlProtocol.NodeStandby or ControlProtocol.NodeActivate or ControlProtocol.ResourceMove or ControlProtocol.ResourceClear
-        or ControlProtocol.ResourceStop or ControlProtocol.ResourceStart or ControlProtocol.ResourceRestart
-        or ControlProtocol.PostgresBegin or ControlProtocol.PostgresAcceptLoss or ControlProtocol.DiskAcceptLoss or ControlProtocol.MaintenanceOn or ControlProtocol.MaintenanceOff
-        or ControlProtocol.PartMaintenanceOn or ControlProtocol.PartMaintenanceOff or ControlProtocol.AlertsSilence
-        || ControlProtocol.WithoutEnd(command) is not null;
+    private static readonly Dictionary<string, Reader> OfOperators = new(StringComparer.Ordinal)
+    {
+        [ConfigApply] = (_, r) => ReadConfiguration(r.File, r.Node),
+        [ConfirmDown] = (actor, r) => OfNode(r, node => new ConfirmFenced(node, By(actor, r.Reason))),
+        [NodeStandby] = (_, r) => OfNode(r, node => new SetStandby(node) { AcceptsGap = r.AcceptsGap }),
+        [NodeActivate] = (_, r) => OfNode(r, node => new Activate(node)),
+        [ResourceMove] = (_, r) => ReadMove(r),
+        [ResourceClear] = (_, r) => OfSlotOrGroup(r, (slot, group) => new ClearFailures(slot) { Group = group }),
+        [ResourceStop] = (_, r) => ReadSwitch(r, SwitchKind.Stop),
+        [ResourceStart] = (_, r) => ReadSwitch(r, SwitchKind.Start),
+        [ResourceRestart] = (_, r) => ReadSwitch(r, SwitchKind.Restart),
+        [MaintenanceOn] = (_, _) => (new EnterMaintenance(), []),
+        [MaintenanceOff] = (_, _) => (new LeaveMaintenance(), []),
+        [PartMaintenanceOn] = (_, r) => ReadParts(r, isOn: true),
+        [PartMaintenanceOff] = (_, r) => ReadParts(r, isOn: false),
+        [NodeStandbyUntil] = ReadWithEnd,
+        [ResourceMoveUntil] = ReadWithEnd,
+        [ResourceStopUntil] = ReadWithEnd,
+        [MaintenanceOnUntil] = ReadWithEnd,
+        [PartMaintenanceOnUntil] = ReadWithEnd,
+        [DiskAcceptLoss] = (_, r) => OfNode(r, node => new AcceptLoss(r.Name ?? "", node)),
+        [PostgresBegin] = (_, r) => ReadBegin(r),
+        [PostgresAcceptLoss] = (_, r) => OfNode(r, node => new AcceptRowLoss(r.Name ?? "", node)),
+        [AlertsSilence] = ReadSilence,
+    };
+
+    /// <summary>The control socket does not take these.</summary>
+    private static readonly Dictionary<string, Reader> OfNodes = new(StringComparer.Ordinal)
+    {
+        [ControlProtocol.DiskReport] = (_, r) =>
+            DiskReports.Read(r) is { } report ? (report, []) : (null, ["there is no disk in the report"]),
+        [PostgresDeleted] = (_, r) => OfNode(r, node => new ReportDeletion(r.Name ?? "", node, FirstWord(r))),
+        [PostgresSetAside] = (_, r) => OfNode(r, node => new ReportStrayCopy(r.Name ?? "", node, FirstWord(r))),
+        [SyncReport] = (_, r) => ReadPush(r.Push),
+        [AlertsDelivered] = ReadDelivery,
+    };
+
+    private delegate (Command? Command, ImmutableArray<string> WhyNot) Reader(string actor, ControlRequest request);
+
+    /// <summary>The words of the commands that operators may give.</summary>
+    public static IEnumerable<string> Words => OfOperators.Keys;
 
     /// <summary>The command, or why the request is not a valid one.</summary>
     /// <param name="actor">Who asks: <c>operator:NAME</c>.</param>
-    public static (Command? Command, ImmutableArray<string> WhyNot) Read(string actor, ControlRequest request) => request.Command switch
-    {
-        ControlProtocol.ConfigApply => ReadConfiguration(request.File, request.Node),
-        ControlProtocol.ConfirmDown => OfNode(request, node => new ConfirmFenced(node, By(actor, request.Reason))),
-        ControlProtocol.NodeStandby => OfNode(request, node => new SetStandby(node) { AcceptsGap = request.AcceptsGap }),
-        ControlProtocol.NodeActivate => OfNode(request, node => new Activate(node)),
-        ControlProtocol.ResourceMove => OfSlot(
-            request, slot => new RequestMove(slot, request.Node is { } node ? new NodeId(node) : null) { AcceptsGap = request.AcceptsGap }),
-        ControlProtocol.ResourceClear => OfSlotOrGroup(request, (slot, group) => new ClearFailures(slot) { Group = group }),
-        ControlProtocol.ResourceStop => OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, SwitchKind.Stop) { Group = group }),
-        ControlProtocol.ResourceStart => OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, SwitchKind.Start) { Group = group }),
-        ControlProtocol.ResourceRestart when Everywhere(request.Resource) is { } resource =>
-            (new SwitchSlot(default, SwitchKind.Restart) { Resource = resource }, []),
-        ControlProtocol.ResourceRestart => OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, SwitchKind.Restart) { Group = group }),
-        ControlProtocol.MaintenanceOn => (new EnterMaintenance(), []),
-        ControlProtocol.MaintenanceOff => (new LeaveMaintenance(), []),
-        ControlProtocol.PartMaintenanceOn => ReadParts(request, isOn: true),
-        ControlProtocol.PartMaintenanceOff => ReadParts(request, isOn: false),
-        ControlProtocol.DiskReport => DiskReports.Read(request) is { } report ? (report, []) : (null, ["there is no disk in the report"]),
-        ControlProtocol.DiskAcceptLoss => OfNode(request, node => new AcceptLoss(request.Name ?? "", node)),
-        ControlProtocol.PostgresBegin => ReadBegin(request),
-        ControlProtocol.PostgresDeleted => OfNode(request, node => new ReportDeletion(request.Name ?? "", node, request.Words?.FirstOrDefault() ?? "")),
-        ControlProtocol.PostgresSetAside => OfNode(
-            request, node => new ReportStrayCopy(request.Name ?? "", node, request.Words?.FirstOrDefault() ?? "")),
-        ControlProtocol.PostgresAcceptLoss => OfNode(request, node => new AcceptRowLoss(request.Name ?? "", node)),
-        ControlProtocol.SyncReport => ReadPush(request.Push),
-        ControlProtocol.AlertsSilence => ReadSilence(actor, request),
-        ControlProtocol.AlertsDelivered => ReadDelivery(actor, request),
-        _ when ControlProtocol.WithoutEnd(request.Command) is { } command => ReadWithEnd(actor, request, command),
-        _ => (null, [$"this daemon knows no command '{request.Command}'; use a drcm of the same release"]),
-    };
+    public static (Command? Command, ImmutableArray<string> WhyNot) Read(string actor, ControlRequest request) =>
+        (OfOperators.GetValueOrDefault(request.Command) ?? OfNodes.GetValueOrDefault(request.Command)) is { } read
+            ? read(actor, request)
+            : (null, [$"this daemon knows no command '{request.Command}'; use a drcm of the same release"]);
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadWithEnd(
-        string actor, ControlRequest request, string command)
+    private static string FirstWord(ControlRequest request) => request.Words?.FirstOrDefault() ?? "";
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadMove(ControlRequest request)
+    {
+        NodeId? target = request.Node is { } node ? new NodeId(node) : null;
+        return OfSlot(request, slot => new RequestMove(slot, target) { AcceptsGap = request.AcceptsGap });
+    }
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadSwitch(
+        ControlRequest request, SwitchKind kind) =>
+        kind == SwitchKind.Restart && Everywhere(request.Resource) is { } resource
+            ? (new SwitchSlot(default, kind) { Resource = resource }, [])
+            : OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, kind) { Group = group });
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadWithEnd(string actor, ControlRequest request)
     {
         if (request.Until is not { } until) return (null, ["there is no end in the request; give --for or --until"]);
-        var (read, whyNot) = Read(actor, request with { Command = command });
+        var (read, whyNot) = Read(actor, request with { Command = WithoutEnd(request.Command)! });
         if (read is RequestMove { Target: null })
             return (null, ["no node is named; name the one that has to run it until then"]);
         return read is WishCommand wish
@@ -105,7 +127,6 @@ internal static class OperatorCommands
         : WhyNot(request.Reason) is { } whyNot ? (null, [whyNot])
         : (new SilenceAlerts(request.Name, request.Until ?? DateTimeOffset.MinValue, By(actor, request.Reason)), []);
 
-    /// <summary>Only nodes may send this request. <see cref="IsOne"/> refuses it from operators.</summary>
     private static (Command? Command, ImmutableArray<string> WhyNot) ReadDelivery(string actor, ControlRequest request)
     {
         DeliveryOutcome? outcome = request.Type switch

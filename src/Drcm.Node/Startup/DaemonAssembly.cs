@@ -28,9 +28,7 @@ using Drcm.Node.Resources.Mounts;
 using Drcm.Node.Service.Alerts;
 using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
-using Drcm.Node.Service.Drbd;
 using Drcm.Node.Service.Http;
-using Drcm.Node.Service.Postgres;
 using Drcm.Node.Service.Rotation;
 using Drcm.Node.Service.Scraping;
 using Drcm.Node.Service.Support;
@@ -194,25 +192,28 @@ internal static class DaemonAssembly
         var alerts = new AlertDispatcher(
             identity, spool.Incarnation, loop, log, history, commands, new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock()),
             TimeProvider.System, loggers.CreateLogger<AlertDispatcher>());
-        var recovery = new RecoveryHandler(identity, log, loop, history, TimeProvider.System);
-        var handler = new ControlHandler(identity, loop, history, log, udp, commands, new FailedStopHandler(identity.Id.Value, log.Requests, loop),
-            new ForecastHandler(identity.Id.Value, log, log.Requests, loop, Path.Combine(local.SpoolDir, AuditDatabase.FileName)), recovery, ring, rotator, () => Protection(watch, guard, floating, local), audit,
-            new ReportGenerator(Path.Combine(local.SpoolDir, AuditDatabase.FileName), identity.ConfigFile, TimeProvider.System), replicator, alerts, agents, new InitHandler(identity.Id, log.Requests, loop, databases, commands),
-            new RestartHandler(identity.Id, databases),
-            new FencePeerHandler(identity.Id, loop, commands, disks),
-            new AcceptLossHandler(log.Requests, loop, commands, new OutdatedMark(identity.Id, drbd, disks)),
-            new DiskInitHandler(log.Requests, new DiskInit(identity.Self, drbd, disks)));
-        PeerStatusHandler.Open(log.Requests, handler);
-        LeaderWhy.Open(log.Requests, handler);
-        PartHandler.Open(log.Requests, new ReportPlace(identity.ConfigFile, local), handler);
+        var auditFile = Path.Combine(local.SpoolDir, AuditDatabase.FileName);
+        var forecasts = new ForecastHandler(identity.Id.Value, log, log.Requests, loop, auditFile);
+        var view = new NodeView(
+            identity, loop, history, log, udp, ring, () => Protection(watch, guard, floating, local), agents, forecasts,
+            new ReportGenerator(auditFile, identity.ConfigFile, TimeProvider.System));
+        var words = new ControlAssembly(identity, loop, log, commands);
+        words.AddViews(view, forecasts);
+        words.AddHistory(history, audit);
+        words.AddKeys(rotator);
+        words.AddAlerts(alerts);
+        words.AddDirectories(replicator);
+        words.AddPostgres(databases);
+        words.AddDrbd(drbd, disks);
+        PartHandler.Open(log.Requests, new ReportPlace(identity.ConfigFile, local), view);
         var control = new ControlServer(
             new ControlOptions(Path.Combine(local.RunDir, ControlProtocol.SocketName), local.ClusterGroup),
-            handler,
+            words.Routes,
             loggers.CreateLogger<ControlServer>());
         var figures = new FigureCollector(identity, loop, log, leaseMargin, () => Protection(watch, guard, floating, local));
         var http = new HttpServer(
             HttpOptions.Of(identity),
-            handler,
+            view,
             () => new NodeGauges(identity.Id, figures, meter, loop.Counts, () => udp.Unsent, log.Counters, () => loop.LeaderChanges, () => audit.Applied),
             figures.RefreshAsync,
             loggers);

@@ -109,7 +109,8 @@ public sealed class ControlServerTests
     public async Task Start_BesideALivingDaemon_Refuses()
     {
         await using var served = await ServedSocket.StartAsync();
-        using var second = new ControlServer(new ControlOptions(served.Path, "root"), new FakeDaemon(), NullLogger<ControlServer>.Instance);
+        using var second = new ControlServer(
+            new ControlOptions(served.Path, "root"), new ControlRoutes(), NullLogger<ControlServer>.Instance);
 
         var refused = await Assert.ThrowsAsync<StartupException>(() => second.StartAsync(Token));
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Drcm.Node.History.AuditTool;
+using Drcm.Node.Loop;
 using Drcm.Node.Service.Control;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
@@ -15,7 +16,7 @@ using Drcm.StateMachine.Views.Status;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>A fake daemon for the control socket: three nodes, one resource, and events that a test commits.</summary>
-internal sealed class FakeDaemon : IControlHandler
+internal sealed class FakeDaemon : INodeView
 {
     private readonly List<EventLine> _past = [];
     private readonly Channel<EventLine> _coming = Channel.CreateUnbounded<EventLine>();
@@ -56,25 +57,11 @@ internal sealed class FakeDaemon : IControlHandler
 
     public List<(string Actor, ControlRequest Request)> Commands { get; } = [];
 
-    public Task<CommandAnswer?> CommandAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
-    {
-        Commands.Add((actor, request));
-        return Task.FromResult(Answer);
-    }
-
     /// <summary>What the fake daemon reports about a file before it is applied.</summary>
     public ConfigPreview Preview { get; set; } = new([], []);
 
-    public Task<ConfigPreview> PreviewAsync(ClusterDefinition definition, CancellationToken cancellationToken) => Task.FromResult(Preview);
-
     /// <summary>The forecast that the fake daemon reports.</summary>
     public ForecastAnswer Forecast { get; set; } = new([], [], [], [], [], HasQuorum: true, IsSettled: true, 0);
-
-    public Task<(ForecastAnswer? Answer, string WhyNot)> ForecastAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
-    {
-        Commands.Add((actor, request));
-        return Task.FromResult<(ForecastAnswer?, string)>((Forecast, ""));
-    }
 
     public Task<StateFile> StateAsync(CancellationToken cancellationToken) =>
         Task.FromResult(StateFile.Of(ClusterState.Empty, RunTimes.None, "2.0.0", DateTimeOffset.UnixEpoch));
@@ -85,38 +72,8 @@ internal sealed class FakeDaemon : IControlHandler
     /// <summary>Answers each part of <c>drcm drbd init</c>.</summary>
     public Func<string, DiskOrder, DiskHost> Disks { get; set; } = (node, _) => new DiskHost(node, "");
 
-    public Task<DiskHost> InitDiskAsync(string node, DiskOrder order, CancellationToken cancellationToken) => Task.FromResult(Disks(node, order));
-
-    public Task<PostgresPlan> PostgresPlanAsync(string name, CancellationToken cancellationToken) => Task.FromResult(Postgres);
-
-    public Task<CommandAnswer?> InitPostgresAsync(string actor, string name, CancellationToken cancellationToken) =>
-        CommandAsync(actor, new ControlRequest(ControlProtocol.Version, ControlProtocol.PostgresInit, Name: name), cancellationToken);
-
-    public Task<CommandAnswer> RestartPostgresAsync(string name, CancellationToken cancellationToken) => Task.FromResult(Answer!);
-
     /// <summary>The plan that the fake daemon reports for a recovery.</summary>
     public RecoveryPlan Recovery { get; set; } = new("n1", "2 of 3 voters are reachable, which is a majority", "wait", [], ["n1", "n2"], [], 57, null, "/var/spool/drcm");
-
-    public Task<RecoveryPlan> RecoveryAsync(CancellationToken cancellationToken) => Task.FromResult(Recovery);
-
-    public Task<CommandAnswer> RecoverAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
-    {
-        Commands.Add((actor, request));
-        return Task.FromResult(Answer!);
-    }
-
-    public Task<(KeyProgress? Progress, string Why)> KeyAsync(string command, CancellationToken cancellationToken) =>
-        Task.FromResult<(KeyProgress?, string)>((null, "no leader is known"));
-
-    public Task<CommandAnswer> TestAlertsAsync(string? row, CancellationToken cancellationToken) =>
-        Task.FromResult(new CommandAnswer(CommandOutcome.Refused, 0, [$"no row is called {row}"]));
-
-    public Task<(ImmutableArray<Explanation> Answers, string WhyNot)> WhyAsync(string name, DateTimeOffset? at, CancellationToken cancellationToken) =>
-        name == "interrupted" ? throw new IOException("the log is closed") : Task.FromResult<(ImmutableArray<Explanation>, string)>(
-            name == "web" ? ([new Explanation("ip:web@n1", ["ip:web@n1 runs on n2"], [new Verdict("n1", "home", "down", "n1 is down")], [], ["n1 comes back"], [])], "")
-            : ([], $"there is no resource and no node {name}; did you mean web?"));
-
-    public Task<AuditAnswer> AuditAsync(bool isRebuilt, CancellationToken cancellationToken) => Task.FromResult(new AuditAnswer(true, []));
 
     /// <summary>Reports of the fake daemon's audit history; null: it has no history.</summary>
     public ReportGenerator? Reports { get; set; }
@@ -124,8 +81,37 @@ internal sealed class FakeDaemon : IControlHandler
     public IAsyncEnumerable<string> ReportAsync(ImmutableArray<string> words, CancellationToken cancellationToken) =>
         Reports?.ReadAsync([.. words], cancellationToken) ?? throw new IOException("no history");
 
-    public Task<ImmutableArray<ControlAnswer>> SyncAsync(string command, SyncRequest request, uint user, CancellationToken cancellationToken) =>
-        Task.FromResult<ImmutableArray<ControlAnswer>>([ControlAnswer.Refused($"there is no replication {request.Name}", "did you mean www?", 2)]);
+    public ControlRoutes Routes()
+    {
+        var routes = new ControlRoutes();
+        new ViewRoutes(this).AddTo(routes);
+        string[] commands =
+        [
+            .. OperatorCommands.Words, ControlProtocol.ResourceStopped, ControlProtocol.ResourceStopByNewRow,
+            ControlProtocol.DiskFence, ControlProtocol.PostgresInit, ControlProtocol.ClusterRecover,
+        ];
+        foreach (var word in commands) routes.AddCommand(word, (call, _) => Task.FromResult(Noted(call, Answer)));
+        routes.AddCommand(ControlProtocol.PostgresRestart, (_, _) => Task.FromResult(Answer));
+        Add(ControlProtocol.ConfigPreview, _ => new(Preview: Preview));
+        Add(ControlProtocol.Forecast, call => new(Forecast: Noted(call, Forecast)));
+        Add(ControlProtocol.DiskInit, call => new(Disk: Disks(call.Request.Node!, call.Request.Disk!)));
+        Add(ControlProtocol.PostgresPreview, _ => new(Postgres: Postgres));
+        Add(ControlProtocol.ClusterRecovery, _ => new(Recovery: Recovery));
+        Add(ControlProtocol.AuditVerify, _ => new(Audit: new AuditAnswer(true, [])));
+        Add(ControlProtocol.AuditRebuild, _ => new(Audit: new AuditAnswer(true, [])));
+        Add(ControlProtocol.AlertsTest, call =>
+            new(Command: new CommandAnswer(CommandOutcome.Refused, 0, [$"no row is called {call.Name}"])));
+        Add(ControlProtocol.Why, call => WhyOf(call.Name));
+        foreach (var word in (string[])[ControlProtocol.SyncStatus, ControlProtocol.SyncRun])
+        {
+            Add(word, call =>
+                ControlAnswer.Refused($"there is no replication {call.Request.Sync?.Name}", "did you mean www?", 2));
+        }
+        return routes;
+
+        void Add(string word, Func<ControlCall, ControlAnswer> answer) =>
+            routes.Add(word, (call, _) => Task.FromResult<ControlAnswer?>(answer(call)));
+    }
 
     public void Past(params EventLine[] lines) => _past.AddRange(lines);
 
@@ -149,6 +135,21 @@ internal sealed class FakeDaemon : IControlHandler
 
     public static EventLine Event(long index, string name, string? node = null, string? slot = null) => new(
         index, 0, 1, DateTimeOffset.UnixEpoch.AddHours(index), "node:n2", name, node, slot?.Split('@')[0], slot, null, null, "because", IsEffective: true);
+
+    private static ControlAnswer WhyOf(string name) => name switch
+    {
+        "interrupted" => throw new IOException("the log is closed"),
+        "web" => new(Why: new Explanation(
+            "ip:web@n1", ["ip:web@n1 runs on n2"], [new Verdict("n1", "home", "down", "n1 is down")], [],
+            ["n1 comes back"], [])),
+        _ => ControlAnswer.Refused($"there is no resource and no node {name}; did you mean web?", "", 2),
+    };
+
+    private T Noted<T>(ControlCall call, T answer)
+    {
+        Commands.Add((call.Actor, call.Request));
+        return answer;
+    }
 
     private static NodeLine Node(string name, double? heard) => new(
         name, $"{name}.example.com", "127.0.0.1", NodeStatus.Up, StandbyKind.None, IsActive: true, IsWitness: false, IsVoter: true,

@@ -15,7 +15,7 @@ internal sealed class ServedSocket : IAsyncDisposable
     {
         Path = $"{_directory}/drcm.sock";
         var options = new ControlOptions(Path, "root");
-        Server = new ControlServer(adjust?.Invoke(options) ?? options, Source, NullLogger<ControlServer>.Instance);
+        Server = ServerWith(adjust?.Invoke(options) ?? options);
     }
 
     public string Path { get; }
@@ -38,7 +38,7 @@ internal sealed class ServedSocket : IAsyncDisposable
     {
         await Server.StopAsync(TestContext.Current.CancellationToken);
         Server.Dispose();
-        Server = new ControlServer(new ControlOptions(Path, "root"), Source, NullLogger<ControlServer>.Instance);
+        Server = ServerWith(new ControlOptions(Path, "root"));
         await Server.StartAsync(TestContext.Current.CancellationToken);
     }
 
@@ -82,4 +82,7 @@ internal sealed class ServedSocket : IAsyncDisposable
         Server.Dispose();
         Directory.Delete(_directory, recursive: true);
     }
+
+    private ControlServer ServerWith(ControlOptions options) =>
+        new(options, Source.Routes(), NullLogger<ControlServer>.Instance);
 }

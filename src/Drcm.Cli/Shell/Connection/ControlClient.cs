@@ -10,56 +10,47 @@ namespace Drcm.Cli.Shell.Connection;
 /// <summary>Sends requests to a daemon on its control socket. Each request has its own connection.</summary>
 internal sealed class ControlClient(string socketPath)
 {
-    /// <summary>A daemon that works answers within milliseconds, even if it is busy.</summary>
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
-
-    /// <summary>Longer than the daemon itself waits for a command, because it may then have to find out an unknown result.</summary>
-    private static readonly TimeSpan CommandTimeout = ControlProtocol.CommandPatience * 2;
-
-    /// <summary>A little longer than the time limit for sending to one row.</summary>
-    private static readonly TimeSpan AlertTimeout = TimeSpan.FromSeconds(40);
-
     private readonly string _silent = $"the daemon at {socketPath} does not answer";
 
     public string SocketPath => socketPath;
 
     /// <exception cref="ControlException">The daemon is unreachable, or refused the request.</exception>
-    public async Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken) =>
-        (await OneAsync(ControlProtocol.Status, cancellationToken)).Status ?? throw Odd();
+    public Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.Status), a => a.Status, cancellationToken);
 
-    public async Task<PingAnswer> PingAsync(CancellationToken cancellationToken) =>
-        (await OneAsync(ControlProtocol.Ping, cancellationToken)).Ping ?? throw Odd();
+    public Task<PingAnswer> PingAsync(CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.Ping), a => a.Ping, cancellationToken);
 
-    public async Task<VersionAnswer> VersionAsync(CancellationToken cancellationToken) =>
-        (await OneAsync(ControlProtocol.VersionCommand, cancellationToken)).Version ?? throw Odd();
+    public Task<VersionAnswer> VersionAsync(CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.VersionCommand), a => a.Version, cancellationToken);
 
     /// <summary>The consequences of a recovery. The daemon asks the other nodes how far their logs reach.</summary>
-    public async Task<RecoveryPlan> RecoveryAsync(CancellationToken cancellationToken) =>
-        (await OneAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.ClusterRecovery), CommandTimeout, cancellationToken)).Recovery ?? throw Odd();
+    public Task<RecoveryPlan> RecoveryAsync(CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.ClusterRecovery), a => a.Recovery, cancellationToken);
 
     /// <summary>What <see cref="InitPostgresAsync"/> would do. The daemon asks the other nodes of the database.</summary>
-    public async Task<PostgresPlan> PostgresPlanAsync(string name, CancellationToken cancellationToken) =>
-        (await OneAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.PostgresPreview, Name: name), CommandTimeout, cancellationToken)).Postgres
-        ?? throw Odd();
+    public Task<PostgresPlan> PostgresPlanAsync(string name, CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.PostgresPreview, name), a => a.Postgres, cancellationToken);
 
     /// <summary>Begins a replicated database with the data of the node that is asked.</summary>
     public Task<CommandAnswer> InitPostgresAsync(string name, CancellationToken cancellationToken) =>
-        CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.PostgresInit, Name: name), cancellationToken);
+        CommandAsync(Request(ControlProtocol.PostgresInit, name), cancellationToken);
 
     /// <summary>Has a node do its part in <c>drcm drbd init</c>.</summary>
-    public async Task<DiskHost> InitDiskAsync(string node, DiskOrder order, CancellationToken cancellationToken) =>
-        (await OneAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.DiskInit, Node: node, Disk: order), CommandTimeout, cancellationToken)).Disk ?? throw Odd();
+    public Task<DiskHost> InitDiskAsync(string node, DiskOrder order, CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.DiskInit) with { Node = node, Disk = order }, a => a.Disk, cancellationToken);
 
-    /// <summary>Restarts the standby of the node that is asked. That has no time limit, because PostgreSQL first writes what it has in memory.</summary>
-    public async Task<CommandAnswer> RestartPostgresAsync(string name, CancellationToken cancellationToken) =>
-        (await OneAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.PostgresRestart, Name: name), null, cancellationToken)).Command ?? throw Odd();
+    /// <summary>Restarts the standby of the node that is asked.</summary>
+    public Task<CommandAnswer> RestartPostgresAsync(string name, CancellationToken cancellationToken) =>
+        CommandAsync(Request(ControlProtocol.PostgresRestart, name), cancellationToken);
 
     /// <summary>What would end if the file were applied; nothing if the daemon is of a release that does not know the question.</summary>
     public async Task<ConfigPreview> PreviewAsync(string file, CancellationToken cancellationToken)
     {
         try
         {
-            return (await OneAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigPreview, File: file), AnswerTimeout, cancellationToken)).Preview ?? throw Odd();
+            var request = Request(ControlProtocol.ConfigPreview) with { File = file };
+            return await OneAsync(request, a => a.Preview, cancellationToken);
         }
         catch (ControlException e) when (e.Code == ExitCodes.Usage)
         {
@@ -68,66 +59,62 @@ internal sealed class ControlClient(string socketPath)
     }
 
     /// <summary>The state of the cluster, without secrets.</summary>
-    public async Task<StateFile> StateAsync(CancellationToken cancellationToken) => (await OneAsync(ControlProtocol.State, cancellationToken)).State ?? throw Odd();
+    public Task<StateFile> StateAsync(CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.State), a => a.State, cancellationToken);
 
     /// <summary>What a command would do. Nothing changes, whatever the release of the daemon.</summary>
-    public async Task<ForecastAnswer> ForecastAsync(ControlRequest request, CancellationToken cancellationToken) =>
-        (await OneAsync(request with { Command = ControlProtocol.Forecast, Type = request.Command }, CommandTimeout, cancellationToken)).Forecast
-        ?? throw Odd();
+    public Task<ForecastAnswer> ForecastAsync(ControlRequest request, CancellationToken cancellationToken) => OneAsync(
+        request with { Command = ControlProtocol.Forecast, Type = request.Command },
+        a => a.Forecast,
+        cancellationToken);
 
     /// <summary>Sends a command that changes something. Waits as long as the daemon tries.</summary>
-    public async Task<CommandAnswer> CommandAsync(ControlRequest request, CancellationToken cancellationToken) =>
-        (await OneAsync(request, CommandTimeout, cancellationToken)).Command ?? throw Odd();
+    public Task<CommandAnswer> CommandAsync(ControlRequest request, CancellationToken cancellationToken) =>
+        OneAsync(request, a => a.Command, cancellationToken);
 
-    /// <summary>Waits as long as sending a mail may take.</summary>
-    public async Task<CommandAnswer> TestAlertsAsync(string? row, CancellationToken cancellationToken) =>
-        (await OneAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.AlertsTest, Name: row), AlertTimeout, cancellationToken)).Command ?? throw Odd();
+    public Task<CommandAnswer> TestAlertsAsync(string? row, CancellationToken cancellationToken) =>
+        CommandAsync(Request(ControlProtocol.AlertsTest, row), cancellationToken);
 
     /// <summary>Starts a rotation of the auth key, or reports the progress of the present one.</summary>
-    public async Task<KeyProgress> RotateKeyAsync(CancellationToken cancellationToken) =>
-        (await OneAsync(ControlProtocol.RotateKey, cancellationToken)).Key ?? throw Odd();
+    public Task<KeyProgress> RotateKeyAsync(CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.RotateKey), a => a.Key, cancellationToken);
 
-    public async Task<KeyProgress> KeyProgressAsync(CancellationToken cancellationToken) =>
-        (await OneAsync(ControlProtocol.KeyProgressCommand, cancellationToken)).Key ?? throw Odd();
+    public Task<KeyProgress> KeyProgressAsync(CancellationToken cancellationToken) =>
+        OneAsync(Request(ControlProtocol.KeyProgressCommand), a => a.Key, cancellationToken);
 
-    /// <summary>Sends a request about replicated directories. A push has no time limit.</summary>
-    public IAsyncEnumerable<ControlAnswer> SyncAsync(string command, SyncRequest request, CancellationToken cancellationToken) => AskAsync(
-        new ControlRequest(ControlProtocol.Version, command, Sync: request),
-        command switch
-        {
-            ControlProtocol.SyncRun => null,
-            ControlProtocol.SyncStatus => AnswerTimeout,
-            _ => CommandTimeout,
-        },
-        cancellationToken);
+    /// <summary>Sends a request about replicated directories.</summary>
+    public IAsyncEnumerable<ControlAnswer> SyncAsync(
+        string command, SyncRequest request, CancellationToken cancellationToken) =>
+        AskAsync(Request(command) with { Sync = request }, cancellationToken);
 
     public async IAsyncEnumerable<EventLine> EventsAsync(
         ControlRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var answer in AskAsync(request, request.Follow ? null : AnswerTimeout, cancellationToken)) yield return answer.Event ?? throw Odd();
+        await foreach (var answer in AskAsync(request, cancellationToken)) yield return answer.Event ?? throw Odd();
     }
 
     /// <summary>Why a resource or node is, or was, in its state. A nickname may match several resources.</summary>
     public async IAsyncEnumerable<Explanation> WhyAsync(
         string name, DateTimeOffset? at, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.Why, Name: name, At: at);
-        await foreach (var answer in AskAsync(request, AnswerTimeout, cancellationToken)) yield return answer.Why ?? throw Odd();
+        var request = Request(ControlProtocol.Why, name) with { At = at };
+        await foreach (var answer in AskAsync(request, cancellationToken)) yield return answer.Why ?? throw Odd();
     }
 
-    private Task<ControlAnswer> OneAsync(string command, CancellationToken cancellationToken) =>
-        OneAsync(new ControlRequest(ControlProtocol.Version, command), AnswerTimeout, cancellationToken);
+    private static ControlRequest Request(string command, string? name = null) =>
+        new(ControlProtocol.Version, command, Name: name);
 
-    private async Task<ControlAnswer> OneAsync(ControlRequest request, TimeSpan? patience, CancellationToken cancellationToken)
+    private async Task<T> OneAsync<T>(
+        ControlRequest request, Func<ControlAnswer, T?> part, CancellationToken cancellationToken)
+        where T : class
     {
-        await foreach (var answer in AskAsync(request, patience, cancellationToken)) return answer;
+        await foreach (var answer in AskAsync(request, cancellationToken)) return part(answer) ?? throw Odd();
         throw Odd();
     }
 
     /// <summary>The lines of the answer, without the last one, which only marks its end.</summary>
-    /// <param name="patience">Time limit for each line; null: none.</param>
     private async IAsyncEnumerable<ControlAnswer> AskAsync(
-        ControlRequest request, TimeSpan? patience, [EnumeratorCancellation] CancellationToken cancellationToken)
+        ControlRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // Before connecting: the daemon waits only seconds for the request, and a busy host may need them for this.
         var line = ControlLines.Of(request);
@@ -142,7 +129,7 @@ internal sealed class ControlClient(string socketPath)
             // The daemon closed the connection before it read the request. The reason can still be read from the socket.
         }
         var reader = PipeReader.Create(stream);
-        while (await NextAsync(reader, patience, cancellationToken) is { } answer)
+        while (await NextAsync(reader, ControlProtocol.PatienceFor(request), cancellationToken) is { } answer)
         {
             if (answer.Done == true) yield break;
             if (answer.Error is { } error) throw new ControlException(error, answer.Remedy ?? "", answer.Code ?? ExitCodes.Failed);

@@ -27,8 +27,6 @@ internal sealed class FailedStopHandler
         Call.Serve(peers, (_, asked, cancellationToken) => HelpAsync(asked.Actor, asked.Request, cancellationToken));
     }
 
-    public static bool Takes(string command) => command is ControlProtocol.ResourceStopped or ControlProtocol.ResourceStopByNewRow;
-
     /// <param name="actor"><c>operator:NAME</c>.</param>
     public async Task<CommandAnswer> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
     {

@@ -39,21 +39,21 @@ internal sealed class ForecastHandler
 
     /// <param name="actor"><c>operator:NAME</c>.</param>
     /// <returns>The forecast, or why there is none.</returns>
-    public async Task<(ForecastAnswer? Answer, string WhyNot)> RunAsync(
-        string actor, ControlRequest request, CancellationToken cancellationToken)
+    public async Task<ControlAnswer> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
     {
         if (_log.Leadership.Leader is not { } leader)
-            return (null, "there is no leader, so the cluster would do nothing now");
-        if (leader == _self) return await MakeAsync(actor, request, cancellationToken);
+            return Refusal("there is no leader, so the cluster would do nothing now");
         try
         {
-            var answer = await Call.AskAsync(_peers, leader, new ForwardedCommand(actor, request), cancellationToken);
-            return answer.Forecast is { } forecast ? (forecast, "")
-                : (null, answer.Error ?? $"{leader} gave an empty answer");
+            var asked = new ForwardedCommand(actor, request);
+            var answer = leader == _self
+                ? await AnswerAsync(_self, asked, cancellationToken)
+                : await Call.AskAsync(_peers, leader, asked, cancellationToken);
+            return answer.Forecast is null ? Refusal(answer.Error ?? $"{leader} gave an empty answer") : answer;
         }
         catch (PeerUnreachableException e)
         {
-            return (null, $"{leader}, which leads, cannot make a forecast: {e.Message}");
+            return Refusal($"{leader}, which leads, cannot make a forecast: {e.Message}");
         }
     }
 
@@ -65,23 +65,19 @@ internal sealed class ForecastHandler
             () => StateFile.Of(state, Times(_history, state), ProductVersion.Short, TimeProvider.System.GetUtcNow()), cancellationToken);
     }
 
+    private static ControlAnswer Refusal(string why) => ControlAnswer.Refused(why, "see drcm status", 1);
+
     private async Task<ControlAnswer> AnswerAsync(string _, ForwardedCommand asked, CancellationToken cancellationToken)
     {
-        var (answer, whyNot) = await MakeAsync(asked.Actor, asked.Request, cancellationToken);
-        return answer is null ? ControlAnswer.Refused(whyNot, "", 1) : new ControlAnswer(Forecast: answer);
-    }
-
-    private async Task<(ForecastAnswer? Answer, string WhyNot)> MakeAsync(
-        string actor, ControlRequest request, CancellationToken cancellationToken)
-    {
-        var (command, whyNot) = OperatorCommands.Read(actor,
-            request with { Command = request.Type ?? "", Type = null });
-        if (command is null) return (null, string.Join("; ", whyNot));
+        var request = asked.Request with { Command = asked.Request.Type ?? "", Type = null };
+        var (command, whyNot) = OperatorCommands.Read(asked.Actor, request);
+        if (command is null) return Refusal(string.Join("; ", whyNot));
         var (state, view) = await _loop.AskAsync((core, now) => (core.State, core.Seen(now)))
             .WaitAsync(cancellationToken);
-        if (state.Definition is null) return (null, "the cluster is not configured yet");
+        if (state.Definition is null) return Refusal("the cluster is not configured yet");
         // Not on the loop: a forecast for a large cluster takes longer than a keep-alive may wait.
-        return await Task.Run(() => (ForecastAnswer.Of(Make(state, view, command)), ""), cancellationToken);
+        var result = await Task.Run(() => Make(state, view, command), cancellationToken);
+        return new ControlAnswer(Forecast: ForecastAnswer.Of(result));
     }
 
     private ForecastResult Make(ClusterState state, LeaderView view, Command command) =>

@@ -9,7 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Drcm.Node.Service.Control;
 
 /// <summary>Answers <c>drcm</c> on the control socket: docs/internals/control-protocol.md. One request per connection.</summary>
-internal sealed partial class ControlServer(ControlOptions options, IControlHandler handler, ILogger<ControlServer> logger)
+internal sealed partial class ControlServer(
+    ControlOptions options, ControlRoutes routes, ILogger<ControlServer> logger)
     : BackgroundService
 {
     private readonly SemaphoreSlim _places = new(options.ConnectionsMax, options.ConnectionsMax);
@@ -112,7 +113,7 @@ internal sealed partial class ControlServer(ControlOptions options, IControlHand
         try
         {
             using var connection = new ControlConnection(socket, options, PeerCredentials.Of(socket).UserId);
-            await connection.ServeAsync(handler, stoppingToken);
+            await connection.ServeAsync(routes, stoppingToken);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or JsonException)
         {

@@ -11,7 +11,7 @@ using Drcm.StateMachine.Views.Status.Findings;
 namespace Drcm.Node.Service.Control;
 
 /// <summary>Answers <c>drcm why</c> from this node's projection, the reports that it has received, and the events that it still has.</summary>
-internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, IReplicatedLog log, IControlHandler events)
+internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, IReplicatedLog log, INodeView events)
 {
     public async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> AnswerAsync(string name, DateTimeOffset? at, CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ namespace Drcm.Node.Service.Http;
 
 /// <summary><c>/api/v1/events</c>: committed events as server-sent events, with the lines of <c>drcm events tail --json</c>. Each id is <c>INDEX:ORDINAL</c>. A
 /// client that reconnects with Last-Event-ID continues after that event.</summary>
-internal sealed class EventStreams(HttpOptions options, IControlHandler handler, CancellationToken stopping)
+internal sealed class EventStreams(HttpOptions options, INodeView view, CancellationToken stopping)
 {
     private int _open;
 
@@ -60,11 +60,11 @@ internal sealed class EventStreams(HttpOptions options, IControlHandler handler,
         var after = question.After;
         if (question.Last is { } last)
         {
-            (var newest, after) = await handler.NewestEventsAsync(after, last, question.Filter, cancellationToken);
+            (var newest, after) = await view.NewestEventsAsync(after, last, question.Filter, cancellationToken);
             foreach (var line in newest) await SendAsync(context, Text(line), cancellationToken);
         }
         using var gone = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await using var lines = handler.EventsAsync(after, question.Follow, gone.Token).GetAsyncEnumerator(gone.Token);
+        await using var lines = view.EventsAsync(after, question.Follow, gone.Token).GetAsyncEnumerator(gone.Token);
         var next = Task.FromResult(true);
         try
         {

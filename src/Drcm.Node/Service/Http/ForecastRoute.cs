@@ -12,7 +12,7 @@ namespace Drcm.Node.Service.Http;
 
 /// <summary><c>/api/v1/forecast</c>: what <c>drcm simulate --json</c> prints. Everybody may ask, so forecasts are made
 /// one at a time, with pauses, and kept until the cluster changes.</summary>
-internal sealed class ForecastRoute(IControlHandler handler)
+internal sealed class ForecastRoute(INodeView view)
 {
     /// <summary>A forecast for more slots takes many seconds, which the daemon should not spend on a page.</summary>
     public const int SlotsMax = 2_000;
@@ -99,7 +99,7 @@ internal sealed class ForecastRoute(IControlHandler handler)
     private async Task<string?> MakeAsync(Question asked)
     {
         var began = MonotonicClock.Now;
-        var file = await handler.StateAsync(CancellationToken.None);
+        var file = await view.StateAsync(CancellationToken.None);
         var state = file.ToState();
         if (state.Definition is null) return null;
         var forecast = new Forecast(state, PredictedView.Of(state, file.At), file.ToTimes());

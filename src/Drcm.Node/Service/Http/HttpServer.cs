@@ -15,7 +15,8 @@ namespace Drcm.Node.Service.Http;
 /// <param name="gauges">Creates the instruments that are read at each scrape; disposed with the server.</param>
 /// <param name="refresh">Asks the node for its figures before each scrape.</param>
 internal sealed partial class HttpServer(
-    HttpOptions options, IControlHandler handler, Func<IDisposable> gauges, Func<CancellationToken, Task> refresh, ILoggerFactory loggers) : IAsyncDisposable
+    HttpOptions options, INodeView view, Func<IDisposable> gauges, Func<CancellationToken, Task> refresh,
+    ILoggerFactory loggers) : IAsyncDisposable
 {
     /// <summary>Time that answers under way have when the daemon ends. Streams are ended at once.</summary>
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(1);
@@ -83,7 +84,7 @@ internal sealed partial class HttpServer(
         builder.Services.AddSingleton(loggers);
         builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.CreateBoundListenSocket = Bind).ConfigureKestrel(Limit);
         var app = builder.Build();
-        var requests = new RequestHandler(options, handler, refresh, _stopping.Token);
+        var requests = new RequestHandler(options, view, refresh, _stopping.Token);
         app.Use(requests.HandleAsync);
         app.UseOpenTelemetryPrometheusScrapingEndpoint(provider, predicate: null, RequestHandler.MetricsPath, configureBranchedPipeline: null, optionsName: null);
         return app;

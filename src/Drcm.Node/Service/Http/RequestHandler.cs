@@ -9,7 +9,8 @@ using Microsoft.Net.Http.Headers;
 namespace Drcm.Node.Service.Http;
 
 /// <summary>One request and its answer; <c>/metrics</c> is passed to the exporter after the node loop has been asked.</summary>
-internal sealed class RequestHandler(HttpOptions options, IControlHandler handler, Func<CancellationToken, Task> refresh, CancellationToken stopping)
+internal sealed class RequestHandler(
+    HttpOptions options, INodeView view, Func<CancellationToken, Task> refresh, CancellationToken stopping)
 {
     public const string MetricsPath = "/metrics";
 
@@ -19,8 +20,8 @@ internal sealed class RequestHandler(HttpOptions options, IControlHandler handle
     /// <summary>A month.</summary>
     private const int OwnersHoursMax = 31 * 24;
 
-    private readonly EventStreams _streams = new(options, handler, stopping);
-    private readonly ForecastRoute _forecasts = new(handler);
+    private readonly EventStreams _streams = new(options, view, stopping);
+    private readonly ForecastRoute _forecasts = new(view);
 
     public async Task HandleAsync(HttpContext context, RequestDelegate next)
     {
@@ -87,7 +88,7 @@ internal sealed class RequestHandler(HttpOptions options, IControlHandler handle
     {
         try
         {
-            return await handler.StatusAsync(cancellationToken).WaitAsync(FigureCollector.Patience, cancellationToken);
+            return await view.StatusAsync(cancellationToken).WaitAsync(FigureCollector.Patience, cancellationToken);
         }
         catch (TimeoutException)
         {
@@ -108,7 +109,8 @@ internal sealed class RequestHandler(HttpOptions options, IControlHandler handle
         var answer = new StringBuilder();
         try
         {
-            await foreach (var piece in handler.ReportAsync(["--owners", "--json", $"--since={hours}h"], context.RequestAborted)) answer.Append(piece);
+            var report = view.ReportAsync(["--owners", "--json", $"--since={hours}h"], context.RequestAborted);
+            await foreach (var piece in report) answer.Append(piece);
         }
         catch (IOException e)
         {

@@ -35,7 +35,7 @@ internal readonly record struct PieceRequest(long Run, int BytesMax, int Offset)
 
 /// <summary>Gives this node's part of a report to programs that have the auth key, on the log's port. It needs no
 /// quorum.</summary>
-internal sealed class PartHandler(ReportPlace place, IControlHandler daemon)
+internal sealed class PartHandler(ReportPlace place, INodeView daemon)
 {
     /// <summary>Small enough to delay no keep-alive on a slow link.</summary>
     private const int PieceBytes = 128 * 1024;
@@ -53,7 +53,7 @@ internal sealed class PartHandler(ReportPlace place, IControlHandler daemon)
     private readonly Lock _lock = new();
     private readonly Dictionary<long, Task<byte[]>> _parts = [];
 
-    public static void Open(IPeerRequests requests, ReportPlace place, IControlHandler daemon) =>
+    public static void Open(IPeerRequests requests, ReportPlace place, INodeView daemon) =>
         requests.Serve(PeerKind.ReportPiece, new PartHandler(place, daemon).AnswerAsync);
 
     private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest asked, CancellationToken cancellationToken)

@@ -169,6 +169,21 @@ public static class ControlProtocol
     /// <summary>The end of each of these names.</summary>
     private static readonly string Until = "_until";
 
+    /// <summary>How long a client waits for each line of the answer; null: as long as it takes.</summary>
+    public static TimeSpan? PatienceFor(ControlRequest request) => request.Command switch
+    {
+        // A push takes as long as its files need, and PostgreSQL first writes what it has in memory.
+        SyncRun or PostgresRestart or AuditVerify or AuditRebuild or AuditReport => null,
+        Events when request.Follow => null,
+        // A daemon that works answers these within milliseconds, even if it is busy.
+        Status or Ping or VersionCommand or State or Events or Why or ConfigPreview or SyncStatus
+            or RotateKey or KeyProgressCommand => TimeSpan.FromSeconds(5),
+        // A little longer than the time limit for sending to one row.
+        AlertsTest => TimeSpan.FromSeconds(40),
+        // After its own time, the daemon may still have to find out an unknown result.
+        _ => CommandPatience * 2,
+    };
+
     /// <summary>The command that does the same until a time.</summary>
     public static string WithEnd(string command) => command + Until;
 

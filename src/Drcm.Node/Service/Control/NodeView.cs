@@ -1,18 +1,11 @@
 using System.Runtime.CompilerServices;
 using Drcm.Consensus.Membership;
-using Drcm.Consensus.Transport;
-using Drcm.Node.History.Audit;
 using Drcm.Node.History.AuditTool;
 using Drcm.Node.History.Observation;
 using Drcm.Node.Loop;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.Node.Protection.Fencing;
-using Drcm.Node.Replicas.Directories;
-using Drcm.Node.Service.Alerts;
 using Drcm.Node.Service.Commands;
-using Drcm.Node.Service.Drbd;
-using Drcm.Node.Service.Postgres;
-using Drcm.Node.Service.Rotation;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine;
@@ -21,19 +14,24 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Service.Control;
 
-/// <summary>Answers the control socket from the node loop's state and the history.</summary>
-internal sealed class ControlHandler(
-    NodeIdentity identity, NodeLoop loop, EventHistory history, ClusterLog log, UdpLink udp, CommandForwarder commands, FailedStopHandler stops, ForecastHandler forecasts, RecoveryHandler recovery, KeyRing ring, KeyRotator rotator,
-    Func<ProtectionFacts> protection, AuditWriter audit, ReportGenerator reports, Replicator replicator, AlertDispatcher alerts, FenceAgents agents, InitHandler databases, RestartHandler restarts,
-    FencePeerHandler disks, AcceptLossHandler losses, DiskInitHandler newDisks)
-    : IControlHandler
+/// <summary>Reads the node loop's state and the history.</summary>
+internal sealed class NodeView(
+    NodeIdentity identity,
+    NodeLoop loop,
+    EventHistory history,
+    ClusterLog log,
+    UdpLink udp,
+    KeyRing ring,
+    Func<ProtectionFacts> protection,
+    FenceAgents agents,
+    ForecastHandler forecasts,
+    ReportGenerator reports) : INodeView
 {
     /// <summary>Members try to connect several times a second. One that was not refused for this long was accepted, or is gone.</summary>
     private static readonly TimeSpan RefusedWindow = TimeSpan.FromSeconds(15);
@@ -63,70 +61,9 @@ internal sealed class ControlHandler(
         };
     }
 
-    public async Task<CommandAnswer?> CommandAsync(string actor, ControlRequest request, CancellationToken cancellationToken) =>
-        request.Command == ControlProtocol.DiskFence ? await disks.RunAsync(request, cancellationToken)
-        : request.Command == ControlProtocol.DiskAcceptLoss ? await losses.RunAsync(actor, request, cancellationToken)
-        : FailedStopHandler.Takes(request.Command) ? await stops.RunAsync(actor, request, cancellationToken) : await commands.RunAsync(actor, request, cancellationToken);
-
-    public async Task<ConfigPreview> PreviewAsync(ClusterDefinition definition, CancellationToken cancellationToken) =>
-        ConfigPreview.Of(await loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken), definition);
-
-    public Task<(ForecastAnswer? Answer, string WhyNot)> ForecastAsync(string actor, ControlRequest request, CancellationToken cancellationToken) =>
-        forecasts.RunAsync(actor, request, cancellationToken);
-
     public Task<StateFile> StateAsync(CancellationToken cancellationToken) => forecasts.StateAsync(cancellationToken);
 
-    public Task<RecoveryPlan> RecoveryAsync(CancellationToken cancellationToken) => recovery.PlanAsync(cancellationToken);
-
-    public Task<CommandAnswer> RecoverAsync(string actor, ControlRequest request, CancellationToken cancellationToken) => recovery.RecoverAsync(actor, request, cancellationToken);
-
-    public Task<PostgresPlan> PostgresPlanAsync(string name, CancellationToken cancellationToken) => databases.PlanAsync(name, cancellationToken);
-
-    public Task<CommandAnswer?> InitPostgresAsync(string actor, string name, CancellationToken cancellationToken) => databases.RunAsync(actor, name, cancellationToken);
-
-    public Task<DiskHost> InitDiskAsync(string node, DiskOrder order, CancellationToken cancellationToken) => newDisks.AskAsync(node, order, cancellationToken);
-
-    public Task<CommandAnswer> RestartPostgresAsync(string name, CancellationToken cancellationToken) => restarts.RunAsync(name, cancellationToken);
-
-    public async Task<CommandAnswer> TestAlertsAsync(string? row, CancellationToken cancellationToken)
-    {
-        var (isGood, lines) = await alerts.TestAsync(row, cancellationToken);
-        return new CommandAnswer(isGood ? CommandOutcome.Committed : CommandOutcome.Refused, 0, lines);
-    }
-
-    public async Task<(KeyProgress? Progress, string Why)> KeyAsync(string command, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var answer = await rotator.AskLeaderAsync(command == ControlProtocol.RotateKey ? "rotate" : "progress", cancellationToken);
-            return (answer.Progress, answer.Why);
-        }
-        catch (PeerUnreachableException e)
-        {
-            return (null, e.Message);
-        }
-    }
-
-    public async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> WhyAsync(string name, DateTimeOffset? at, CancellationToken cancellationToken)
-    {
-        if (at is not null || log.Leadership.Leader is not { } leader || leader == identity.Id.Value) return await OwnWhyAsync(name, at, cancellationToken);
-        if (await LeaderWhy.AskAsync(log.Requests, leader, name, cancellationToken) is { } told) return (told.Answers, told.WhyNot);
-        var (answers, whyNot) = await OwnWhyAsync(name, null, cancellationToken);
-        return (LeaderWhy.Instead(answers, identity.Id, leader), whyNot);
-    }
-
-    /// <summary>The answer from what this node knows.</summary>
-    public Task<(ImmutableArray<Explanation> Answers, string WhyNot)> OwnWhyAsync(string name, DateTimeOffset? at, CancellationToken cancellationToken) =>
-        new ExplanationHandler(identity, loop, log, this).AnswerAsync(name, at, cancellationToken);
-
-    public async Task<AuditAnswer> AuditAsync(bool isRebuilt, CancellationToken cancellationToken) => isRebuilt
-        ? await audit.RebuildAsync(cancellationToken)
-        : await audit.VerifyAsync(await loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken), cancellationToken);
-
     public IAsyncEnumerable<string> ReportAsync(ImmutableArray<string> words, CancellationToken cancellationToken) => reports.ReadAsync([.. words], cancellationToken);
-
-    public Task<ImmutableArray<ControlAnswer>> SyncAsync(string command, SyncRequest request, uint user, CancellationToken cancellationToken) =>
-        replicator.AnswerAsync(command, request, user, cancellationToken);
 
     /// <summary>Reads events from memory if they are still there, otherwise by replaying the log from its newest snapshot.</summary>
     public async IAsyncEnumerable<EventLine> EventsAsync(

@@ -1,0 +1,136 @@
+using Drcm.Consensus.Membership;
+using Drcm.Consensus.Transport;
+using Drcm.Node.History.Audit;
+using Drcm.Node.History.Observation;
+using Drcm.Node.Loop;
+using Drcm.Node.Replicas.Directories;
+using Drcm.Node.Replicas.Drbd;
+using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Service.Alerts;
+using Drcm.Node.Service.Commands;
+using Drcm.Node.Service.Control;
+using Drcm.Node.Service.Drbd;
+using Drcm.Node.Service.Postgres;
+using Drcm.Node.Service.Rotation;
+using Drcm.Node.Spool.Identity;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
+using static Drcm.StateMachine.Views.Protocol.ControlProtocol;
+
+namespace Drcm.Node.Startup;
+
+/// <summary>Gives each word of the control protocol its handler.</summary>
+internal sealed class ControlAssembly
+{
+    private readonly NodeIdentity _identity;
+    private readonly NodeLoop _loop;
+    private readonly ClusterLog _log;
+    private readonly CommandForwarder _commands;
+
+    public ControlAssembly(NodeIdentity identity, NodeLoop loop, ClusterLog log, CommandForwarder commands)
+    {
+        (_identity, _loop, _log, _commands) = (identity, loop, log, commands);
+        foreach (var word in OperatorCommands.Words)
+            Routes.AddCommand(word, (call, stop) => commands.RunAsync(call.Actor, call.Request, stop));
+        var stops = new FailedStopHandler(identity.Id.Value, log.Requests, loop);
+        foreach (var word in (string[])[ResourceStopped, ResourceStopByNewRow])
+            Routes.AddCommand(word, async (call, stop) => await stops.RunAsync(call.Actor, call.Request, stop));
+        Routes.Add(ControlProtocol.ConfigPreview, PreviewAsync);
+    }
+
+    public ControlRoutes Routes { get; } = new();
+
+    public void AddViews(INodeView view, ForecastHandler forecasts)
+    {
+        new ViewRoutes(view).AddTo(Routes);
+        PeerStatusHandler.Open(_log.Requests, view);
+        var why = new LeaderWhy(_identity.Id, _log, new ExplanationHandler(_identity, _loop, _log, view));
+        why.Open();
+        Routes.Add(Why, why.AnswerAsync);
+        Routes.Add(Forecast, async (call, stop) => await forecasts.RunAsync(call.Actor, call.Request, stop));
+    }
+
+    public void AddHistory(EventHistory history, AuditWriter audit)
+    {
+        var recovery = new RecoveryHandler(_identity, _log, _loop, history, TimeProvider.System);
+        Routes.Add(ClusterRecovery, async (_, stop) => new(Recovery: await recovery.PlanAsync(stop)));
+        Routes.AddCommand(
+            ClusterRecover, async (call, stop) => await recovery.RecoverAsync(call.Actor, call.Request, stop));
+        Routes.Add(AuditRebuild, async (_, stop) => new(Audit: await audit.RebuildAsync(stop)));
+        Routes.Add(AuditVerify, async (_, stop) =>
+        {
+            var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(stop);
+            return new(Audit: await audit.VerifyAsync(state, stop));
+        });
+    }
+
+    public void AddKeys(KeyRotator rotator)
+    {
+        Routes.Add(RotateKey, (_, stop) => KeyAsync(rotator, "rotate", stop));
+        Routes.Add(KeyProgressCommand, (_, stop) => KeyAsync(rotator, "progress", stop));
+    }
+
+    public void AddAlerts(AlertDispatcher alerts) => Routes.AddCommand(AlertsTest, async (call, stop) =>
+    {
+        var (isGood, lines) = await alerts.TestAsync(call.Request.Name, stop);
+        return new CommandAnswer(isGood ? CommandOutcome.Committed : CommandOutcome.Refused, 0, lines);
+    });
+
+    public void AddDirectories(Replicator replicator)
+    {
+        foreach (var word in (string[])[SyncStatus, SyncRun, SyncBegin, SyncEnd])
+        {
+            Routes.Add(word, async (call, stop) => await call.SendAllAsync(
+                await replicator.AnswerAsync(word, call.Request.Sync ?? new(), call.User, stop), stop));
+        }
+    }
+
+    public void AddPostgres(OwnCopies databases)
+    {
+        var init = new InitHandler(_identity.Id, _log.Requests, _loop, databases, _commands);
+        var restart = new RestartHandler(_identity.Id, databases);
+        Routes.Add(PostgresPreview, async (call, stop) => new(Postgres: await init.PlanAsync(call.Name, stop)));
+        Routes.AddCommand(PostgresInit, (call, stop) => init.RunAsync(call.Actor, call.Name, stop));
+        Routes.AddCommand(PostgresRestart, async (call, stop) => await restart.RunAsync(call.Name, stop));
+    }
+
+    public void AddDrbd(DrbdPrograms drbd, DiskMonitor disks)
+    {
+        var fence = new FencePeerHandler(_identity.Id, _loop, _commands, disks);
+        var loss = new AcceptLossHandler(_log.Requests, _loop, _commands, new OutdatedMark(_identity.Id, drbd, disks));
+        var init = new DiskInitHandler(_log.Requests, new Service.Drbd.DiskInit(_identity.Self, drbd, disks));
+        Routes.AddCommand(DiskFence, async (call, stop) => await fence.RunAsync(call.Request, stop));
+        Routes.AddCommand(DiskAcceptLoss, (call, stop) => loss.RunAsync(call.Actor, call.Request, stop));
+        Routes.Add(ControlProtocol.DiskInit, async (call, stop) => call.Request is { Node: { } node, Disk: { } order }
+            ? new(Disk: await init.AskAsync(node, order, stop))
+            : ControlAnswer.Refused("the request has no node or no order", "use drcm drbd init", ControlRoutes.Usage));
+    }
+
+    private static async Task<ControlAnswer?> KeyAsync(KeyRotator rotator, string verb, CancellationToken stop)
+    {
+        try
+        {
+            var answer = await rotator.AskLeaderAsync(verb, stop);
+            return answer.Progress is { } progress ? new ControlAnswer(Key: progress) : Refusal(answer.Why);
+        }
+        catch (PeerUnreachableException e)
+        {
+            return Refusal(e.Message);
+        }
+
+        static ControlAnswer Refusal(string why) => ControlAnswer.Refused(
+            $"the leader cannot be asked: {why}", "see drcm status, then try again", ControlRoutes.Unavailable);
+    }
+
+    private async Task<ControlAnswer?> PreviewAsync(ControlCall call, CancellationToken stop)
+    {
+        if (CmConfigReader.Read(call.Request.File ?? "").Definition is not { } definition)
+        {
+            return ControlAnswer.Refused(
+                "the request has no usable cm.cfg", "check the file with drcm config check", ControlRoutes.Usage);
+        }
+        var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(stop);
+        return new ControlAnswer(Preview: StateMachine.Views.Protocol.ConfigPreview.Of(state, definition));
+    }
+}
