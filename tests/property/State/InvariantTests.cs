@@ -1,4 +1,5 @@
-using Drcm.Property.Tests.Views.Alerts;
+using Drcm.Property.Tests.Decisions;
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
@@ -13,7 +14,7 @@ namespace Drcm.Property.Tests.State;
 /// fail.</summary>
 public sealed class InvariantTests
 {
-    private readonly ClusterState _sound = new AlertWorld().State;
+    private readonly ClusterState _sound = Settled();
     private readonly List<string> _notes = [];
 
     private SlotState Holder => _sound.Slots.Values.First(s => s.HeldIdentity.Length > 0);
@@ -64,5 +65,13 @@ public sealed class InvariantTests
         Assert.Empty(refused.Events);
         Assert.Contains("waits for more standbys", Assert.Single(refused.Refusals).Sentence, StringComparison.Ordinal);
         Assert.Single(watch.Checked(_sound, Promotion(needed: 1)).Events);
+    }
+
+    private static ClusterState Settled()
+    {
+        var cluster = new ModelCluster();
+        cluster.Ask(new Configure(StoryRun.Definition("three")));
+        cluster.Settle();
+        return cluster.State;
     }
 }
