@@ -158,7 +158,7 @@ internal static class DaemonAssembly
         floating.OwnAddressesSeen = addresses => loop.Notice((host, _) => host.OwnAddressesSeen(addresses));
         mounts.Changed = (configuredAt, seen) => loop.Notice((host, now) => host.MountsSeen(now, configuredAt, seen));
         links.Changed = seen => loop.Notice((host, now) => host.LinksSeen(now, seen));
-        checks.Changed = (unfit, made) => loop.Notice((host, _) => host.UnfitSeen(unfit, made));
+        checks.Changed = results => loop.Notice((host, _) => host.ChecksSeen(results));
         databases.Changed = (reports, unfit) => loop.Notice((host, _) => host.DatabasesSeen(reports, unfit));
         databases.Running = (database, server) => exits.Follow(database, [server]);
         actions.Aliases.Changed = units => loop.Notice((host, _) => host.UnitsSeen(units));

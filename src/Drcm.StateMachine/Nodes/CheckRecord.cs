@@ -39,6 +39,9 @@ public sealed class CheckRecord(CheckDefinition check)
     /// <summary>The check has failed again and again, so nothing fails back to this node yet; null: it has not.</summary>
     public UnfitReport? Unsteady { get; private set; }
 
+    /// <summary>The newest look has contradicted <see cref="Report"/>, and further looks have to decide.</summary>
+    public bool IsWavering => _against > 0 && Report is not { Why: "" };
+
     /// <summary>The same look again would change nothing, however late it came.</summary>
     public bool IsSettled { get; private set; }
 

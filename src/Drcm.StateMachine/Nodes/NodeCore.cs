@@ -212,7 +212,7 @@ public partial class NodeCore
             Triggers = _reconciler.Triggers,
             Links = _host.Links.Reports,
             Unfit = State.Level >= FeatureLevel.Third
-                ? _host.Unfit(State.Definition, State.Nodes.GetValueOrDefault(_options.Self))
+                ? _host.Unfit(State, State.Nodes.GetValueOrDefault(_options.Self))
                 : [],
             Addresses = _reconciler.Notices.Reports,
             Databases = State.Level >= FeatureLevel.Third ? _host.Databases : [],

@@ -30,7 +30,7 @@ public sealed record NodeCoreOptions : LeaseCoreOptions
     /// <summary>As <see cref="OwnHost.LinksSeen"/>, at the daemon's start.</summary>
     public ImmutableArray<SeenLink> Links { get; init; } = [];
 
-    /// <summary>As <see cref="OwnHost.UnfitSeen"/>, at the daemon's start.</summary>
+    /// <summary>As <see cref="CheckResults.Unfit"/>, at the daemon's start.</summary>
     public ImmutableArray<UnfitReport> Unfit { get; init; } = [];
 
     /// <summary>How long a node must be without trouble before its slots return: a disk with a little free space fills up again.</summary>

@@ -38,12 +38,14 @@ public sealed class OwnHost
 
     /// <summary>What this host cannot serve at present.</summary>
     /// <param name="known">This node in the log.</param>
-    internal ImmutableArray<UnfitReport> Unfit(ClusterDefinition? definition, NodeState? known)
+    internal ImmutableArray<UnfitReport> Unfit(ClusterState state, NodeState? known)
     {
-        var all = _checks.Reports(definition).AddRange(DatabaseReasons.ToSend(_unfitCopies, known))
+        var all = _checks.Reports(state.Definition, state.Level).AddRange(DatabaseReasons.ToSend(_unfitCopies, known))
             .AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
         return all.Length <= UnfitReport.CountMax ? all : [.. all.OrderBy(u => HostFault.Of(u.What) is not null).Take(UnfitReport.CountMax)];
     }
+
+    public void ChecksSeen(CheckResults results) => _checks.See(results);
 
     private bool Runs(string what) =>
         ResourceId.TryParse(what, out var resource) && _reconciler.Reports.Any(r => r.Slot.Resource == resource);
@@ -79,11 +81,6 @@ public sealed class OwnHost
 
     /// <summary>The present state of all interfaces for this node's floating addresses.</summary>
     public void LinksSeen(TimeSpan now, ImmutableArray<SeenLink> links) => Links.See(now, links);
-
-    /// <summary>All checks that are not good or not steady at present.</summary>
-    /// <param name="made">The checks that the daemon makes; default: all, at any time.</param>
-    public void UnfitSeen(ImmutableArray<UnfitReport> bad, ImmutableArray<CheckDefinition> made = default) =>
-        _checks.See(bad, made);
 
     /// <summary>The present state of this host's copies of DRBD resources.</summary>
     /// <param name="unfit">Copies that nobody may use.</param>

@@ -10,6 +10,8 @@ namespace Drcm.Property.Tests.Nodes;
 
 public sealed class OwnChecksTests
 {
+    private const int Level = FeatureLevel.Fourth;
+
     private static readonly NodeId Self = new("n2");
 
     /// <summary>Otherwise the owner would give its address up for a check that is bad everywhere.</summary>
@@ -18,13 +20,36 @@ public sealed class OwnChecksTests
     {
         var (former, changed) = (Read("three-checks"), Read("three-checks-mistyped"));
         var checks = new OwnChecks(Self, []);
-        checks.See([], Topology.Of(former).ChecksOn(Self));
-        Assert.Empty(checks.Reports(former));
+        checks.See(new([]) { Made = Topology.Of(former).ChecksOn(Self) });
+        Assert.Empty(checks.Reports(former, Level));
 
-        Assert.Equal(new UnfitReport("check:ready", ""), Assert.Single(checks.Reports(changed)));
+        Assert.Equal(new UnfitReport("check:ready", ""), Assert.Single(checks.Reports(changed, Level)));
 
-        checks.See([], Topology.Of(changed).ChecksOn(Self));
-        Assert.Empty(checks.Reports(changed));
+        checks.See(new([]) { Made = Topology.Of(changed).ChecksOn(Self) });
+        Assert.Empty(checks.Reports(changed, Level));
+    }
+
+    /// <summary>When the owner has decided, each other node has had one look too, in both directions.</summary>
+    [Fact]
+    public void Reports_OneLookHasContradicted_CallTheCheckUnknown()
+    {
+        var definition = Read("three-checks");
+        var made = Topology.Of(definition).ChecksOn(Self);
+        var record = new CheckRecord(made.Single(c => c.Nickname == "ready"));
+        var (checks, bad) = (new OwnChecks(Self, []), new Look("refused"));
+        string? After(Look look, int level = Level)
+        {
+            _ = record.Take(look, TimeSpan.Zero);
+            checks.See(new(record.Report is { } report ? [report] : [])
+            {
+                Made = made, Wavering = record.IsWavering ? [record.Check.Name] : [],
+            });
+            return checks.Reports(definition, level).Select(u => u.Why).SingleOrDefault();
+        }
+
+        Look[] looks = [Look.Good, bad, bad, bad, Look.Good, bad, Look.Good, Look.Good];
+        Assert.Equal([null, "", "", "refused", "", "refused", "", null], looks.Select(look => After(look)));
+        Assert.Null(After(bad, FeatureLevel.Third));
     }
 
     private static ClusterDefinition Read(string name) => StoredText.Read(StoryRun.Definition(name));

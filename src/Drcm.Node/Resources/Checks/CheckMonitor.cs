@@ -20,6 +20,7 @@ internal sealed partial class CheckMonitor : IDisposable
     private ImmutableArray<CheckDefinition> _wanted;
     private ImmutableArray<UnfitReport> _told;
     private ImmutableArray<UnfitReport> _unsteady = [];
+    private ImmutableArray<string> _wavering = [];
     private bool _hasStarted;
 
     public CheckMonitor(NodeId self, ClusterDefinition definition, ScriptRunner runner, ILogger<CheckMonitor> logger)
@@ -36,8 +37,8 @@ internal sealed partial class CheckMonitor : IDisposable
     /// <summary>This node's copy of a replicated database; null: it has none.</summary>
     public Func<string, CopyReport?> CopyOf { get; init; } = _ => null;
 
-    /// <summary>After each change: the checks that are not good or not steady, and all that are made.</summary>
-    public Action<ImmutableArray<UnfitReport>, ImmutableArray<CheckDefinition>>? Changed { get; set; }
+    /// <summary>Called after each change.</summary>
+    public Action<CheckResults>? Changed { get; set; }
 
     public void Start()
     {
@@ -115,11 +116,15 @@ internal sealed partial class CheckMonitor : IDisposable
         {
             ImmutableArray<UnfitReport> unfit = [.. _runs.Values.Select(r => r.Report).OfType<UnfitReport>()];
             ImmutableArray<UnfitReport> unsteady = [.. _runs.Values.Select(r => r.Record.Unsteady).OfType<UnfitReport>()];
-            if (!areRenewed && unfit.SequenceEqual(_told) && unsteady.SequenceEqual(_unsteady)) return;
+            ImmutableArray<string> wavering =
+                [.. _runs.Values.Where(r => r.Record.IsWavering).Select(r => r.Record.Check.Name)];
+            var isSame = unfit.SequenceEqual(_told) && unsteady.SequenceEqual(_unsteady)
+                && wavering.SequenceEqual(_wavering);
+            if (isSame && !areRenewed) return;
             foreach (var bad in unfit.Where(u => u.Why.Length > 0 && !_told.Contains(u))) LogBad(bad.What, bad.Why);
             foreach (var good in _told.Where(t => t.Why.Length > 0 && !unfit.Any(u => u.What == t.What) && _runs.Values.Any(r => r.Record.Check.Name == t.What))) LogGood(good.What);
-            (_told, _unsteady) = (unfit, unsteady);
-            Changed?.Invoke(unfit.AddRange(unsteady), _wanted);
+            (_told, _unsteady, _wavering) = (unfit, unsteady, wavering);
+            Changed?.Invoke(new CheckResults(unfit.AddRange(unsteady)) { Made = _wanted, Wavering = wavering });
         }
     }
 

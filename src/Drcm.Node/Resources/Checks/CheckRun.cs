@@ -50,7 +50,8 @@ internal sealed class CheckRun : IDisposable
                 var began = Environment.TickCount64;
                 var look = await LookAsync();
                 _end.Token.ThrowIfCancellationRequested();
-                if (_record.Take(look, MonotonicClock.Now)) _changed();
+                var wasWavering = _record.IsWavering;
+                if (_record.Take(look, MonotonicClock.Now) || _record.IsWavering != wasWavering) _changed();
                 var isSettled = _probe.TellsChanges && _record.IsSettled && interval < SettledInterval;
                 var left = (isSettled ? SettledInterval : interval) - TimeSpan.FromMilliseconds(Environment.TickCount64 - began);
                 await _news.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _end.Token);

@@ -34,9 +34,11 @@ internal sealed class BadChecks
     public bool IsBehind(NodeId node) => _behind.Contains(node);
 
     /// <summary>The weight of all checks of the unit that are not good on the node.</summary>
-    /// <param name="hasIt">The unit is on the node. It leaves only for a check that was seen to be bad.</param>
+    /// <param name="hasIt">The unit is on the node. It leaves only for a check that was seen to be bad, with
+    /// the row that is in force.</param>
     public int WeightOn(NodeId node, Unit unit, bool hasIt)
     {
+        if (hasIt && IsBehind(node)) return 0;
         var weight = 0;
         foreach (var check in unit.Checks)
         {

@@ -26,5 +26,5 @@ internal sealed partial class WorldHost
         TellUnfit();
     }
 
-    private void TellUnfit() => Tell(core => core.Notice(Clock, (host, _) => host.UnfitSeen(Unfit)));
+    private void TellUnfit() => Tell(core => core.Notice(Clock, (host, _) => host.ChecksSeen(new(Unfit))));
 }
