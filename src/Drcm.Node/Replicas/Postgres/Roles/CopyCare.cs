@@ -82,9 +82,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
             .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
             .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
-            .. order is Serve ? UnreadableFiles.Find(site.Files) : [],
-            await SettingFaults.OfPortAsync(session, site.Database, site.Files.Port, cancellationToken) ?? "",
-            (order is Serve ? await _unapplied.FindAsync(session, cancellationToken) : null) ?? "",
+            .. order is Serve ? await FaultsOfPrimaryAsync(session, cancellationToken) : [],
         ];
         IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
         IgnoresSettings = faults.Any(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal) || f.EndsWith(LockedLogin.Effect, StringComparison.Ordinal));
@@ -95,6 +93,13 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
         ? Removal.RunAsync(() => site.Folders.Remove(f => f.Until < DateTimeOffset.UtcNow), cancellationToken)
         : Task.CompletedTask;
+
+    private async Task<string[]> FaultsOfPrimaryAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    [
+        .. UnreadableFiles.Find(site.Files),
+        await SettingFaults.OfPortAsync(session, site.Database, site.Files.Port, cancellationToken) ?? "",
+        await _unapplied.FindAsync(session, cancellationToken) ?? "",
+    ];
 
     /// <summary>A server that was stopped when the database began has not told its unit.</summary>
     private async Task MaskAsync(CancellationToken cancellationToken)

@@ -8,8 +8,11 @@ internal static class NeededLibraries
 {
     /// <summary>What <c>ALTER DATABASE</c> and <c>ALTER ROLE</c> have each new session load.</summary>
     private const string Preloaded = """
-        select btrim(name, ' "') from pg_db_role_setting, unnest(setconfig) setting,
-          unnest(string_to_array(substring(setting from '^session_preload_libraries=(.*)'), ',')) name
+        select case when found[1] = 'local' and name !~ '/' then '$libdir/plugins/' else '' end || name
+        from pg_db_role_setting, unnest(setconfig) setting,
+          regexp_match(setting, '^(session|local)_preload_libraries=(.*)') found,
+          unnest(string_to_array(found[2], ',')) entry, btrim(entry, ' "') name
+        where name <> ''
         """;
 
     private const string OfFunctions = "select distinct probin from pg_proc";

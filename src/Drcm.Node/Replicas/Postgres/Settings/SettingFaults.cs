@@ -102,7 +102,7 @@ internal static class SettingFaults
         DatabaseSession session, string database, int port, CancellationToken cancellationToken) =>
         await session.AskAsync(Port, cancellationToken) is [[var wanted, var place]] && wanted != $"{port}"
             ? $"{place} changes the port, which a move would leave without standbys; run drcm resource stop "
-                + $"postgres:{database}, restart drcm on each node, then start the database"
+                + $"postgres:{database}, restart drcm on each node, then drcm resource start"
             : null;
 
     /// <summary>Files, roles, databases and subscriptions whose commits do not wait for a standby. A site may want

@@ -36,6 +36,8 @@ internal sealed class StandbyLikeness(CopySite site)
     public async Task<string> WhyNotAlikeAsync(Postmaster server, DatabaseSession own, PrimaryAddress primary, CancellationToken cancellationToken)
     {
         if (await WhyClosedAsync(server, own, cancellationToken) is { } why) return why;
+        if (await SettingFaults.OfPortAsync(own, site.Database, site.Files.Port, cancellationToken) is { } port)
+            return port;
         if (await WhyNoFunctionsAsync(server, own, cancellationToken) is { } lack) return lack;
         await using var other = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
         if (await own.OneAsync(Archives, cancellationToken) is var mode && await other.OneAsync(Archives, cancellationToken) is var wanted && mode != wanted)
@@ -48,6 +50,9 @@ internal sealed class StandbyLikeness(CopySite site)
         if (lacking.Length > 0) return "its pg_hba.conf lacks lines of the primary, which its log names; copy that file from there";
         if (here.Except(there, StringComparer.Ordinal).Any(line => line.EndsWith(" reject", StringComparison.Ordinal)))
             return "its pg_hba.conf rejects clients that the primary's does not; copy that file from there";
+        // The first line that fits a client decides.
+        if (!here.Intersect(there, StringComparer.Ordinal).SequenceEqual(there.Distinct(StringComparer.Ordinal)))
+            return "its pg_hba.conf has the lines of the primary in another order; copy that file from there";
         var settings = await SettingsAsync(own, cancellationToken);
         settings.SymmetricExceptWith(await SettingsAsync(other, cancellationToken));
         return settings.Count == 0 ? "" : $"run the same ALTER SYSTEM on both, for {string.Join(", ", settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal))}";

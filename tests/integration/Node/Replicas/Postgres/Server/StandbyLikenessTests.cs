@@ -32,6 +32,10 @@ public sealed class StandbyLikenessTests
         await AllowAsync(standby, Line);
         Assert.Equal("", await CompareAsync(standby, primary));
 
+        await AllowAsync(primary, "host all a 192.0.2.0/24 trust\nhost all b 192.0.2.0/24 trust");
+        await AllowAsync(standby, "host all b 192.0.2.0/24 trust\nhost all a 192.0.2.0/24 trust");
+        Assert.Contains("in another order", await CompareAsync(standby, primary), StringComparison.Ordinal);
+
         await AllowAsync(standby, "host all app 192.0.2.0/24 reject");
         Assert.StartsWith("its pg_hba.conf rejects", await CompareAsync(standby, primary), StringComparison.Ordinal);
 
@@ -52,6 +56,11 @@ public sealed class StandbyLikenessTests
         Assert.Equal(
             "it refuses sessions that preload the library $libdir/site; install that library",
             await CompareAsync(standby, primary));
+
+        await primary.AskAsync("alter role app reset all");
+        await primary.AskAsync("alter role app set local_preload_libraries = plpgsql");
+        await standby.UntilAsync("select count(*) from pg_db_role_setting where setconfig[1] ~ '^local'", "1");
+        Assert.Contains("$libdir/plugins/plpgsql;", await CompareAsync(standby, primary), StringComparison.Ordinal);
 
         await primary.AskAsync("alter role app reset all");
         await primary.AskAsync("update pg_proc set probin = '$libdir/postgis-3' where proname = 'dsnowball_init'");
