@@ -24,7 +24,7 @@ public static partial class SecretPlaces
 
     /// <summary>Each place has one of these. Most lines have none, and need no pattern.</summary>
     private static readonly SearchValues<string> Hints = SearchValues.Create(
-        ["=", "://", " -", "\t-", "--", "pass", "pwd", "secret", "token", "bearer", "authorization", "key:"],
+        ["=", "://", " -", "\t-", "--", "pass", "pwd", "secret", "token", "bearer", "authorization", "key"],
         StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A comma belongs to a value unless another value or option follows it.</summary>
@@ -84,8 +84,9 @@ public static partial class SecretPlaces
 
     [GeneratedRegex(
         $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
-        + $$"""|({{Passwords}})("\s*:\s*|:\s+){{Value}}|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
-        + $$"""|({{Passwords}})\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
+        + $$"""|({{Passwords}}|api[_-]?key)(["']\s*:\s*|:\s+){{Value}}|\w-(token|secret):{{Value}}"""
+        + $$"""|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
+        + $$"""|({{Passwords}}|api[_-]?key)\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
         + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token))\s+{{Value}}|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
         + $$"""|\b(mysql|mariadb)[\w-]*{{Words}}(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli{{Words}}(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""

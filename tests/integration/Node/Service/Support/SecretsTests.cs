@@ -43,6 +43,10 @@ public sealed class SecretsTests : IDisposable
     [InlineData("a, psql postgresql://ann:ab/cd@h/db", "a, psql postgresql://ann:***@h/db", "ab/cd")]
     [InlineData("a, u:g, mysqladmin -u root -pMy5ql ping", "a, u:g, mysqladmin -u root -p*** ping", "My5ql")]
     [InlineData("""a, curl -d "{\"password\":\"Js0n\"}" x""", """a, curl -d "{\"password\":\"***\"}" x""", "Js0n")]
+    [InlineData("""a, curl -d "{\"api_key\":\"Js0n\"}" x""", """a, curl -d "{\"api_key\":\"***\"}" x""", "Js0n")]
+    [InlineData("""a, curl -d '{"apiKey":"Js0n"}' x""", """a, curl -d '{"apiKey":"***"}' x""", "Js0n")]
+    [InlineData("""a, curl -d "{'password':'Js0n'}" x""", """a, curl -d "{'password':'***'}" x""", "Js0n")]
+    [InlineData("a, curl -H X-Vault-Token:V4ult x", "a, curl -H X-Vault-Token:*** x", "V4ult")]
     [InlineData("a, curl -H 'Authorization: Bearer B3arer' x", "a, curl -H 'Authorization: Bearer ***' x", "B3arer")]
     [InlineData(
         "a, curl https://h/ping/0f1e2d3c4b5a69788796a5b4", "a, curl https://h/ping/***", "0f1e2d3c4b5a69788796a5b4")]
