@@ -39,8 +39,9 @@ public sealed class CheckRecord(CheckDefinition check)
     /// <summary>The check has failed again and again, so nothing fails back to this node yet; null: it has not.</summary>
     public UnfitReport? Unsteady { get; private set; }
 
-    /// <summary>The newest look has contradicted <see cref="Report"/>, and further looks have to decide.</summary>
-    public bool IsWavering => _against > 0 && Report is not { Why: "" };
+    /// <summary>One of the two newest looks has contradicted <see cref="Report"/>. The second one counts because
+    /// another node may have decided otherwise, and looks again only up to one interval later.</summary>
+    public bool IsWavering { get; private set; }
 
     /// <summary>The same look again would change nothing, however late it came.</summary>
     public bool IsSettled { get; private set; }
@@ -51,15 +52,17 @@ public sealed class CheckRecord(CheckDefinition check)
         var before = (Report, Unsteady);
         var why = look.Why is { } said ? Words.Clip(said.Length > 0 ? said.ToString() : "no reason is known", UnfitReport.WhyCharsMax) : null;
         var isUnknown = Report is { Why: "" };
+        var wasContradicted = _against > 0;
         _against = !isUnknown && why is null == Report is null ? 0 : _against + 1;
         var needed = look.IsEnd ? 1 : why is not null ? Check.Fall : isUnknown ? 1 : Check.Rise;
+        IsWavering = !isUnknown && _against < needed && (_against > 0 || wasContradicted);
         if (_against >= needed) Turn(why, now);
         else if (why is not null && Report is { Why: not "" } known && known.Why != why
             && now - _reason.At >= _reason.Pause)
             Tell(why, now, Doubled(_reason.Pause, ReasonPauseMax));
         if (Report is null && now >= _trustedAt) Unsteady = null;
         // What has ended may run again already.
-        IsSettled = why == Report?.Why && !look.IsEnd && (Report is not null || Unsteady is null);
+        IsSettled = why == Report?.Why && !look.IsEnd && !IsWavering && (Report is not null || Unsteady is null);
         return before != (Report, Unsteady);
     }
 

@@ -47,8 +47,10 @@ public sealed class OwnChecksTests
             return checks.Reports(definition, level).Select(u => u.Why).SingleOrDefault();
         }
 
-        Look[] looks = [Look.Good, bad, bad, bad, Look.Good, bad, Look.Good, Look.Good];
-        Assert.Equal([null, "", "", "refused", "", "refused", "", null], looks.Select(look => After(look)));
+        var good = Look.Good;
+        Look[] looks = [good, bad, good, good, bad, bad, bad, good, bad, bad, good, good];
+        string?[] reported = [null, "", "", null, "", "", "refused", "", "", "refused", "", null];
+        Assert.Equal(reported, looks.Select(look => After(look)));
         Assert.Null(After(bad, FeatureLevel.Third));
     }
 

@@ -9,10 +9,11 @@ internal sealed class BadChecks
     private readonly ImmutableSortedDictionary<string, CheckDefinition> _checks;
     private readonly SortedDictionary<(NodeId Node, string Check), string> _bad = [];
     private readonly HashSet<NodeId> _behind = [];
+    private readonly ImmutableSortedDictionary<NodeId, NodeState> _nodes;
 
     public BadChecks(ClusterState state, LeaderView view)
     {
-        _checks = Topology.Of(state.Definition!).Checks;
+        (_checks, _nodes) = (Topology.Of(state.Definition!).Checks, state.Nodes);
         if (_checks.IsEmpty) return;
         foreach (var node in state.Nodes.Values)
         {
@@ -33,19 +34,29 @@ internal sealed class BadChecks
     /// <summary>The node has not read the newest configuration, so it may not know a check.</summary>
     public bool IsBehind(NodeId node) => _behind.Contains(node);
 
-    /// <summary>The weight of all checks of the unit that are not good on the node.</summary>
-    /// <param name="hasIt">The unit is on the node. It leaves only for a check that was seen to be bad, with
-    /// the row that is in force.</param>
-    public int WeightOn(NodeId node, Unit unit, bool hasIt)
+
+    /// <summary>The weight of the unit's checks that speak against one node, if it is compared with another.</summary>
+    /// <param name="hasIt">The unit is on the node. It leaves only for a check that was seen to be bad, with the row
+    /// that is in force.</param>
+    public int WeightOn(NodeId node, NodeId other, Unit unit, bool hasIt)
     {
         if (hasIt && IsBehind(node)) return 0;
+        var isOtherBad = unit.Checks.Any(check => _bad.GetValueOrDefault((other, check)) is { Length: > 0 });
         var weight = 0;
         foreach (var check in unit.Checks)
         {
-            if (_bad.TryGetValue((node, check), out var why) && !(hasIt && why is "")) weight += _checks[check].Weight;
+            if (!_bad.TryGetValue((node, check), out var why)) continue;
+            if (why.Length > 0 || (!hasIt && Doubts(check))) weight += _checks[check].Weight;
         }
         return weight;
+
+        // One bad look at something else must not keep a resource on a node where it is known not to work.
+        bool Doubts(string check) => !isOtherBad || _bad.ContainsKey((other, check))
+            || _nodes[node].Unfit.ContainsKey(CheckDefinition.NameOf(check));
     }
+
+    /// <summary>Whether all checks of the unit are good on the node.</summary>
+    public bool AreGood(NodeId node, Unit unit) => !unit.Checks.Any(check => _bad.ContainsKey((node, check)));
 
     /// <summary>The checks of the unit that are not good on the node, each with its reason.</summary>
     public ImmutableArray<BadCheck> On(NodeId node, Unit unit) =>

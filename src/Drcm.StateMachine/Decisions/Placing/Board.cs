@@ -188,18 +188,19 @@ internal sealed class Board
     /// <summary>Whether more checks are good on another node that can take everything that runs together with the slot.</summary>
     private bool HasWorseChecks(int node, SlotTopology topology)
     {
-        var weight = BadWeightOn(node, topology.Unit);
-        if (weight == 0) return false;
+        var unit = topology.Unit;
+        if (_checks.AreGood(Id(node), unit)) return false;
         foreach (var other in topology.Candidates)
         {
-            if (other == node || BadWeightOn(other, topology.Unit) >= weight) continue;
+            if (other == node || BadWeightOn(other, node, unit) >= BadWeightOn(node, other, unit)) continue;
             if (_checks.IsBehind(Id(other)) && Has(node, topology.Unit)) continue;
             if (CanServeAll(other, topology, out var worst) && worst is null && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id))) return true;
         }
         return false;
     }
 
-    private int BadWeightOn(int node, Unit unit) => _checks.WeightOn(Id(node), unit, Has(node, unit));
+    private int BadWeightOn(int node, int other, Unit unit) =>
+        _checks.WeightOn(Id(node), Id(other), unit, Has(node, unit));
 
     private bool Has(int node, Unit unit) =>
         unit.Members.Any(m => _state.Slots.GetValueOrDefault(m.Id)?.IsPlacedOn(Id(node)) == true);
