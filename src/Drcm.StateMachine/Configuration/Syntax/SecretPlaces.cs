@@ -84,10 +84,11 @@ public static partial class SecretPlaces
 
     [GeneratedRegex(
         $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
-        + $$"""|({{Passwords}}|api[_-]?key)(["']\s*:\s*|:\s+){{Value}}|\w-(token|secret):{{Value}}"""
+        + $$"""|({{Passwords}}|(api|\w[_-])key)(["']\s*:\s*|:\s+){{Value}}|\w-(token|secret):{{Value}}"""
         + $$"""|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
-        + $$"""|({{Passwords}}|api[_-]?key)\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
-        + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token))\s+{{Value}}|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
+        + $$"""|({{Passwords}}|(api|\w[_-])key)\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
+        + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token|ApiKey|Key))\s+{{Value}}"""
+        + $$"""|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
         + $$"""|\b(mysql|mariadb)[\w-]*{{Words}}(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli{{Words}}(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
         + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""

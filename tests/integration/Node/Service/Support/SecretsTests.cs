@@ -47,6 +47,9 @@ public sealed class SecretsTests : IDisposable
     [InlineData("""a, curl -d '{"apiKey":"Js0n"}' x""", """a, curl -d '{"apiKey":"***"}' x""", "Js0n")]
     [InlineData("""a, curl -d "{'password':'Js0n'}" x""", """a, curl -d "{'password':'***'}" x""", "Js0n")]
     [InlineData("a, curl -H X-Vault-Token:V4ult x", "a, curl -H X-Vault-Token:*** x", "V4ult")]
+    [InlineData("a, curl -H 'X-Auth-Key: K3y77' x", "a, curl -H 'X-Auth-Key: ***' x", "K3y77")]
+    [InlineData("a, curl -H 'Authorization: ApiKey K3y77' x", "a, curl -H 'Authorization: ApiKey ***' x", "K3y77")]
+    [InlineData("""a, curl -d '{"secret_key":"K3y77"}' x""", """a, curl -d '{"secret_key":"***"}' x""", "K3y77")]
     [InlineData("a, curl -H 'Authorization: Bearer B3arer' x", "a, curl -H 'Authorization: Bearer ***' x", "B3arer")]
     [InlineData(
         "a, curl https://h/ping/0f1e2d3c4b5a69788796a5b4", "a, curl https://h/ping/***", "0f1e2d3c4b5a69788796a5b4")]
