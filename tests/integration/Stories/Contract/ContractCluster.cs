@@ -26,6 +26,7 @@ internal sealed class ContractCluster(ClusterOfHosts hosts, DrbdHosts drbd, Cont
         using var drbd = new DrbdHosts("node1", "node2");
         drbd["config.xml"] = await File.ReadAllTextAsync(Path.Combine(DrbdHosts.TestData, "config.xml"), Test);
         drbd["handler"] = $"DOTNET_ROOT={HostDaemon.DotnetRoot} exec {TestPrograms.Cli} drbd fence-peer";
+        if (program is not null) drbd["earlier-release"] = "";
         var configuration = new ContractConfiguration(timing, [.. Enumerable.Range(1, nodes)]);
         await using var hosts = await ClusterOfHosts.StartAsync(
             timing, configuration.Text, _ => { }, Test, nodes, isPair: nodes == 2, site: Site(drbd), program: _ => program ?? TestPrograms.Daemon);
