@@ -8,7 +8,7 @@ namespace Drcm.StateMachine.Nodes;
 /// same entries, so it would stop all of them, and again at each start.</summary>
 internal sealed class StateWatch(Action<string> note)
 {
-    /// <summary>What is wrong with the state, or was with its newest change; null: nothing.</summary>
+    /// <summary>An invariant that the state or its newest change violates; null: there is none.</summary>
     public string? Violation { get; private set; }
 
     public void Follow(ClusterState before, ClusterState after)

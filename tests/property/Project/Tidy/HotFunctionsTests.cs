@@ -34,8 +34,8 @@ public sealed class HotFunctionsTests
         Assert.True(gone.Length == 0, $"rename or remove, or run BENCH hot-functions:\n{string.Join('\n', gone)}");
     }
 
-    /// <summary>The compiler numbers lambdas and state machines anew after any edit, so of these only the type that
-    /// contains them counts. The same holds for generic types.</summary>
+    /// <summary>Any edit can change the names of lambdas and state machines. For these, and for generic types, only
+    /// the outer type has to exist.</summary>
     private static bool Exists(string line, ILookup<string, Type> types)
     {
         var name = line.Split('<')[0];
