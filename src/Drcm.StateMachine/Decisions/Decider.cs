@@ -54,12 +54,18 @@ public static class Decider
     public static Decision Decide(ClusterState state, Command command) => Decide(state, command, FeatureTable.All);
 
     /// <param name="features">Features that configurations may need. Tests pass their own.</param>
-    internal static Decision Decide(ClusterState state, Command command, ImmutableArray<Feature> features)
+    internal static Decision Decide(ClusterState state, Command command, ImmutableArray<Feature> features) =>
+        Decide(new Plan(state) { Features = features }, command);
+
+    /// <summary>For forecasts: all events at once, also if they need several entries of the log.</summary>
+    internal static Decision DecideWhole(ClusterState state, Command command) =>
+        Decide(new Plan(state) { EventsMax = int.MaxValue }, command);
+
+    private static Decision Decide(Plan plan, Command command)
     {
-        var plan = new Plan(state) { Features = features };
         switch (command)
         {
-            case WishCommand { End: { } end } when end.Refused(state) is { } refusal: plan.Refuse(refusal); break;
+            case WishCommand { End: { } end } when end.Refused(plan.State) is { } refusal: plan.Refuse(refusal); break;
             case Configure c: ConfigureCommand.Run(plan, c); break;
             case Observe c: Follow(plan, c.View); break;
             case SetStandby c: Standbys.Set(plan, c); break;

@@ -43,8 +43,10 @@ internal sealed class Plan(ClusterState state)
     /// <summary>The node to fence now; null: none.</summary>
     public FenceStep? FenceStep { get; set; }
 
+    public int EventsMax { get; init; } = Limits.EventsPerBatchMax;
+
     /// <summary>The batch is full: further events wait for the next decision.</summary>
-    public bool IsFull => _events.Count >= Limits.EventsPerBatchMax;
+    public bool IsFull => _events.Count >= EventsMax;
 
     /// <summary>Adds an event if it takes effect. Otherwise it is refused with the reason that Apply gives. An event that some node cannot read is left out.</summary>
     /// <param name="cause">Stored once every node can read it.</param>

@@ -118,7 +118,7 @@ public partial class Reconciler
             return false;
         }
         if (!resource.Id.Kind.IsAlwaysExclusive() && IsNeeded(resource)) return false;
-        foreach (var other in _unwanted)
+        foreach (var other in _leaving)
         {
             if (IsInTheWay(other, resource)) return false;
         }

@@ -38,6 +38,9 @@ public partial class Reconciler
     /// <summary>Resources that this node must stop, according to the inputs of this step.</summary>
     private readonly List<LocalResource> _unwanted = [];
 
+    /// <summary>Those of them that may be here. Each start looks at them; the others may be thousands.</summary>
+    private readonly List<LocalResource> _leaving = [];
+
     private readonly OwnSlots _ownSlots;
     private UnitNames _units = UnitNames.None;
     private RunTable _saved;
@@ -102,6 +105,7 @@ public partial class Reconciler
         WakeUp(input.State, wanted);
         EndMaintenance(input, wanted);
         _unwanted.Clear();
+        _leaving.Clear();
         _earlier.Clear();
         foreach (var resource in Awake) Mark(resource, input, wanted);
         LetQuickUsersGoOn(input.Now);
@@ -235,6 +239,8 @@ public partial class Reconciler
         resource.IsPromoted = isWanted && IsPromoted(resource.Id, input.State);
         if (isWanted) resource.GoesOn = false;
         else _unwanted.Add(resource);
+        if (!isWanted && (resource.Started is not null || resource.IsForeign || resource.IsStoppedByHand))
+            _leaving.Add(resource);
         if (isWanted && !resource.IsOutdated)
         {
             resource.WantedSince ??= input.Now;

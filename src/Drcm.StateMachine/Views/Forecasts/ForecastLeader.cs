@@ -36,7 +36,7 @@ internal sealed class ForecastLeader
 
     public Decision Ask(TimeSpan now, Command command)
     {
-        var decision = Decider.Decide(State, command);
+        var decision = Decider.DecideWhole(State, command);
         if (!decision.Events.IsEmpty) Append(now, decision.Events);
         return decision;
     }

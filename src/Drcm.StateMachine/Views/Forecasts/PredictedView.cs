@@ -42,6 +42,10 @@ public static class PredictedView
         var view = Of(first, reports);
         var leader = new ForecastLeader(first, view);
         leader.Ask(TimeSpan.Zero, new Configure(text) { Reports = view.Reports });
+        if (leader.State.Definition is null) return leader.State;
+        // To follow the steps of each node would take as long as the forecast that begins with this state.
+        do view = Of(first, reports.Select(r => WithAllStarted(r, leader.State)));
+        while (!leader.Observe(TimeSpan.Zero, view.Reports).Events.IsEmpty);
         var cluster = new Forecast(leader.State, view, RunTimes.None);
         cluster.Settle();
         foreach (var slot in Topology.Of(definition).Databases)
@@ -57,6 +61,21 @@ public static class PredictedView
         KnowsSolo = true,
         HasWatched = true,
     };
+
+    /// <summary>The node has started what it was given, apart from what has to wait for a database.</summary>
+    private static HeardReport WithAllStarted(HeardReport first, ClusterState state)
+    {
+        var (node, topology) = (first.Report.Node, Topology.Of(state.Definition!));
+        var started = state.Slots.Values.Where(s => s.Owner == node && topology.SlotOf(s.Id)!.Unit.Databases.IsEmpty);
+        var report = first.Report with
+        {
+            Applied = state.Version,
+            Epoch = state.Nodes.GetValueOrDefault(node)?.Epoch ?? default,
+            MountsSeenFor = state.ConfiguredAt,
+            Slots = [.. started.Select(s => ReportOf(s) with { Phase = RunPhase.Started })],
+        };
+        return first with { Report = report };
+    }
 
     /// <summary>If failback waits for a node, the time stamp in the log says for how long.</summary>
     private static TimeSpan UpFor(NodeState node) => node.DelaysFailback ? TimeSpan.Zero : Long;
