@@ -152,7 +152,7 @@ internal sealed class CopyDriver : IAsyncDisposable
             Entry = progress.Entry,
             Used = memory.Name == before.Name ? before.Used : memory.Used,
             IsSilent = progress.Silent is not null && !isPrimary,
-            IsUnable = _watch.IsHung || WalRoom.WhyFull(_site.Files) is not null,
+            IsUnable = _watch.IsHung || WalRoom.IsTooSmall(_site.Files, isPrimary),
             IsHung = _watch.IsHung,
             IsLate = _watch.IsLate,
             IsStray = memory.IsStray,

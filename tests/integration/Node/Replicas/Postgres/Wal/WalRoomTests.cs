@@ -11,4 +11,23 @@ public sealed class WalRoomTests
         Assert.Equal("the disk of /data/pg_wal is full (20 MB free); make room there", WalRoom.WhyFull("/data/pg_wal", 20 << 20));
         Assert.Null(WalRoom.WhyFull("/data/pg_wal", 1L << 30));
     }
+
+    [Fact]
+    public async Task WhyFull_OnlyTheDiskOfTheTables_NamesIt()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var files = database.Files;
+
+        var why = WalRoom.WhyFull(files, folder => folder == files.Wal ? 1L << 30 : 0);
+
+        Assert.StartsWith($"the disk of {files.Data} is full", why, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(47, false, true)]
+    [InlineData(48, false, false)]
+    [InlineData(48 - 16, true, false)]
+    [InlineData(31, true, true)]
+    public void IsTooSmall_AroundTheLimit_APromotionLeavesEnough(long megabytes, bool isPrimary, bool isTooSmall) =>
+        Assert.Equal(isTooSmall, WalRoom.IsTooSmall(megabytes << 20, isPrimary));
 }
