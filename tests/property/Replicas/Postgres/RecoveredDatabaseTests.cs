@@ -32,6 +32,18 @@ public sealed class RecoveredDatabaseTests
         Assert.NotNull(AcceptedLoss.Of(Recovered, ViewWith(isStray: true), N2, []).Accepted);
     }
 
+    [Fact]
+    public void Remedy_AStrayCopyBesideAnother_NamesBoth()
+    {
+        var (view, n3) = (ViewWith(isStray: true), new NodeId("n3"));
+        var older = new HeardCopy(n3, new CopyReport("shop", "n3.1", CopyRole.Standby, new WalEnd(1, 5)));
+
+        Assert.Equal(
+            "; n2 has left the history, and may have them, so look there first; if n1 is lost for good, "
+                + "n3 can continue without them: drcm postgres accept-loss shop n3",
+            AcceptedLoss.Remedy(Recovered, view with { Copies = view.Copies.Add(older), Up = [N2, n3] }));
+    }
+
     private static DatabaseView ViewWith(bool isStray) => new()
     {
         Copies = [new HeardCopy(N2, new CopyReport("shop", "n2.1", CopyRole.Standby, new WalEnd(2, 9)) { IsStray = isStray })], Up = [N2], Lost = [N1], IsRestUp = true,

@@ -38,7 +38,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         else if (!way.IsNew && await ReachSilenceOrReplaceAsync(order, cancellationToken) is { } end)
         {
             if (!own.Running.IsReady) state.Progress = state.Progress with { Closed = CopyLook.OfClosed(end) };
-            if (!IsGivenUp(order)) await CompareAsync(order, end, cancellationToken);
+            if (IsGivenUp(order)) await ReachPrimaryAsync(primary, cancellationToken);
+            else await CompareAsync(order, end, cancellationToken);
             if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
             {
                 BeginReturn();
@@ -74,6 +75,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         }
         catch (Exception e) when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
         {
+            if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
+                throw new DatabaseException($"{e.Message}; correct {site.Files.Access}", e);
             if (File.Exists(site.Memory.Path) && !(site.Memory.Memory.IsStray && IsGivenUp(order)))
                 throw new DatabaseException($"{e.Message}; if the data are damaged, remove {site.Memory.Path} for a new copy", e);
         }
@@ -92,6 +95,12 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             await Task.Delay(CompareInterval, cancellationToken);
             if (own.Running != server) throw new DatabaseException(state.Trouble);
         }
+    }
+
+    /// <summary>Until there is a primary to copy from, the data count as whole: an operator may need them.</summary>
+    private async Task ReachPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
+    {
+        await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
     }
 
     private void BeginReturn() => state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };

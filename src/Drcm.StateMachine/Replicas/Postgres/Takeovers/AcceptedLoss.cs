@@ -58,10 +58,16 @@ internal static class AcceptedLoss
     }
 
     /// <summary>A clause that names the command; empty: it would be refused.</summary>
-    public static string Remedy(DatabaseState database, DatabaseView view, string? lost = null) =>
-        Best(view) is { } best && WhyNeedless(database, view, []) is null
-            ? $"; if {lost ?? (view.Up.Contains(database.Last.Node) ? "that copy" : database.Last.Node.Value)} is lost for good, {best.Node} can continue without them: drcm postgres accept-loss {ShellWords.Quoted(database.Name)} {best.Node}"
-            : "";
+    public static string Remedy(DatabaseState database, DatabaseView view, string? lost = null)
+    {
+        if (Best(view) is not { } best || WhyNeedless(database, view, []) is not null) return "";
+        lost ??= view.Up.Contains(database.Last.Node) ? "that copy" : database.Last.Node.Value;
+        // Its position says nothing, because it is on a timeline of its own.
+        var stray = view.Copies.FirstOrDefault(c => c != best && c.Report.IsStray && WhyUnfit(view, c.Node) is null);
+        return (stray is null ? "" : $"; {stray.Node} has left the history, and may have them, so look there first")
+            + $"; if {lost} is lost for good, {best.Node} can continue without them: "
+            + $"drcm postgres accept-loss {ShellWords.Quoted(database.Name)} {best.Node}";
+    }
 
     /// <summary>The copy that loses the fewest rows; null: none can continue.</summary>
     private static HeardCopy? Best(DatabaseView view) => view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));

@@ -44,6 +44,21 @@ public sealed class WorkByHandTests
         Assert.StartsWith("has run as a primary", Assert.Single(trio[C].SetAside), StringComparison.Ordinal);
     }
 
+    /// <summary>No takeover begins, so its order is still to follow the dead primary.</summary>
+    [Fact]
+    public async Task Follow_StandbyWasPromotedByHandAndThePrimaryIsDead_ReportsACompleteCopy()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio[C].StopAsync();
+        await trio[C].Database.AskAsync("select pg_promote()");
+        await trio.CutAsync(A);
+
+        trio.Boot(C);
+        var stray = await trio.UntilAsync(C, r => r is { IsStray: true, End.Timeline: > 0 } && trio[C].Problem != "");
+
+        Assert.Equal((CopyRole.Standby, null), (stray.Role, stray.Copied));
+    }
+
     [Fact]
     public async Task Follow_StandbyHasLostItsWal_AdviceLeadsToANewCopy()
     {
