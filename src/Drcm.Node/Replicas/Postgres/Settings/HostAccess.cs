@@ -12,6 +12,12 @@ internal sealed partial class HostAccess(DatabaseFiles files)
     /// <summary>From this version on, the file can include the administrator's.</summary>
     private const int FirstWithInclude = 16;
 
+    /// <summary>A query: how many lines stand before a copy of the administrator's file.</summary>
+    public const string OwnLines = $"""
+        select 3 + count(*) from pg_hba_file_rules
+        where user_name = array['{PrimaryAddress.Role}'] and database = array['postgres', 'replication']
+        """;
+
     /// <summary>Stores the file if it has to change. PostgreSQL uses it after its next start or a reload.</summary>
     /// <param name="nodes">Addresses of the nodes that copy the data.</param>
     /// <returns>Whether it has changed.</returns>

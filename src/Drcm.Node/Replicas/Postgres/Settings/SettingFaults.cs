@@ -15,7 +15,11 @@ internal static class SettingFaults
         select 'correct ' || coalesce(sourcefile || ':' || sourceline, 'the settings') || ' (' || error || '): until then, {IgnoresAll}'
         from pg_file_settings where error is not null and not exists (select from pg_file_settings where applied)
         union all
-        select 'correct ' || coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) || coalesce(':' || line_number, '')
+        select 'correct ' || coalesce(
+            to_jsonb(r) ->> 'file_name' || coalesce(':' || line_number, ''),
+            case when current_setting('hba_file') like '%/drcm_hba.conf'
+              then 'pg_hba.conf' || coalesce(':' || line_number - ({HostAccess.OwnLines}), '') end,
+            current_setting('hba_file') || coalesce(':' || line_number, ''))
           || ': until then, PostgreSQL ignores changes of it (' || error || ')'
         from pg_hba_file_rules r where error is not null
         """;

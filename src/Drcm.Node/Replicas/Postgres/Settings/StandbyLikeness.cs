@@ -48,11 +48,11 @@ internal sealed class StandbyLikeness(CopySite site)
         if (lacking.Length > 0 && !lacking.SequenceEqual(_lacking)) site.Notice($"{site.Database}: {site.Files.Access} lacks these lines of the primary: {string.Join("; ", lacking)}");
         _lacking = lacking;
         if (lacking.Length > 0) return "its pg_hba.conf lacks lines of the primary, which its log names; copy that file from there";
-        if (here.Except(there, StringComparer.Ordinal).Any(line => line.EndsWith(" reject", StringComparison.Ordinal)))
-            return "its pg_hba.conf rejects clients that the primary's does not; copy that file from there";
         // The first line that fits a client decides.
         if (!here.Intersect(there, StringComparer.Ordinal).SequenceEqual(there.Distinct(StringComparer.Ordinal)))
             return "its pg_hba.conf has the lines of the primary in another order; copy that file from there";
+        if (!here.Distinct().Take(there.Distinct().Count()).SequenceEqual(there.Distinct()))
+            return "its pg_hba.conf has a further line, which may keep clients out; make it the same on all nodes";
         var settings = await SettingsAsync(own, cancellationToken);
         settings.SymmetricExceptWith(await SettingsAsync(other, cancellationToken));
         return settings.Count == 0 ? "" : $"run the same ALTER SYSTEM on both, for {string.Join(", ", settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal))}";

@@ -32,12 +32,15 @@ public sealed class StandbyLikenessTests
         await AllowAsync(standby, Line);
         Assert.Equal("", await CompareAsync(standby, primary));
 
+        await AllowAsync(standby, "host all late 192.0.2.0/24 ident");
+        Assert.Equal("", await CompareAsync(standby, primary));
+        await AllowAsync(primary, "host all late 192.0.2.0/24 trust");
+        await AllowAsync(standby, "host all late 192.0.2.0/24 trust");
+        Assert.Contains("has a further line", await CompareAsync(standby, primary), StringComparison.Ordinal);
+
         await AllowAsync(primary, "host all a 192.0.2.0/24 trust\nhost all b 192.0.2.0/24 trust");
         await AllowAsync(standby, "host all b 192.0.2.0/24 trust\nhost all a 192.0.2.0/24 trust");
         Assert.Contains("in another order", await CompareAsync(standby, primary), StringComparison.Ordinal);
-
-        await AllowAsync(standby, "host all app 192.0.2.0/24 reject");
-        Assert.StartsWith("its pg_hba.conf rejects", await CompareAsync(standby, primary), StringComparison.Ordinal);
 
         await primary.AskAsync("create database far");
         await primary.AskAsync("update pg_database set datcollate = 'xx_XX.UTF-8', datctype = 'xx_XX.UTF-8' where datname = 'far'");
@@ -69,6 +72,20 @@ public sealed class StandbyLikenessTests
             "it lacks the library $libdir/postgis-3, which functions in the database postgres need",
             await CompareAsync(standby, primary),
             StringComparison.Ordinal);
+    }
+
+    /// <summary>Before PostgreSQL 16, drcm's file has a copy of the administrator's.</summary>
+    [Fact]
+    public async Task FindFaults_TypingErrorInTheAccessFile_NamesItsLineThere()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await AllowAsync(primary, "host all all 192.0.2.0/33 trust");
+        var line = (await File.ReadAllLinesAsync(primary.Files.Access, Test)).Length;
+        await using var session = await primary.OpenAsync();
+
+        var faults = await SettingFaults.FindAsync(session, null, 0, Test);
+
+        Assert.Contains(faults, f => f.Contains($"pg_hba.conf:{line}: until then", StringComparison.Ordinal));
     }
 
     private static async Task AllowAsync(TestDatabase database, string lines)
