@@ -63,8 +63,10 @@ internal sealed class CheckRows(DiagnosticBag bag)
         if (OcfAgent.Fault(target.Text) is { } agent) return (target.At, agent.What, agent.Remedy);
         if (CheckTarget.Parse(target.Text) is not { } parsed)
             return (target.At, $"{Diagnostic.Shown(target.Text)} is nothing that can be checked", $"write {CheckTarget.Forms}");
-        return parsed.Kind == CheckKind.Program && !ShellWords.TrySplit(target.Text, out _, out var problem)
-            ? (target.At, $"the program of check:{nickname.Text} cannot be read: {problem}", "correct its quotes")
-            : null;
+        if (parsed.Kind != CheckKind.Program || ShellWords.TrySplit(target.Text, out _, out var problem)) return null;
+        var remedy = values.Length > CheckDefinition.Fields.Length
+            ? "a comma ends it: put double quotes around all of it, and write each one inside twice"
+            : "correct its quotes";
+        return (target.At, $"the program of check:{nickname.Text} cannot be read: {problem}", remedy);
     }
 }
