@@ -78,7 +78,22 @@ internal sealed class HttpProbe(Uri url) : Probe
 internal sealed class FileProbe(string path) : Probe
 {
     public override ValueTask<Look> LookAsync(CancellationToken cancellationToken) =>
-        new(Path.Exists(path) ? Look.Good : new Look($"there is no {path}"));
+        new(Exists() ? Look.Good : new Look($"there is no {path}"));
+
+    /// <summary>As <c>test -e</c>: a link counts only with its target.</summary>
+    private bool Exists()
+    {
+        try
+        {
+            // Unlike Path.Exists, this follows links as the kernel does.
+            _ = File.GetUnixFileMode(path);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 }
 
 /// <summary>A network interface is up and has a carrier.</summary>

@@ -8,15 +8,17 @@ namespace Drcm.Node.Resources.Checks;
 internal sealed class ProcessProbe : Probe
 {
     /// <summary>The kernel keeps only so much of a name in <c>/proc/PID/comm</c>.</summary>
-    private const int NameCharsMax = 15;
+    private const int NameBytesMax = 15;
 
     private readonly string _name;
+    private readonly byte[] _kernelName;
     private readonly ExitMonitor<string> _exits = new();
     private bool _wasFound;
 
     public ProcessProbe(string name)
     {
         _name = name;
+        _kernelName = [.. Encoding.UTF8.GetBytes(name).Take(NameBytesMax)];
         _exits.Ended = _ => Changed?.Invoke();
     }
 
@@ -48,7 +50,7 @@ internal sealed class ProcessProbe : Probe
     {
         try
         {
-            return File.ReadAllText($"/proc/{process}/comm").TrimEnd('\n') == (_name.Length > NameCharsMax ? _name[..NameCharsMax] : _name);
+            return File.ReadAllBytes($"/proc/{process}/comm").AsSpan().TrimEnd((byte)'\n').SequenceEqual(_kernelName);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -9,6 +9,7 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
     private const string Systemd = "org.freedesktop.systemd1";
     private const string Properties = "org.freedesktop.DBus.Properties";
     private const string UnitInterface = $"{Systemd}.Unit";
+    private const string AllInterfaces = "";
 
     private readonly SemaphoreSlim _turn = new(1);
     private DBusConnection? _bus;
@@ -66,6 +67,22 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
         }
     }
 
+    /// <returns>A property of the unit that is a text; null: it has none, or systemd does not answer in time.</returns>
+    public async Task<string?> ReadAsync(string name, string property, CancellationToken cancellationToken)
+    {
+        if (_bus is not { } bus) return null;
+        try
+        {
+            var path = await PathAsync(bus, name).WaitAsync(cancellationToken);
+            var all = await PropertiesAsync(bus, path, AllInterfaces).WaitAsync(cancellationToken);
+            return all.TryGetValue(property, out var value) ? value.GetString() : null;
+        }
+        catch (Exception e) when (e is DBusExceptionBase or ObjectDisposedException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
     public void Dispose()
     {
         _bus?.Dispose();
@@ -91,8 +108,10 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
     private static Task<string> PathAsync(DBusConnection bus, string name) =>
         CallAsync(bus, Call(bus, "/org/freedesktop/systemd1", $"{Systemd}.Manager", "LoadUnit", name), static (m, _) => m.GetBodyReader().ReadObjectPathAsString());
 
-    private static Task<Dictionary<string, VariantValue>> PropertiesAsync(DBusConnection bus, string path) =>
-        CallAsync(bus, Call(bus, path, Properties, "GetAll", UnitInterface), static (m, _) => m.GetBodyReader().ReadDictionaryOfStringToVariantValue());
+    private static Task<Dictionary<string, VariantValue>> PropertiesAsync(
+        DBusConnection bus, string path, string of = UnitInterface) =>
+        CallAsync(bus, Call(bus, path, Properties, "GetAll", of),
+            static (m, _) => m.GetBodyReader().ReadDictionaryOfStringToVariantValue());
 
     private static Task<T> CallAsync<T>(DBusConnection bus, MessageBuffer call, MessageValueReader<T> read) => bus.CallMethodAsync(call, read);
 

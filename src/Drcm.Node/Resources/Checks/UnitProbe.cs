@@ -7,15 +7,23 @@ namespace Drcm.Node.Resources.Checks;
 /// <param name="otherwise">Asks systemctl, on hosts without a system bus.</param>
 internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise) : Probe
 {
+    /// <summary>Leaves systemctl the other half of the shortest time for a look.</summary>
+    private static readonly TimeSpan BusPatience = TimeSpan.FromSeconds(0.5);
+
     private readonly Lock _lock = new();
     private readonly string _unit = FullName(name);
     private bool _isFollowed;
     private string _state = "";
+    private bool _hasExited;
+    private UnitParts _parts = new([], []);
     private ulong _activeSince;
     private bool _hasEnded;
     private volatile bool _hasNews;
 
-    public override bool TellsChanges => _isFollowed;
+    public override bool TellsChanges => _isFollowed && !HasOnlyParts;
+
+    private bool HasOnlyParts =>
+        IsActive && !_parts.All.IsEmpty && (_hasExited || _unit.EndsWith(".target", StringComparison.Ordinal));
 
     private bool IsActive => _state is "active" or "reloading" or "refreshing";
 
@@ -27,18 +35,19 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
             lock (_lock) Read(present);
             _isFollowed = true;
         }
-        else if (!_hasNews && await units.ReadAsync(_unit, cancellationToken) is { } asked)
+        else if (!_hasNews && !await AskBusAsync(cancellationToken)
+            && await AskOtherwiseAsync(cancellationToken) is { } answer)
         {
-            // News that came meanwhile may be newer than this answer.
-            lock (_lock)
-            {
-                if (!_hasNews) Read(asked);
-            }
+            return answer;
         }
+        var dead = HasOnlyParts
+            ? await _parts.WhyDeadAsync((part, property) => units.ReadAsync(part, property, cancellationToken))
+            : null;
         lock (_lock)
         {
             var hasEnded = _hasEnded;
             _hasEnded = _hasNews = false;
+            if (dead is not null) return new Look(dead, hasEnded);
             return !IsActive ? new Look($"{_unit} is {_state}", hasEnded) : hasEnded ? new Look($"{_unit} has ended, and was started again", IsEnd: true) : Look.Good;
         }
     }
@@ -47,6 +56,33 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
     {
         otherwise.Dispose();
         base.Dispose();
+    }
+
+    /// <returns>False: the bus gives no answer.</returns>
+    private async Task<bool> AskBusAsync(CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(BusPatience);
+        if (await units.ReadAsync(_unit, limit.Token) is not { } asked) return false;
+        // News that came meanwhile may be newer than this answer.
+        lock (_lock)
+        {
+            if (!_hasNews) Read(asked);
+        }
+        return true;
+    }
+
+    /// <summary>systemctl needs no bus. Null: systemd itself is busy, as in a reload; the last state stays.</summary>
+    private async Task<Look?> AskOtherwiseAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await otherwise.LookAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
     }
 
     /// <summary>A name without the suffix of a kind of units means a service, as for systemctl.</summary>
@@ -68,6 +104,9 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
     {
         var wasActive = IsActive;
         if (properties.TryGetValue("ActiveState", out var state)) _state = state.GetString();
+        if (properties.TryGetValue("SubState", out var detail)) _hasExited = detail.GetString() == "exited";
+        if (properties.TryGetValue("Wants", out var wanted) && properties.TryGetValue("ConsistsOf", out var all))
+            _parts = new UnitParts([.. wanted.GetArray<string>()], [.. all.GetArray<string>()]);
         if (properties.TryGetValue("ActiveEnterTimestampMonotonic", out var since) && since.GetUInt64() is var time && time != _activeSince)
         {
             _hasEnded |= wasActive && IsActive;

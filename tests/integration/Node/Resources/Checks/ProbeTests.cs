@@ -29,6 +29,16 @@ public sealed class ProbeTests : IDisposable
         Assert.Equal(Look.Good, await probe.LookAsync(Test));
     }
 
+    [Fact]
+    public async Task File_LinkWithoutItsTarget_IsBad()
+    {
+        File.CreateSymbolicLink(_directory["link"], _directory["ready"]);
+        using var probe = new FileProbe(_directory["link"]);
+        Assert.NotEqual(Look.Good, await probe.LookAsync(Test));
+        Directory.CreateDirectory(_directory["ready"]);
+        Assert.Equal(Look.Good, await probe.LookAsync(Test));
+    }
+
     [Theory]
     [InlineData(CopyRole.Standby, 4900L, "")]
     [InlineData(CopyRole.Standby, 5100L, "postgres:shop is more than 5 s behind")]
@@ -127,7 +137,7 @@ public sealed class ProbeTests : IDisposable
     [Fact]
     public async Task Process_Killed_TellsAtOnceThatItHasEnded()
     {
-        var name = $"checked-{Environment.ProcessId}";
+        var name = $"{Environment.ProcessId}-größenprüfer";
         File.CreateSymbolicLink(_directory[name], "/bin/sleep");
         using var probe = new ProcessProbe(name);
         Assert.Equal(new Look($"no process {name} runs"), await probe.LookAsync(Test));
