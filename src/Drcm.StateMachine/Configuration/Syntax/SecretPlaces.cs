@@ -22,6 +22,8 @@ public static partial class SecretPlaces
 
     private const string Passwords = "(?<!by)pass(word|wd|phrase)?|pwd|secret|token";
 
+    private const string Keys = @"(api|secret|access|auth|private|\w[_-])key";
+
     /// <summary>Each place has one of these. Most lines have none, and need no pattern.</summary>
     private static readonly SearchValues<string> Hints = SearchValues.Create(
         ["=", "://", " -", "\t-", "--", "pass", "pwd", "secret", "token", "bearer", "authorization", "key"],
@@ -84,10 +86,10 @@ public static partial class SecretPlaces
 
     [GeneratedRegex(
         $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
-        + $$"""|({{Passwords}}|(api|\w[_-])key)(["']\s*:\s*|:\s+){{Value}}|\w-(token|secret):{{Value}}"""
+        + $$"""|({{Passwords}}|{{Keys}})(["']{1,2}\s*:\s*|:\s+){{Value}}|\w-(token|secret|key):{{Value}}"""
         + $$"""|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
-        + $$"""|({{Passwords}}|(api|\w[_-])key)\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
-        + $$"""|(\bBearer|Authorization:\s*(Bearer|Basic|Token|ApiKey|Key))\s+{{Value}}"""
+        + $$"""|({{Passwords}}|{{Keys}})\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
+        + $$"""|(\bBearer|Authorization:\s*[a-z][\w-]*)\s+{{Value}}|\bCookie:\s*(?<secret>[^"']+)"""
         + $$"""|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
         + $$"""|\b(mysql|mariadb)[\w-]*{{Words}}(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli{{Words}}(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""

@@ -46,6 +46,14 @@ public sealed class SecretsTests : IDisposable
     [InlineData("""a, curl -d "{\"api_key\":\"Js0n\"}" x""", """a, curl -d "{\"api_key\":\"***\"}" x""", "Js0n")]
     [InlineData("""a, curl -d '{"apiKey":"Js0n"}' x""", """a, curl -d '{"apiKey":"***"}' x""", "Js0n")]
     [InlineData("""a, curl -d "{'password':'Js0n'}" x""", """a, curl -d "{'password':'***'}" x""", "Js0n")]
+    [InlineData(
+        """a, "curl -d '{""password"":""Js0n"",""b"":1}'", fall=2""",
+        """a, "curl -d '{""password"":""***"",""b"":1}'", fall=2""",
+        "Js0n")]
+    [InlineData("a, curl -H X-Auth-Key:K3y77 x", "a, curl -H X-Auth-Key:*** x", "K3y77")]
+    [InlineData("""a, curl -d '{"secretKey":"K3y77"}' x""", """a, curl -d '{"secretKey":"***"}' x""", "K3y77")]
+    [InlineData("a, curl -H 'Cookie: id=K3y77' x", "a, curl -H 'Cookie: ***' x", "id=K3y77")]
+    [InlineData("a, curl -H 'Authorization: Splunk K3y77' x", "a, curl -H 'Authorization: Splunk ***' x", "K3y77")]
     [InlineData("a, curl -H X-Vault-Token:V4ult x", "a, curl -H X-Vault-Token:*** x", "V4ult")]
     [InlineData("a, curl -H 'X-Auth-Key: K3y77' x", "a, curl -H 'X-Auth-Key: ***' x", "K3y77")]
     [InlineData("a, curl -H 'Authorization: ApiKey K3y77' x", "a, curl -H 'Authorization: ApiKey ***' x", "K3y77")]
