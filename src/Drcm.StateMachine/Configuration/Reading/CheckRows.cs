@@ -6,6 +6,8 @@ namespace Drcm.StateMachine.Configuration.Reading;
 /// <summary><c>[CM_CHECKS]</c>: rows <c>nickname, what has to be good, key=value, …</c>. A row with an error is left out.</summary>
 internal sealed class CheckRows(DiagnosticBag bag)
 {
+    private const string Quoting = "put double quotes around all of it, and write each one inside twice";
+
     private readonly List<(CheckDefinition Check, SourcePosition At)> _rows = [];
     private readonly SortedSet<string> _named = new(StringComparer.Ordinal);
 
@@ -24,6 +26,8 @@ internal sealed class CheckRows(DiagnosticBag bag)
             bag.Error(fault.At, fault.What, $"{fault.Remedy}; the row is left out");
             return;
         }
+        if (IsCutByComma(values))
+            bag.Warn(values[2].At, $"a comma ends check:{values[0].Text} here, so the rest is not checked", Quoting);
         var keys = new KeyValues(KeyTable.Checks, values[0], bag);
         foreach (var token in values.Skip(CheckDefinition.Fields.Length)) keys.AddPiece(token, "for example fall=3");
         _rows.Add((CheckKeys.All.Read(keys, new CheckDefinition { Nickname = values[0].Text, Target = values[1].Text }), line.At));
@@ -50,6 +54,11 @@ internal sealed class CheckRows(DiagnosticBag bag)
             bag.Warn(at, $"no resource has {check.Name} in its with, so nothing depends on it", $"add it in [CM_OPTIONS], for example ip:web, with={check.Name}");
     }
 
+    /// <summary>Something that is no key of a check follows its target after a comma, without a blank.</summary>
+    private static bool IsCutByComma(ImmutableArray<CmToken> values) => values is [_, var target, var next, ..]
+        && next.At.Column == target.At.Column + target.Text.Length + 1
+        && KeyTable.Checks.Find(next.Text.Split('=')[0].Trim()) is null;
+
     private (SourcePosition At, string What, string Remedy)? Fault(ImmutableArray<CmToken> values)
     {
         var (nickname, target) = (values[0], values[1]);
@@ -64,9 +73,7 @@ internal sealed class CheckRows(DiagnosticBag bag)
         if (CheckTarget.Parse(target.Text) is not { } parsed)
             return (target.At, $"{Diagnostic.Shown(target.Text)} is nothing that can be checked", $"write {CheckTarget.Forms}");
         if (parsed.Kind != CheckKind.Program || ShellWords.TrySplit(target.Text, out _, out var problem)) return null;
-        var remedy = values.Length > CheckDefinition.Fields.Length
-            ? "a comma ends it: put double quotes around all of it, and write each one inside twice"
-            : "correct its quotes";
+        var remedy = IsCutByComma(values) ? $"a comma ends it: {Quoting}" : "correct its quotes";
         return (target.At, $"the program of check:{nickname.Text} cannot be read: {problem}", remedy);
     }
 }
