@@ -31,10 +31,14 @@ internal static class PlanBench
         Measure("  plan of a group's move, ms", state, new WhatIf.Commanded(new RequestMove(group, new NodeId("n3"))));
         var view = PredictedView.Of(state, DateTimeOffset.UnixEpoch);
         Rows("  one decision of the leader, ms", () => Decider.Decide(state, new Observe(view)));
-        var (few, many) = (EachLoss(1_000), EachLoss(10_000));
+        var (few, many) = (MedianOfEachLoss(1_000), MedianOfEachLoss(10_000));
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"simulate --each with 3 nodes, s of processor time: {few:0.00} for 1,000 resources, {many:0.00} for 10,000; ratio {many / few:0}"));
     }
+
+    /// <summary>The first run is for the compiler, as in <see cref="Rows"/>.</summary>
+    private static double MedianOfEachLoss(int resources) =>
+        Enumerable.Repeat(resources, 4).Select(EachLoss).ToArray().Skip(1).Order().ElementAt(1);
 
     /// <summary>One in five resources is an address, the others are services. Each node backs up all that it does not have.</summary>
     private static double EachLoss(int resources)
