@@ -42,7 +42,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
         var state = lines.ElementAtOrDefault(StateLine)?.Trim();
         return lines.Length > SocketLine && int.TryParse(lines[0], out var id) && int.TryParse(lines[PortLine], out var port)
             && IsAtWork(id, files.Data)
-            ? new Postmaster(id, port, lines[SocketLine], ControlFile.Of(files).IsPrimary)
+            ? new Postmaster(id, port, SocketOf(files, lines[SocketLine]), ControlFile.Of(files).IsPrimary)
             {
                 IsReady = state is "ready",
                 IsCold = state is "standby",
@@ -51,6 +51,10 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
             }
             : null;
     }
+
+    /// <summary>A relative folder, as sites of Patroni have it, counts from the data directory.</summary>
+    private static string SocketOf(DatabaseFiles files, string folder) =>
+        folder is [not ('/' or '@'), ..] ? Path.Combine(files.Data, folder) : folder;
 
     /// <summary>Whether drcm has started the server. Otherwise it does not read drcm's settings, and acknowledges commits on its
     /// own.</summary>

@@ -27,7 +27,11 @@ internal sealed class SiteEntries(DatabaseFiles files)
     /// <summary>A cluster that drcm has created has none.</summary>
     public FileSystemInfo[] All => File.Exists(files.Untouched) || !Directory.Exists(files.Data)
         ? []
-        : [.. new DirectoryInfo(files.Data).EnumerateFileSystemInfos().Where(e => !OfPrograms.Contains(e.Name))];
+        : [.. new DirectoryInfo(files.Data).EnumerateFileSystemInfos().Where(e => !IsOfPrograms(e.Name))];
+
+    /// <summary>Some sites have the socket of the server there, with its lock file.</summary>
+    private static bool IsOfPrograms(string name) =>
+        OfPrograms.Contains(name) || name.StartsWith(".s.PGSQL.", StringComparison.Ordinal);
 
     /// <summary>Why they cannot all be put beside the data directory, with the remedy. Changes nothing.</summary>
     /// <returns>Null: they can.</returns>

@@ -80,6 +80,33 @@ public sealed class SiteHabitsTests
         Assert.All(folders, folder => Assert.True(Directory.Exists(folder), $"{folder} is gone"));
     }
 
+    [Fact]
+    public async Task GetAsync_SocketFolderIsRelative_Connects()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await File.AppendAllTextAsync(database.Files.Settings, "unix_socket_directories = '.'\n", Test);
+        await database.StartPlainAsync();
+        await using var local = new LocalSession(database.Files);
+
+        var session = await local.GetAsync(Test);
+
+        Assert.Equal(".", await session.OneAsync("show unix_socket_directories", Test));
+    }
+
+    /// <summary>A failed rewind leaves them empty, and the server does not start with an empty lock file.</summary>
+    [Fact]
+    public async Task SiteEntries_SocketIsInTheDataDirectory_IsNotKeptForANewCopy()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        foreach (var name in (string[])[".s.PGSQL.5432", ".s.PGSQL.5432.lock", "server.key"])
+            await File.WriteAllTextAsync(Path.Combine(database.Files.Data, name), "", Test);
+
+        var kept = new SiteEntries(database.Files).All.Select(e => e.Name).ToArray();
+
+        Assert.Contains("server.key", kept);
+        Assert.DoesNotContain(kept, name => name.StartsWith(".s.", StringComparison.Ordinal));
+    }
+
     /// <summary>A standby with a recovery target has more WAL than it replays.</summary>
     [Fact]
     public async Task Promote_TimelineBeginsBeforeTheReportedEnd_CopyIsSetAside()
