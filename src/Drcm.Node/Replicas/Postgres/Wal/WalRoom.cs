@@ -3,7 +3,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Room on the disk of the WAL. Without any, PostgreSQL ends, and does not start again as a primary.</summary>
+/// <summary>Room on the disks of WAL and tables. Without any, PostgreSQL ends, and does not start again as a
+/// primary.</summary>
 internal static class WalRoom
 {
     /// <summary>A segment that is written, the next one, and small files.</summary>
@@ -12,19 +13,26 @@ internal static class WalRoom
     /// <summary>A promotion copies one segment. That is no reason to replace the new primary.</summary>
     private const long PromotionBytes = 16 << 20;
 
+    /// <summary>Little, because these disks fill on all nodes at once, and clients can read until the end.</summary>
+    private const long TableBytesMin = 4 << 20;
+
     /// <summary>Why writes would fail, with the remedy; null: there is room.</summary>
     public static string? WhyFull(DatabaseFiles files) => WhyFull(files, Free);
 
     internal static string? WhyFull(DatabaseFiles files, Func<string, long> free) =>
-        WhyFull(files.Wal, free(files.Wal)) ?? WhyFull(files.Data, free(files.Data));
+        WhyFull(files.Wal, free(files.Wal)) ?? WhyFull(Tables(files), free(Tables(files)));
 
-    /// <summary>Only the WAL counts. Without room for tables, clients can still read, and delete.</summary>
-    public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) => IsTooSmall(Free(files.Wal), isPrimary);
+    public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) =>
+        IsTooSmall(Free(files.Wal), Free(Tables(files)), isPrimary);
 
-    internal static bool IsTooSmall(long free, bool isPrimary) => free < BytesMin - (isPrimary ? PromotionBytes : 0);
+    internal static bool IsTooSmall(long forWal, long forTables, bool isPrimary) => isPrimary
+        ? forWal < BytesMin - PromotionBytes || forTables < TableBytesMin / 4
+        : forWal < BytesMin || forTables < TableBytesMin;
 
     internal static string? WhyFull(string place, long free) =>
         free >= BytesMin ? null : $"the disk of {place} is full ({DatabaseFindings.Size(free)} free); make room there";
+
+    private static string Tables(DatabaseFiles files) => Path.Combine(files.Data, "base");
 
     private static long Free(string folder) =>
         BestEffort.Read(() => new DriveInfo(folder).AvailableFreeSpace, long.MaxValue);

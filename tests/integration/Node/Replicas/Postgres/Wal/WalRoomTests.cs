@@ -20,14 +20,18 @@ public sealed class WalRoomTests
 
         var why = WalRoom.WhyFull(files, folder => folder == files.Wal ? 1L << 30 : 0);
 
-        Assert.StartsWith($"the disk of {files.Data} is full", why, StringComparison.Ordinal);
+        Assert.StartsWith($"the disk of {files.Data}/base is full", why, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(47, false, true)]
-    [InlineData(48, false, false)]
-    [InlineData(48 - 16, true, false)]
-    [InlineData(31, true, true)]
-    public void IsTooSmall_AroundTheLimit_APromotionLeavesEnough(long megabytes, bool isPrimary, bool isTooSmall) =>
-        Assert.Equal(isTooSmall, WalRoom.IsTooSmall(megabytes << 20, isPrimary));
+    [InlineData(47, 99, false, true)]
+    [InlineData(48, 99, false, false)]
+    [InlineData(48 - 16, 99, true, false)]
+    [InlineData(31, 99, true, true)]
+    [InlineData(99, 3, false, true)]
+    [InlineData(99, 3, true, false)]
+    [InlineData(99, 0, true, true)]
+    public void IsTooSmall_MegabytesAroundTheLimits_APromotionLeavesEnough(
+        long forWal, long forTables, bool isPrimary, bool isTooSmall) =>
+        Assert.Equal(isTooSmall, WalRoom.IsTooSmall(forWal << 20, forTables << 20, isPrimary));
 }
