@@ -45,7 +45,13 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
     /// restart.</summary>
     public async Task<WalEnd> ReachSilenceAsync(CopyOrder order, CancellationToken cancellationToken)
     {
-        Task<WalEnd> ReachAsync(CancellationToken token) => ReachSilenceAsync(order, [], token);
+        async Task<WalEnd?> ReachAsync(CancellationToken token)
+        {
+            var reached = await ReachSilenceAsync(order, [], token);
+            var isLocked = order is FallSilent && Running.IsReady
+                && await LockedCatalog.IsLockedAsync(await local.GetAsync(token), token);
+            return isLocked ? null : reached;
+        }
         if (await LockedCatalog.UnlessLockedAsync(site.Files, ReachAsync, cancellationToken) is { } end) return end;
         site.Notice($"{site.Database}: PostgreSQL restarts, because sessions wait for a lock from the WAL");
         await StopAtOnceAsync();

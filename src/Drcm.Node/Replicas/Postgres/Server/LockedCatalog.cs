@@ -13,10 +13,21 @@ internal static class LockedCatalog
     /// <summary>Falling silent usually takes some milliseconds.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>Objects of users begin at this number. Shared catalogs are in no database.</summary>
+    private const string Question = """
+        select 1 from pg_lock_status() where mode = 'AccessExclusiveLock' and relation < 16384
+          and database in (0, (select oid from pg_database where datname = current_database()))
+        """;
+
+    /// <summary>An old session may answer from its caches, and only wait at the promotion.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<bool> IsLockedAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        await session.OneAsync(Question, cancellationToken) is not null;
+
     /// <summary>Runs the work, and passes on what it throws.</summary>
-    /// <returns>Null: a local session waits for a lock, so the work was cancelled.</returns>
+    /// <returns>Null: the work has found a lock, or was cancelled because a local session waits for one.</returns>
     public static async Task<WalEnd?> UnlessLockedAsync(
-        DatabaseFiles files, Func<CancellationToken, Task<WalEnd>> start, CancellationToken cancellationToken)
+        DatabaseFiles files, Func<CancellationToken, Task<WalEnd?>> start, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var work = start(end.Token);

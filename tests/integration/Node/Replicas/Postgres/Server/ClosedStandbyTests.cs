@@ -87,6 +87,23 @@ public sealed class ClosedStandbyTests
         Assert.Equal(name, trio[C].Memory.Memory.Name);
     }
 
+    /// <summary>Sessions need this catalog only for some queries, so none waits yet.</summary>
+    [Fact]
+    public async Task FallSilent_SessionAnswersBesideALockOnACatalog_RestartsWithoutSessions()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await using var rewrite = await trio[A].Database.OpenAsync();
+        foreach (var statement in (string[])["begin", "lock pg_description", "select pg_switch_wal()"])
+            await rewrite.AskAsync(statement, Test);
+        await trio[B].Database.UntilAsync("select count(*) from pg_locks where mode = 'AccessExclusiveLock'", "1");
+
+        await trio.CutAsync(A);
+        trio.BeginTakeover();
+        await trio.UntilAsync(B, r => r.IsSilent);
+
+        Assert.False(trio[B].Database.Server.Running!.IsReady);
+    }
+
     /// <summary>Otherwise it would leave the list, and could not take over.</summary>
     [Fact]
     public async Task Report_QueriesWaitForALockOnACatalog_HasNotLostThePrimary()
