@@ -62,7 +62,9 @@ public static class CommandedCopies
         var exit = await stopped.TerminateAsync(cancellationToken);
         var after = await cluster.UntilAsync(other, "another node serves", s => s.Databases is [{ Primary: { } primary }] && primary != stopped.Name, cancellationToken);
         var events = await ClusterOfHosts.EventsAsync(other, cancellationToken);
-        var way = events.Last(e => e.Event is "database.move_ordered" or "node.down").Event;
+        // The stopped node is declared down in any case, after the takeover has begun.
+        var way = events.Reverse().SkipWhile(e => e.Event != "database.takeover_begun")
+            .First(e => e.Event is "database.move_ordered" or "node.down").Event;
         return new CommandedMove("stop", "database.move_ordered", "database.move_ordered", way, exit, $"{after.Databases[0].Primary} serves");
     }
 
