@@ -67,15 +67,17 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
         }
     }
 
-    /// <returns>A property of the unit that is a text; null: it has none, or systemd does not answer in time.</returns>
-    public async Task<string?> ReadAsync(string name, string property, CancellationToken cancellationToken)
+    /// <returns>Null: systemd does not answer in time.</returns>
+    public async Task<PartState?> ReadPartAsync(string name, CancellationToken cancellationToken)
     {
         if (_bus is not { } bus) return null;
         try
         {
             var path = await PathAsync(bus, name).WaitAsync(cancellationToken);
             var all = await PropertiesAsync(bus, path, AllInterfaces).WaitAsync(cancellationToken);
-            return all.TryGetValue(property, out var value) ? value.GetString() : null;
+            var isSkipped = !all["ConditionResult"].GetBool() && all["ConditionTimestampMonotonic"].GetUInt64() > 0;
+            var isOneshot = all.TryGetValue("Type", out var type) && type.GetString() == "oneshot";
+            return new PartState(all["ActiveState"].GetString(), isSkipped || isOneshot);
         }
         catch (Exception e) when (e is DBusExceptionBase or ObjectDisposedException or OperationCanceledException)
         {

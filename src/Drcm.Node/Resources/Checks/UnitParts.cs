@@ -10,18 +10,20 @@ internal sealed record UnitParts(ImmutableArray<string> Wanted, ImmutableArray<s
     private const int CountMax = 32;
 
     /// <summary>A sentence about the first part that has died; null: none has.</summary>
-    /// <param name="read">Gives a property of a unit; null: it is unknown.</param>
-    public async Task<string?> WhyDeadAsync(Func<string, string, Task<string?>> read)
+    /// <param name="read">Gives the state of a unit; null: it is unknown.</param>
+    public async Task<string?> WhyDeadAsync(Func<string, Task<PartState?>> read)
     {
         var started = All.Intersect(Wanted, StringComparer.Ordinal).ToImmutableArray();
         foreach (var part in (started.IsEmpty ? All : started).Order(StringComparer.Ordinal).Take(CountMax))
         {
-            var state = await read(part, "ActiveState");
-            // A oneshot unit that has finished is inactive, as is a part that nobody has started.
-            if (state is "failed" or "deactivating"
-                || (state == "inactive" && !started.IsEmpty && await read(part, "Type") != "oneshot"))
+            if (await read(part) is not (var state, var isDone)) continue;
+            // A part that nobody has started is inactive, too.
+            if (state is "failed" or "deactivating" || (state == "inactive" && !isDone && !started.IsEmpty))
                 return $"{part} is {state}";
         }
         return null;
     }
 }
+
+/// <param name="IsDoneIfInactive">It is a oneshot unit, or its condition has said that it is not to start.</param>
+internal sealed record PartState(string State, bool IsDoneIfInactive);

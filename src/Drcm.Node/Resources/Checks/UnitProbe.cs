@@ -41,7 +41,7 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
             return answer;
         }
         var dead = HasOnlyParts
-            ? await _parts.WhyDeadAsync((part, property) => units.ReadAsync(part, property, cancellationToken))
+            ? await _parts.WhyDeadAsync(part => units.ReadPartAsync(part, cancellationToken))
             : null;
         lock (_lock)
         {
@@ -93,9 +93,15 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
 
     private void Take(IReadOnlyDictionary<string, VariantValue>? news)
     {
-        _hasNews = true;
-        if (news is null) _isFollowed = false;
-        else lock (_lock) Read(news);
+        lock (_lock)
+        {
+            var before = (_state, _activeSince, _hasExited);
+            if (news is null) _isFollowed = false;
+            else Read(news);
+            // To ask about a part may load it, which systemd tells as a change of this unit.
+            if (news is not null && before == (_state, _activeSince, _hasExited)) return;
+            _hasNews = true;
+        }
         Changed?.Invoke();
     }
 
