@@ -51,6 +51,7 @@ public static partial class SecretPlaces
             }
         }
         foreach (Match named in Named().Matches(line)) yield return RangeOf(named.Groups["secret"]);
+        foreach (var range in InQuotedValues(line)) yield return range;
         if (!line.Contains("://", StringComparison.Ordinal)) yield break;
         foreach (Match account in Account().Matches(line)) yield return RangeOf(account.Groups["secret"]);
         foreach (var range in Url().Matches(line).SelectMany(url => InUrl(url, IsWebhook(line)))) yield return range;
@@ -62,6 +63,18 @@ public static partial class SecretPlaces
     /// <summary>The files that a line of cm.cfg names for passwords and secrets.</summary>
     public static IEnumerable<string> FilesIn(string line) =>
         SecretFile().Matches(line).Select(m => m.Groups["path"].Value.Trim());
+
+    /// <summary>A quoted value of cm.cfg has each of its quotes twice. It is searched as a program gets it.</summary>
+    private static IEnumerable<Range> InQuotedValues(string line)
+    {
+        if (!line.Contains("\"\"", StringComparison.Ordinal)) return [];
+        List<int> places = [];
+        for (var i = 0; i < line.Length; i += line.AsSpan(i).StartsWith("\"\"") ? 2 : 1) places.Add(i);
+        var plain = new string([.. places.Select(i => line[i])]);
+        places.Add(line.Length);
+        return Named().Matches(plain).Select(m => RangeOf(m.Groups["secret"]))
+            .Select(r => places[r.Start.Value]..places[r.End.Value]);
+    }
 
     private static IEnumerable<Range> InUrl(Match url, bool isWebhook)
     {
@@ -86,11 +99,12 @@ public static partial class SecretPlaces
 
     [GeneratedRegex(
         $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
-        + $$"""|({{Passwords}}|{{Keys}})(["']{1,2}\s*:\s*|:\s+){{Value}}|\w-(token|secret|key):{{Value}}"""
+        + $$"""|({{Passwords}}|{{Keys}})(["']\s*:\s*|:\s+){{Value}}|\w-(token|secret|key):{{Value}}"""
         + $$"""|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
         + $$"""|({{Passwords}}|{{Keys}})\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
         + $$"""|(\bBearer|Authorization:\s*[a-z][\w-]*)\s+{{Value}}|\bCookie:\s*(?<secret>[^"']+)"""
         + $$"""|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
+        + $$"""|\bcurl{{Words}}((?-i:-b)|--cookie)\s+{{Value}}"""
         + $$"""|\b(mysql|mariadb)[\w-]*{{Words}}(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli{{Words}}(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
         + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""

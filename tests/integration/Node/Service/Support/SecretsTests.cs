@@ -54,6 +54,8 @@ public sealed class SecretsTests : IDisposable
     [InlineData("""a, curl -d '{"secretKey":"K3y77"}' x""", """a, curl -d '{"secretKey":"***"}' x""", "K3y77")]
     [InlineData("a, curl -H 'Cookie: id=K3y77' x", "a, curl -H 'Cookie: ***' x", "id=K3y77")]
     [InlineData("a, curl -H 'Authorization: Splunk K3y77' x", "a, curl -H 'Authorization: Splunk ***' x", "K3y77")]
+    [InlineData("a, \"curl -u \"\"mon:Js0n\"\" a,b\"", "a, \"curl -u \"\"mon:***\"\" a,b\"", "Js0n")]
+    [InlineData("a, curl -s -b id=K3y77 x", "a, curl -s -b *** x", "id=K3y77")]
     [InlineData("a, curl -H X-Vault-Token:V4ult x", "a, curl -H X-Vault-Token:*** x", "V4ult")]
     [InlineData("a, curl -H 'X-Auth-Key: K3y77' x", "a, curl -H 'X-Auth-Key: ***' x", "K3y77")]
     [InlineData("a, curl -H 'Authorization: ApiKey K3y77' x", "a, curl -H 'Authorization: ApiKey ***' x", "K3y77")]
