@@ -146,7 +146,12 @@ internal sealed class CopyDriver : IAsyncDisposable
         else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = Stopwatch.GetTimestamp();
         var isPrimary = look is { IsPrimary: true };
         // Without a primary, a standby shows only what it has replayed.
-        var end = progress.Silent ?? (look is { End.Timeline: > 0 } ? look.End : memory.Known);
+        var end = progress.Silent ?? look switch
+        {
+            { End.Timeline: > 0 } => look.End,
+            null => memory.Known,
+            _ => BestEffort.Read(() => TimelineFile.Corrected(_site.Files, memory.Known), memory.Known),
+        };
         return new CopyReport(_site.Database, memory.Name, RoleOf(progress, look), memory.Follows(progress.Loss) || memory.IsStray ? end : default)
         {
             Entry = progress.Entry,

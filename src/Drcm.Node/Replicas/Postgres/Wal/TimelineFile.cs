@@ -8,6 +8,7 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 internal static class TimelineFile
 {
     private const string Ending = ".history";
+    private const int SegmentNameChars = 24;
 
     /// <returns>Empty: it is the first timeline, or the copy lacks the file.</returns>
     /// <exception cref="IOException">The file cannot be read. That says nothing about the history.</exception>
@@ -25,6 +26,17 @@ internal static class TimelineFile
         .Where(f => f.EndsWith(Ending, StringComparison.Ordinal))
         .Select(f => int.TryParse(Path.GetFileNameWithoutExtension(f), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var timeline) ? timeline : 1)
         .Append(1).Max();
+
+    /// <summary>A standby shows the timeline of its last restartpoint, also when it replays a later one.</summary>
+    /// <returns>The position on the newest timeline that has begun before it, and of which the copy has WAL.</returns>
+    /// <exception cref="IOException">The WAL cannot be read.</exception>
+    public static WalEnd Corrected(DatabaseFiles files, WalEnd shown) => files.Owner
+        .Read(() => Directory.GetFiles(files.Wal, new string('?', SegmentNameChars)))
+        .Select(Path.GetFileName).Where(name => name?.Length == SegmentNameChars && name.All(char.IsAsciiHexDigit))
+        .Select(name => Convert.ToInt32(name![..8], 16)).Distinct()
+        .Where(later => later > shown.Timeline && ForksOf(files, later) is [.., var fork]
+            && fork.Position < shown.Position)
+        .Select(later => shown with { Timeline = later }).Append(shown).Max();
 
     public static ImmutableArray<WalEnd> Parse(string text) =>
     [

@@ -11,6 +11,24 @@ public sealed class AcceptedLossTests
 
     /// <summary>The last primary and its successor have each begun a timeline with the same number, so that pg_rewind would see no
     /// difference.</summary>
+    /// <summary>These reports decide which copy loses the fewest rows.</summary>
+    [Fact]
+    public async Task Report_PrimaryIsLostBeforeARestartpoint_HasTheTimelineThatWasReceived()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var (a, b) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1]);
+        trio.PromoteTo(a, (await trio.StopAsync(a)).End, SyncList.Nobody);
+        var primary = await trio.UntilAsync(a, r => r is { Role: CopyRole.Primary, IsInForce: true }
+            && r.Entry == trio.State.ListAt);
+        await trio[a].Database.AskAsync("create table t as select 1 as i");
+        await trio[b].Database.UntilAsync("select count(*) from pg_class where relname = 't'", "1");
+
+        await trio.CutAsync(a);
+        var standby = await trio.UntilAsync(b, r => r is { Receipt: WalReceipt.Lost, Role: CopyRole.Standby });
+
+        Assert.Equal(primary.End.Timeline, standby.End.Timeline);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
