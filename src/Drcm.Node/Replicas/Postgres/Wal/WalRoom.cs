@@ -20,10 +20,11 @@ internal static class WalRoom
     public static string? WhyFull(DatabaseFiles files) => WhyFull(files, Free);
 
     internal static string? WhyFull(DatabaseFiles files, Func<string, long> free) =>
-        WhyFull(files.Wal, free(files.Wal)) ?? WhyFull(Tables(files), free(Tables(files)));
+        Tables(files).Prepend(files.Wal).Select(folder => WhyFull(folder, free(folder)))
+            .FirstOrDefault(why => why is not null);
 
     public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) =>
-        IsTooSmall(Free(files.Wal), Free(Tables(files)), isPrimary);
+        IsTooSmall(Free(files.Wal), Tables(files).Min(Free), isPrimary);
 
     internal static bool IsTooSmall(long forWal, long forTables, bool isPrimary) => isPrimary
         ? forWal < BytesMin - PromotionBytes || forTables < TableBytesMin / 4
@@ -32,7 +33,8 @@ internal static class WalRoom
     internal static string? WhyFull(string place, long free) =>
         free >= BytesMin ? null : $"the disk of {place} is full ({DatabaseFindings.Size(free)} free); make room there";
 
-    private static string Tables(DatabaseFiles files) => Path.Combine(files.Data, "base");
+    /// <summary>Some sites mount a disk at <c>base</c>.</summary>
+    private static string[] Tables(DatabaseFiles files) => [files.Data, Path.Combine(files.Data, "base")];
 
     private static long Free(string folder) =>
         BestEffort.Read(() => new DriveInfo(folder).AvailableFreeSpace, long.MaxValue);

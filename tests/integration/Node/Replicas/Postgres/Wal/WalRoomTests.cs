@@ -12,15 +12,17 @@ public sealed class WalRoomTests
         Assert.Null(WalRoom.WhyFull("/data/pg_wal", 1L << 30));
     }
 
-    [Fact]
-    public async Task WhyFull_OnlyTheDiskOfTheTables_NamesIt()
+    [Theory]
+    [InlineData("")]
+    [InlineData("/base")]
+    public async Task WhyFull_OnlyADiskOfTheTables_NamesIt(string below)
     {
         await using var database = await TestDatabase.MakeAsync();
         var files = database.Files;
 
-        var why = WalRoom.WhyFull(files, folder => folder == files.Wal ? 1L << 30 : 0);
+        var why = WalRoom.WhyFull(files, folder => folder == files.Data + below ? 0 : 1L << 30);
 
-        Assert.StartsWith($"the disk of {files.Data}/base is full", why, StringComparison.Ordinal);
+        Assert.StartsWith($"the disk of {files.Data}{below} is full", why, StringComparison.Ordinal);
     }
 
     [Theory]
