@@ -83,14 +83,18 @@ internal sealed class CopyWork
         }
         if (order is Follow or FallSilent) await _own.Holds.EndAsync(session, cancellationToken);
         _own.EndOverrides();
-        await _care.KeepAccessAsync(session, cancellationToken);
+        var access = await _care.KeepAccessAsync(session, cancellationToken);
         if (order is Follow follow)
         {
             await _standby.StreamAsync(follow, cancellationToken);
             await _replay.LookAsync(await _local.GetAsync(cancellationToken), cancellationToken);
         }
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
-        string[] faults = [gone is null ? "" : $"{gone}; {remedy} makes it again", .. await _care.RunAsync(order, session, cancellationToken)];
+        string[] faults =
+        [
+            gone is null ? "" : $"{gone}; {remedy} makes it again", access ?? "",
+            .. await _care.RunAsync(order, session, cancellationToken),
+        ];
         (_state.Faults, _state.Trouble) = (Joined(faults), Joined([_state.FailedPromotion, .. faults]));
         await _care.TidyAsync(cancellationToken);
     }

@@ -42,11 +42,14 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     public string SiteSlots { get; private set; } = "";
 
     /// <summary>Follows changes of the nodes, and of the administrator's <c>pg_hba.conf</c>.</summary>
+    /// <returns>Why the former lines stay in force; null: they do not.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    /// <exception cref="IOException">The disk refuses.</exception>
-    public async Task KeepAccessAsync(DatabaseSession session, CancellationToken cancellationToken)
+    public async Task<string?> KeepAccessAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
-        if (_settings.WriteAccess()) await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        var (hasChanged, why) = (false, default(string));
+        _ = BestEffort.Do(() => hasChanged = _settings.WriteAccess(), reason => why = reason);
+        if (hasChanged) await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        return why is null ? null : $"changes of pg_hba.conf have no effect: {why.TrimEnd('.')}";
     }
 
     /// <exception cref="DatabaseException">The primary does not answer.</exception>

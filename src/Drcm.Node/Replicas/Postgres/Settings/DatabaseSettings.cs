@@ -55,7 +55,8 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
 
     private void Write(string text)
     {
-        _ = WriteAccess();
+        // A takeover must not wait for a pg_hba.conf that cannot be read. The status names it.
+        _ = File.Exists(files.OwnAccess) ? BestEffort.Do(() => WriteAccess()) : WriteAccess();
         files.Owner.Store(files.OwnSettings, text);
     }
 

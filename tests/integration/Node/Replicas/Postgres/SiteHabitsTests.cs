@@ -93,6 +93,20 @@ public sealed class SiteHabitsTests
         Assert.Equal(".", await session.OneAsync("show unix_socket_directories", Test));
     }
 
+    [Fact]
+    public async Task Takeover_AccessFileOfTheStandbyIsGone_ItAnswersAndIsPromoted()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var next = DatabaseTrio.Names[1];
+        File.Delete(trio[next].Database.Files.Access);
+
+        await trio.CutAsync(DatabaseTrio.Names[0]);
+        trio.BeginTakeover();
+        trio.PromoteTo(next, (await trio.UntilAsync(next, r => r.IsSilent)).End, SyncList.Nobody);
+
+        Assert.Equal(CopyRole.Primary, (await trio.UntilAsync(next, r => r.IsInForce)).Role);
+    }
+
     /// <summary>A failed rewind leaves them empty, and the server does not start with an empty lock file.</summary>
     [Fact]
     public async Task SiteEntries_SocketIsInTheDataDirectory_IsNotKeptForANewCopy()
