@@ -1,7 +1,9 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Decisions.Postgres;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Requests;
 
@@ -12,7 +14,8 @@ internal static class Standbys
     {
         if (Find(plan, command.Node) is not { } node) return;
         var until = command.End?.Until;
-        var risks = MoveRisks.OfStandby(plan.State, LeaderView.Blind with { Reports = command.Reports }, node.Id);
+        var view = LeaderView.Blind with { Reports = command.Reports };
+        var risks = MoveRisks.OfStandby(plan.State, view, node.Id);
         if (node.Standby == StandbyKind.Operator && node.StandbyNote?.Until == until)
             plan.Refuse(RefusalCode.Unchanged, $"{node.Id} stands by already");
         else if (risks.Select(r => r.Refused(command.AcceptsGap)).FirstOrDefault(r => r is not null) is { } risky) plan.Refuse(risky);
@@ -22,6 +25,26 @@ internal static class Standbys
                 $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
                 + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id)));
             foreach (var risk in risks) risk.Warn(plan);
+            foreach (var clause in WorseChecks(plan.State, view, node.Id)) plan.Note($"warning: {clause}");
+        }
+    }
+
+    /// <summary>A clause for each unit that goes to a node where a check is not good, as it is on this one.</summary>
+    /// <param name="state">The node stands by in it.</param>
+    private static IEnumerable<string> WorseChecks(ClusterState state, LeaderView view, NodeId node)
+    {
+        var placement = Placement.Of(state, view);
+        var board = placement.Board;
+        foreach (var slot in state.Slots.Values.Where(s => s.IsPlaced && s.Owner == node))
+        {
+            if (board.SlotOf(slot.Id) is not { Unit.Checks.IsEmpty: false } topology) continue;
+            if (Maintenance.Covers(state, slot.Id) || !Running.IsFirst(state, topology)) continue;
+            var running = Running.With(state, topology, slot);
+            if (placement.Refuge(running) is not { } target) continue;
+            var known = board.ChecksOf(board.CandidateOf(topology, node), topology).Select(c => c.Name).ToArray();
+            var worse = board.ChecksOf(board.CandidateOf(topology, target), topology).ExceptBy(known, c => c.Name);
+            foreach (var check in worse)
+                yield return $"clients of {Words.List(running.Names)} may get no answer, because {check.On(target)}";
         }
     }
 
