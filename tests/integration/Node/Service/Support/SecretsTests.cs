@@ -56,6 +56,8 @@ public sealed class SecretsTests : IDisposable
     [InlineData("a, curl -H 'Authorization: Splunk K3y77' x", "a, curl -H 'Authorization: Splunk ***' x", "K3y77")]
     [InlineData("a, \"curl -u \"\"mon:Js0n\"\" a,b\"", "a, \"curl -u \"\"mon:***\"\" a,b\"", "Js0n")]
     [InlineData("a, curl -s -b id=K3y77 x", "a, curl -s -b *** x", "id=K3y77")]
+    [InlineData("a, curl -b a=1 -sfbid=K3y77 x", "a, curl -b *** -sfb*** x", "id=K3y77")]
+    [InlineData("a, curl --user 'mon:a b K3y77' x", "a, curl --user 'mon:***' x", "a b K3y77")]
     [InlineData("a, curl -H X-Vault-Token:V4ult x", "a, curl -H X-Vault-Token:*** x", "V4ult")]
     [InlineData("a, curl -H 'X-Auth-Key: K3y77' x", "a, curl -H 'X-Auth-Key: ***' x", "K3y77")]
     [InlineData("a, curl -H 'Authorization: ApiKey K3y77' x", "a, curl -H 'Authorization: ApiKey ***' x", "K3y77")]
