@@ -80,15 +80,19 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             await MaskAsync(cancellationToken);
         }
         var nodes = site.Nodes();
+        var unwritable = order is Follow ? _settings.WhyNotWritable() : null;
         string[] faults =
         [
+            unwritable ?? "",
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
             .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
             .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
             .. order is Serve ? await FaultsOfPrimaryAsync(session, cancellationToken) : [],
         ];
         IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
-        IgnoresSettings = faults.Any(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal) || f.EndsWith(LockedLogin.Effect, StringComparison.Ordinal));
+        IgnoresSettings = unwritable is not null || faults.Any(f =>
+            f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal)
+            || f.EndsWith(LockedLogin.Effect, StringComparison.Ordinal));
         return faults;
     }
 

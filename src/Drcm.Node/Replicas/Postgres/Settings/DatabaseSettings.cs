@@ -53,6 +53,24 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     /// <exception cref="IOException">Not stored.</exception>
     public bool WriteAccess() => new HostAccess(files).Write(nodes?.Invoke() ?? []);
 
+    /// <summary>A standby streams on with a disk that has no room or inode left, but could not fall silent.</summary>
+    /// <returns>A clause with the remedy; null: a file can be made.</returns>
+    public string? WhyNotWritable()
+    {
+        string? why = null;
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Create, Access = FileAccess.Write, Options = FileOptions.DeleteOnClose, BufferSize = 0,
+        };
+        void Try()
+        {
+            using var file = new FileStream($"{files.OwnSettings}.new", options);
+            file.WriteByte(0);
+        }
+        _ = BestEffort.Do(() => files.Owner.Do(Try), reason => why = reason.TrimEnd('.'));
+        return why is null ? null : $"drcm cannot store its settings ({why}); check room and inodes of that disk";
+    }
+
     private void Write(string text)
     {
         // A takeover must not wait for a pg_hba.conf that cannot be read. The status names it.

@@ -88,6 +88,22 @@ public sealed class SickStandbyTests
         await trio.UntilAsync(Sick, r => !r.IgnoresSettings);
     }
 
+    /// <summary>As without an inode. It could not fall silent, so it has to leave the list.</summary>
+    [Fact]
+    public async Task Report_SettingsCannotBeStored_SaysSoUntilTheyCan()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var obstacle = $"{trio[Sick].Database.Files.OwnSettings}.new";
+        await Wait.UntilAsync("it is in the way", _ => Task.FromResult(
+            Drcm.Node.BestEffort.Do(() => Directory.CreateDirectory(obstacle))), Test);
+
+        await trio.UntilAsync(
+            Sick, r => r.IgnoresSettings && trio[Sick].Problem.Contains("inodes", StringComparison.Ordinal));
+        Directory.Delete(obstacle);
+
+        Assert.Equal(WalReceipt.Streaming, (await trio.UntilAsync(Sick, r => !r.IgnoresSettings)).Receipt);
+    }
+
     [Fact]
     public async Task Takeover_AlterSystemNamesThePrimary_AnswersAndServes()
     {
