@@ -76,6 +76,9 @@ internal static class CommandLines
         foreach (var word in ProgramWords.Like("--?[A-Za-z?][A-Za-z-]*"))
         {
             if (Complaint(parse, word, "1").Contains($"unknown option {word}", StringComparison.Ordinal)) continue;
+            // The original reads -c5 as -c 5. So any word that begins like that is no unknown option.
+            if (word is ['-', 'c', _, ..] && Complaint(parse, word) is [_, ..] complaint
+                && complaint == Complaint(parse, "-c", word[2..])) continue;
             yield return Complaint(parse, word).Contains($"{word} needs a value", StringComparison.Ordinal) ? $"{program} {word} VALUE" : $"{program} {word}";
         }
     }
