@@ -17,7 +17,8 @@ internal static class PlannedSuccessor
         if (WhyNobody(database) is { } why) return why;
         if (database.Failed.ContainsKey(node)) return $"{node} failed to become the primary of {name}";
         if (report is null) return $"{node} has not reported about its copy of {name}";
-        if (report.IsUnable) return $"{node} cannot be the primary of {name} at present";
+        if (report.IsHung) return $"{name} does not answer on {node}";
+        if (report.IsUnable) return $"{node} has no room on its disk for {name}";
         if (report.IgnoresSettings) return $"{node} has an error in its settings of {name}";
         if (report.Receipt == WalReceipt.Lost || report.Entry != database.Last.At) return $"{node} does not receive {name} from {primary}";
         if (!database.Successors.Copies.Contains(report.Copy)) return $"{node} may not have all rows of {name} yet";

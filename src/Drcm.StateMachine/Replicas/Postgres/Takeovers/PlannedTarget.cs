@@ -38,7 +38,8 @@ internal static class PlannedTarget
         _ when !view.Up.Contains(move.Node) => "is down or no longer listed",
         _ when view.Parting.Contains(move.Node) => "is shutting down",
         null => null,
-        { IsUnable: true } => "cannot be the primary at present",
+        { IsHung: true } => "does not answer",
+        { IsUnable: true } => "has no room on its disk",
         var report => report.Copied is not null || report.Copy != move.Copy ? "is replacing its copy" : null,
     };
 }
