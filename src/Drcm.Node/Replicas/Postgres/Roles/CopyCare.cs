@@ -84,6 +84,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         string[] faults =
         [
             unwritable ?? "",
+            await TlsFiles.FindAsync(session, cancellationToken) ?? "",
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
             .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
             .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,

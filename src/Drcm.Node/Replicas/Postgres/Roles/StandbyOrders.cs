@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -77,6 +78,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         {
             if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
                 throw new DatabaseException($"{e.Message}; correct {site.Files.Access}", e);
+            if (TlsFiles.IsNamedIn(e.Message)) throw new DatabaseException($"{e.Message}; correct that file", e);
             if (File.Exists(site.Memory.Path) && !(site.Memory.Memory.IsStray && IsGivenUp(order)))
                 throw new DatabaseException($"{e.Message}; if the data are damaged, remove {site.Memory.Path} for a new copy", e);
         }

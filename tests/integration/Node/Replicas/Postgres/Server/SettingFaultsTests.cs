@@ -164,6 +164,20 @@ public sealed class SettingFaultsTests
         Assert.StartsWith($"move the tables in {place} to pg_default", fault, StringComparison.Ordinal);
     }
 
+    /// <summary>Up to PostgreSQL 15, drcm reads that file. Later versions include it.</summary>
+    [Fact]
+    public async Task FindAsync_UnreadablePgHba_IsNamedByWhoeverReadsIt()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        await using var session = await database.OpenAsync();
+        File.SetUnixFileMode(database.Files.Access, UnixFileMode.None);
+
+        var refusal = Record.Exception(() => database.Settings.WriteAccess())?.Message;
+
+        Assert.Contains(
+            database.Files.Access, refusal ?? Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)));
+    }
+
     [Fact]
     public async Task FindAsync_BrokenLineInPgHba_IsFound()
     {
