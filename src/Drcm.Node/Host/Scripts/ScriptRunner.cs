@@ -35,11 +35,13 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
         return completion.Task;
     }
 
-    /// <summary>A word with a blank is a command for a shell, or one value. So it is there in both forms.</summary>
+    /// <summary>A word with a blank is a command for a shell, or one value. So it is there in each form.</summary>
     private static string CommandOf(ScriptCall call)
     {
         string[] words = [.. call.Words, .. call.Environment];
-        return string.Join(' ', call.RunAs is not null ? words : words.Concat(words.Select(w => w.Split('=', 2)).Select(w => string.Join('=', w.Select(ShellWords.Quoted)))));
+        if (call.RunAs is not null) return string.Join(' ', words);
+        var withValues = words.Select(word => string.Join('=', word.Split('=', 2).Select(ShellWords.Quoted)));
+        return string.Join(' ', [.. words, .. withValues, .. words.Select(ShellWords.Quoted)]);
     }
 }
 

@@ -26,7 +26,10 @@ public static partial class SecretPlaces
 
     /// <summary>Each place has one of these. Most lines have none, and need no pattern.</summary>
     private static readonly SearchValues<string> Hints = SearchValues.Create(
-        ["=", "://", " -", "\t-", "--", "pass", "pwd", "secret", "token", "bearer", "authorization", "key"],
+        [
+            "=", "://", " -", "\t-", "'-", "\"-", "--", "pass", "pwd", "secret", "token", "bearer",
+            "authorization", "key",
+        ],
         StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A comma belongs to a value unless another value or option follows it.</summary>
@@ -50,7 +53,7 @@ public static partial class SecretPlaces
                 if (IsSecret(option.Value)) yield return RangeOf(option.Groups["secret"]);
             }
         }
-        foreach (Match named in Named().Matches(line)) yield return RangeOf(named.Groups["secret"]);
+        foreach (var range in NamedIn(line)) yield return range;
         foreach (var range in InQuotedValues(line)) yield return range;
         if (!line.Contains("://", StringComparison.Ordinal)) yield break;
         foreach (Match account in Account().Matches(line)) yield return RangeOf(account.Groups["secret"]);
@@ -72,8 +75,19 @@ public static partial class SecretPlaces
         for (var i = 0; i < line.Length; i += line.AsSpan(i).StartsWith("\"\"") ? 2 : 1) places.Add(i);
         var plain = new string([.. places.Select(i => line[i])]);
         places.Add(line.Length);
-        return Named().Matches(plain).Select(m => RangeOf(m.Groups["secret"]))
-            .Select(r => places[r.Start.Value]..places[r.End.Value]);
+        return NamedIn(plain).Select(r => places[r.Start.Value]..places[r.End.Value]);
+    }
+
+    /// <summary>In <c>'--password=a b'</c>, the quote begins before the name, and the secret ends with it.</summary>
+    private static IEnumerable<Range> NamedIn(string line)
+    {
+        foreach (var secret in Named().Matches(line).Select(named => named.Groups["secret"]))
+        {
+            yield return RangeOf(secret);
+            var quote = OpenQuote().Match(line, 0, secret.Index).Groups["quote"];
+            var end = quote.Success ? line.IndexOf(line[quote.Index], secret.Index) : -1;
+            if (end > secret.Index + secret.Length) yield return secret.Index..end;
+        }
     }
 
     private static IEnumerable<Range> InUrl(Match url, bool isWebhook)
@@ -87,6 +101,12 @@ public static partial class SecretPlaces
     }
 
     private static Range RangeOf(Group group) => group.Index..(group.Index + group.Length);
+
+    /// <summary>A quote that begins the last word. One after a comma or <c>-c</c> has a whole command.</summary>
+    [GeneratedRegex(
+        """(?<!([,=]|-c)\s*)\s(?<quote>['"])[^\s'"]+\z""", Options | RegexOptions.RightToLeft,
+        matchTimeoutMilliseconds: 5000)]
+    private static partial Regex OpenQuote();
 
     [GeneratedRegex(@"\bfence\s*=", Options, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Fence();
@@ -105,8 +125,8 @@ public static partial class SecretPlaces
         + $$"""|(\bBearer|Authorization:\s*[a-z][\w-]*)\s+{{Value}}|\bCookie:\s*(?<secret>[^"']+)"""
         + $$"""|\s(-[a-z]{0,5}u\s*|--user[\s=]+)("[\w.@-]+:(?<secret>[^"]+)"|'[\w.@-]+:(?<secret>[^']+)')"""
         + $$"""|\s(-[a-z]{0,5}u\s*|--user[\s=]+)["']?[\w.@-]+:{{Value}}"""
-        + $$"""|\s((?-i:-[sSfkLv]*b)\s*|--cookie[\s=]+)(?=["']*[\w.-]+=)(?<=\bcurl\s.*){{Value}}"""
-        + $$"""|\b(mysql|mariadb)[\w-]*{{Words}}(?-i:-p){{Value}}"""
+        + $$"""|\s((?-i:-[sSfkLvIi]*b)\s*|--cookie[\s=]+)(?=["']*[\w.-]+=)(?<=\bcurl\s.*){{Value}}"""
+        + $$"""|\b(mysql|mariadb)[\w-]*{{Words}}["']?(?-i:-p){{Value}}"""
         + $$"""|\b(redis|valkey)-cli{{Words}}(?-i:-a)\s+{{Value}}|\bsshpass\s+-p\s*{{Value}}"""
         + $$"""|\bldap(search|whoami)(\s+\S+){0,12}?\s+(?-i:-w)\s+{{Value}}|\bapi-?key:\s*{{Value}}"""
         + $$"""|\b(check_(mysql\w*|pgsql|radius|disk_smb)|mongo\w*|cqlsh|rabbitmqadmin){{Words}}(?-i:-p)\s*{{Value}}"""

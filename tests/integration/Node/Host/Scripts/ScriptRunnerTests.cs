@@ -53,9 +53,13 @@ public sealed class ScriptRunnerTests : IDisposable
     [Theory]
     [InlineData("--password", "two Mark3r")]
     [InlineData("-v", "--password=two Mark3r")]
+    [InlineData("mysql", "-ptwo Mark3r")]
+    [InlineData("curl -b", "a=one; b=Mark3r")]
     public async Task RunAsync_ProgramPrintsAPasswordWithABlank_ShowsNoPartOfIt(string first, string second)
     {
-        var result = await _runner.RunAsync(Sample.Shell("") with { Words = ["echo", first, second] }, Test);
+        var call = Sample.Shell("") with { Words = ["echo", .. first.Split(' '), second] };
+
+        var result = await _runner.RunAsync(call, Test);
 
         Assert.EndsWith("***", result.Summary, StringComparison.Ordinal);
     }
