@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.Http;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
@@ -36,6 +37,8 @@ internal sealed class TcpProbe(string endpoint) : Probe
 /// <summary>A URL answers with a status below 400. Its certificate is not checked: the question is whether the service works.</summary>
 internal sealed class HttpProbe(Uri url) : Probe
 {
+    private const int PageBytesMax = 64 * 1024;
+
     private readonly HttpClient _client = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false, UseProxy = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.Zero,
@@ -57,9 +60,11 @@ internal sealed class HttpProbe(Uri url) : Probe
             // HttpClient ignores the user and password of a URL.
             if (url.UserInfo.Length > 0) request.Headers.Authorization = Login(url.UserInfo);
             using var answer = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return (int)answer.StatusCode < 400 ? Look.Good : new Look($"{url.AbsoluteUri} answers {(int)answer.StatusCode}");
+            if ((int)answer.StatusCode >= 400) return new Look($"{url.AbsoluteUri} answers {(int)answer.StatusCode}");
+            await ReadAsync(answer.Content, cancellationToken);
+            return Look.Good;
         }
-        catch (HttpRequestException e)
+        catch (Exception e) when (e is HttpRequestException or IOException)
         {
             return new Look($"{url.AbsoluteUri}: {(e.InnerException ?? e).Message}");
         }
@@ -71,14 +76,34 @@ internal sealed class HttpProbe(Uri url) : Probe
         base.Dispose();
     }
 
+    /// <summary>A server may send its status, and hang before the page. A stream of events has no end.</summary>
+    private static async Task ReadAsync(HttpContent page, CancellationToken cancellationToken)
+    {
+        if (page.Headers.ContentType?.MediaType is "text/event-stream") return;
+        await using var body = await page.ReadAsStreamAsync(cancellationToken);
+        using var room = MemoryPool<byte>.Shared.Rent(PageBytesMax);
+        _ = await body.ReadAtLeastAsync(room.Memory, PageBytesMax, throwOnEndOfStream: false, cancellationToken);
+    }
+
     private static AuthenticationHeaderValue Login(string account) => new(
         "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(account.Contains(':') ? account : $"{account}:"))));
 }
 
 internal sealed class FileProbe(string path) : Probe
 {
-    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken) =>
-        new(Exists() ? Look.Good : new Look($"there is no {path}"));
+    private Task<bool> _exists = Task.FromResult(false);
+
+    /// <summary>A mount that hangs takes one thread, and none of the pool. Later looks wait for the same.</summary>
+    public override async ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    {
+        if (_exists.IsCompleted)
+        {
+            _exists = Task.Factory.StartNew(
+                Exists, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+
+        return await _exists.WaitAsync(cancellationToken) ? Look.Good : new Look($"there is no {path}");
+    }
 
     /// <summary>As <c>test -e</c>: a link counts only with its target.</summary>
     private bool Exists()

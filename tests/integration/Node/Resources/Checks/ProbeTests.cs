@@ -82,6 +82,23 @@ public sealed class ProbeTests : IDisposable
         else Assert.EndsWith(why, look.Why, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Content-Length: 9", false)]
+    [InlineData("Transfer-Encoding: chunked", false)]
+    [InlineData("Content-Length: 9\r\nContent-Type: text/event-stream", true)]
+    public async Task Http_StatusWithoutItsPage_IsGoodOnlyForAStream(string header, bool isGood)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var answering = AnswerAsync(listener, $"HTTP/1.1 200 OK\r\n{header}\r\n\r\n");
+        using var probe = new HttpProbe(new Uri($"http://{listener.LocalEndpoint}/ready"));
+
+        var look = await probe.LookAsync(Test);
+
+        await answering;
+        Assert.Equal(isGood, look.Why is null);
+    }
+
     [Fact]
     public async Task Http_UrlWithAnAccount_SendsItAndDoesNotShowIt()
     {
