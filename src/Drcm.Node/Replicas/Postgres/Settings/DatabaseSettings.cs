@@ -53,7 +53,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     /// <exception cref="IOException">Not stored.</exception>
     public bool WriteAccess() => new HostAccess(files).Write(nodes?.Invoke() ?? []);
 
-    /// <summary>A standby streams on with a disk that has no room or inode left, but could not fall silent.</summary>
+    /// <summary>A standby streams on with a disk that has no room or inode left, but could not take over.</summary>
     /// <returns>A clause with the remedy; null: a file can be made.</returns>
     public string? WhyNotWritable()
     {
@@ -75,7 +75,27 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     {
         // A takeover must not wait for a pg_hba.conf that cannot be read. The status names it.
         _ = File.Exists(files.OwnAccess) ? BestEffort.Do(() => WriteAccess()) : WriteAccess();
-        files.Owner.Store(files.OwnSettings, text);
+        try
+        {
+            files.Owner.Store(files.OwnSettings, text);
+        }
+        catch (IOException)
+        {
+            // A takeover, and commits that wait for a lost standby, must not wait for room on this disk.
+            if (!BestEffort.Do(() => files.Owner.Do(() => Overwrite(text)))) throw;
+        }
+    }
+
+    /// <summary>Needs no new inode, and mostly no new block. The file has its length before the text changes, so a full
+    /// disk leaves the former settings. A power cut may leave a mixture, but drcm writes before each start.</summary>
+    private void Overwrite(string text)
+    {
+        using var file = File.OpenHandle(files.OwnSettings, FileMode.Open, FileAccess.Write);
+        var (bytes, length) = (Encoding.UTF8.GetBytes(text), (int)RandomAccess.GetLength(file));
+        var lineEnds = Encoding.UTF8.GetBytes(new string('\n', Math.Abs(bytes.Length - length)));
+        if (bytes.Length > length) RandomAccess.Write(file, lineEnds, length);
+        RandomAccess.Write(file, bytes.Length < length ? [.. bytes, .. lineEnds] : bytes, 0);
+        RandomAccess.FlushToDisk(file);
     }
 
     /// <summary>What comes before the administrator's file is only a default. Slots keep no more WAL than is kept without them.</summary>

@@ -88,7 +88,7 @@ public sealed class SickStandbyTests
         await trio.UntilAsync(Sick, r => !r.IgnoresSettings);
     }
 
-    /// <summary>As without an inode. It could not fall silent, so it has to leave the list.</summary>
+    /// <summary>As without an inode. It could not take over, so it has to leave the list.</summary>
     [Fact]
     public async Task Report_SettingsCannotBeStored_SaysSoUntilTheyCan()
     {
@@ -102,6 +102,21 @@ public sealed class SickStandbyTests
         Directory.Delete(obstacle);
 
         Assert.Equal(WalReceipt.Streaming, (await trio.UntilAsync(Sick, r => !r.IgnoresSettings)).Receipt);
+    }
+
+    /// <summary>Its disk has filled up just before, so that the takeover needs its answer.</summary>
+    [Fact]
+    public async Task FallSilent_NoFileCanBeMade_Answers()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var obstacle = $"{trio[Sick].Database.Files.OwnSettings}.new";
+        await Wait.UntilAsync("it is in the way", _ => Task.FromResult(
+            Drcm.Node.BestEffort.Do(() => Directory.CreateDirectory(obstacle))), Test);
+        await trio.CutAsync(Primary);
+
+        await trio.StopAsync(Sick);
+
+        Assert.Equal("", await trio[Sick].Database.AskAsync("show primary_conninfo"));
     }
 
     [Fact]
