@@ -84,6 +84,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         string[] faults =
         [
             unwritable ?? "",
+            new ServerFolders(site.Files).WhyNoLog() ?? "",
             await TlsFiles.FindAsync(session, cancellationToken) ?? "",
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
             .. await SettingFaults.OfCommitsAsync(session, cancellationToken),

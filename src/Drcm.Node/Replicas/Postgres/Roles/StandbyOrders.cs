@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
-using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -78,9 +77,13 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         {
             if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
                 throw new DatabaseException($"{e.Message}; correct {site.Files.Access}", e);
-            if (TlsFiles.IsNamedIn(e.Message)) throw new DatabaseException($"{e.Message}; correct that file", e);
             if (File.Exists(site.Memory.Path) && !(site.Memory.Memory.IsStray && IsGivenUp(order)))
-                throw new DatabaseException($"{e.Message}; if the data are damaged, remove {site.Memory.Path} for a new copy", e);
+            {
+                throw new DatabaseException(
+                    $"{e.Message}; correct that. Only if the data are damaged, "
+                    + $"remove {site.Memory.Path} for a new copy",
+                    e);
+            }
         }
         BeginReturn();
         await Return().ReplaceAsync(site.Addresses(order.Primary), isKept: true, cancellationToken);

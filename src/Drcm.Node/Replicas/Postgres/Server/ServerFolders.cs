@@ -11,9 +11,10 @@ internal sealed class ServerFolders(DatabaseFiles files)
     private const UnixFileMode ForAll = (UnixFileMode)0b111_101_101;
 
     /// <summary>Makes the log if it is missing. The owner of the data may be unable to, as beside <c>/srv/pgdata</c>.</summary>
-    /// <exception cref="IOException">It cannot be made.</exception>
+    /// <exception cref="IOException">It cannot be made, or not be written.</exception>
     public void MakeLog()
     {
+        if (WhyNoLog() is { } why) throw new IOException(why);
         if (FileFacts.Of(files.Log, followsLink: false) is not null) return;
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite };
         if (BestEffort.Do(() => files.Owner.Do(() => new FileStream(files.Log, options).Dispose()))) return;
@@ -21,6 +22,12 @@ internal sealed class ServerFolders(DatabaseFiles files)
         new FileStream(files.Log, options).Dispose();
         FileOwner.Give(files.Log, files.Owner);
     }
+
+    /// <summary>A server writes on to the log that it has opened, also if a rotation has left it to root.</summary>
+    /// <returns>A clause with the remedy; null: a start can write its log, or make it.</returns>
+    public string? WhyNoLog() => files.Owner.Read(IsLogClosed)
+        ? $"let {files.Owner.Name} write to {files.Log}: until then, PostgreSQL does not start again"
+        : null;
 
     /// <summary>Makes the missing folders of sockets and statistics. The owner chooses their paths, so root makes them only directly in
     /// <c>/run</c>.</summary>
@@ -36,6 +43,20 @@ internal sealed class ServerFolders(DatabaseFiles files)
                 made |= BestEffort.Do(() => Make(Path.GetFullPath(path).TrimEnd('/')));
         }
         return made;
+    }
+
+    /// <summary>The log may be a pipe, whose writer waits unless it also reads.</summary>
+    private bool IsLogClosed()
+    {
+        try
+        {
+            File.OpenHandle(files.Log, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+            return false;
+        }
+        catch (Exception e) when (e is UnauthorizedAccessException or IOException)
+        {
+            return e is UnauthorizedAccessException;
+        }
     }
 
     private void Make(string path)

@@ -35,11 +35,6 @@ internal static class TlsFiles
         return null;
     }
 
-    /// <summary>Whether a start has failed at one of them, by the words of PostgreSQL.</summary>
-    public static bool IsNamedIn(string failure) =>
-        failure.Contains("private key file", StringComparison.Ordinal)
-        || failure.Contains("certificate file", StringComparison.Ordinal);
-
     /// <summary>The server itself tries, because it has the groups of its user, such as <c>ssl-cert</c>.</summary>
     private static async Task<string?> RemedyForReadingAsync(
         DatabaseSession session, string path, CancellationToken cancellationToken)

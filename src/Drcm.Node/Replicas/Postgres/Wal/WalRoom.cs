@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.StateMachine.Views.Status.Findings;
 
@@ -5,8 +6,11 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 
 /// <summary>Room on the disks of WAL and tables. Without any, PostgreSQL ends, and does not start again as a
 /// primary.</summary>
-internal static class WalRoom
+internal static partial class WalRoom
 {
+    /// <summary>The room on a disk that has bytes, but takes no file.</summary>
+    internal const long NoInodes = -1;
+
     /// <summary>A segment that is written, the next one, and small files.</summary>
     private const long BytesMin = 48 << 20;
 
@@ -15,6 +19,9 @@ internal static class WalRoom
 
     /// <summary>Little, because these disks fill on all nodes at once, and clients can read until the end.</summary>
     private const long TableBytesMin = 4 << 20;
+
+    /// <summary>A table with an index, or the files of a start.</summary>
+    private const int InodesMin = 8;
 
     /// <summary>Why writes would fail, with the remedy; null: there is room.</summary>
     public static string? WhyFull(DatabaseFiles files) => WhyFull(files, Free);
@@ -30,12 +37,27 @@ internal static class WalRoom
         ? forWal < BytesMin - PromotionBytes || forTables < TableBytesMin / 4
         : forWal < BytesMin || forTables < TableBytesMin;
 
-    internal static string? WhyFull(string place, long free) =>
-        free >= BytesMin ? null : $"the disk of {place} is full ({DatabaseFindings.Size(free)} free); make room there";
+    internal static string? WhyFull(string place, long free) => free switch
+    {
+        >= BytesMin => null,
+        NoInodes => $"the disk of {place} has no inodes left (df -i); remove files there",
+        _ => $"the disk of {place} is full ({DatabaseFindings.Size(free)} free); make room there",
+    };
 
     /// <summary>Some sites mount a disk at <c>base</c>.</summary>
     private static string[] Tables(DatabaseFiles files) => [files.Data, Path.Combine(files.Data, "base")];
 
-    private static long Free(string folder) =>
-        BestEffort.Read(() => new DriveInfo(folder).AvailableFreeSpace, long.MaxValue);
+    internal static long Free(string folder)
+    {
+        // The words of statvfs(3) on a 64-bit host. A file system without a limit has no inodes at all.
+        const int words = 32, blockBytes = 1, freeBlocks = 4, inodes = 5, freeInodes = 7;
+        Span<long> disk = stackalloc long[words];
+        if (ReadDisk(folder, disk) != 0) return long.MaxValue;
+        return disk[inodes] > 0 && disk[freeInodes] is >= 0 and < InodesMin
+            ? NoInodes
+            : long.CreateSaturating((Int128)disk[blockBytes] * disk[freeBlocks]);
+    }
+
+    [LibraryImport("libc", EntryPoint = "statvfs", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int ReadDisk(string path, Span<long> answer);
 }

@@ -67,8 +67,8 @@ public sealed record DatabaseOutlook(
         if (report.IsStray) return "has left the history of the database, and is replaced";
         if (report.IsHung) return "does not answer";
         if (IsStalled(report) && report.Receipt != WalReceipt.Lost) return $"confirms no WAL of {State.Last.Node}";
-        if (report.IgnoresSettings) return "has an error in its settings";
         if (report.IsUnable) return "has no room on its disk";
+        if (report.IgnoresSettings) return "has an error in its settings";
         if (!IsDecidable) return "has no majority of the voters then";
         if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, Others.Where(c => View.IsUp(c) && !c.Report.IgnoresSettings))) return null;
         return report.Receipt == WalReceipt.Lost ? $"does not receive from {State.Last.Node}" : "may lack the newest rows";

@@ -1,5 +1,6 @@
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Xunit;
 
@@ -120,6 +121,19 @@ public sealed class SettingFaultsTests
 
         Assert.Contains($"write to {folder}, or move it away", Assert.Single(found));
         Assert.Empty(UnreadableFiles.Find(database.Files));
+    }
+
+    [Fact]
+    public async Task WhyNoLog_RotationHasLeftItToOthers_IsNamedBeforeAStartFails()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        var folders = new ServerFolders(database.Files);
+        Assert.Null(folders.WhyNoLog());
+
+        File.SetUnixFileMode(database.Files.Log, UnixFileMode.UserRead);
+
+        Assert.Contains($"write to {database.Files.Log}", folders.WhyNoLog());
+        Assert.Equal(folders.WhyNoLog(), Assert.Throws<IOException>(folders.MakeLog).Message);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Xunit;
 
@@ -10,6 +11,27 @@ public sealed class WalRoomTests
     {
         Assert.Equal("the disk of /data/pg_wal is full (20 MB free); make room there", WalRoom.WhyFull("/data/pg_wal", 20 << 20));
         Assert.Null(WalRoom.WhyFull("/data/pg_wal", 1L << 30));
+    }
+
+    [Theory]
+    [InlineData(4, WalRoom.NoInodes)]
+    [InlineData(100, 64L << 20)]
+    [InlineData(0, 64L << 20)]
+    public async Task Free_DiskWithSoManyInodes_HasRoomUnlessTheyRunOut(int inodes, long expected)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        var script = $"mount -t tmpfs -o size=64m,nr_inodes={inodes} disk /mnt && echo mounted && read -r end";
+        using var host = Process.Start(new ProcessStartInfo("unshare", ["--mount", "sh", "-c", script])
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true,
+        })!;
+        Assert.Equal("mounted", await host.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
+
+        var free = WalRoom.Free($"/proc/{host.Id}/root/mnt");
+
+        host.StandardInput.Close();
+        await host.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(expected, free);
     }
 
     [Theory]
