@@ -272,6 +272,7 @@ step_read_only() {
     local name="an error makes the file system read-only"
     on 1 sh -ec 'mount -o remount,errors=remount-ro /srv/data; echo trial >/sys/fs/ext4/drbd0/trigger_fs_error'
     until_event 'resource\.repaired'
+    ask resource clear group:data >&2 || true
     row "$name"
     has_nothing_below "$name"
 }

@@ -52,6 +52,7 @@ shop, shop, /etc/drcm/resources/shop.sh
 $(nodes 'node_services = shop' 'node_backup_services = n1:shop')"
     typed 1 'kill "$(cat /run/shop.pid)"'
     until_true $patience "it is started again" on 1 pgrep -fx 'sleep infinity'
+    until_true $patience "its failure is cleared" on 1 drcm resource clear service:shop
     until_healthy
     typed 3 'drcm node standby n1 --wait'
     typed 1 'pgrep -fx "sleep infinity"' '' 1

@@ -189,14 +189,15 @@ internal static class DaemonAssembly
             loggers.CreateLogger<AuditWriter>());
         logs.Ended = audit.Ran;
         compaction.BeforeCompaction = audit.ReachAsync;
-        var alerts = new AlertDispatcher(
-            identity, spool.Incarnation, loop, log, history, commands, new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock()),
-            TimeProvider.System, loggers.CreateLogger<AlertDispatcher>());
         var auditFile = Path.Combine(local.SpoolDir, AuditDatabase.FileName);
         var forecasts = new ForecastHandler(identity.Id.Value, log, log.Requests, loop, auditFile);
         var view = new NodeView(
             identity, loop, history, log, udp, ring, () => Protection(watch, guard, floating, local), agents, forecasts,
             new ReportGenerator(auditFile, identity.ConfigFile, TimeProvider.System));
+        var alerts = new AlertDispatcher(
+            identity, spool.Incarnation, loop, log, view.StatusOf, commands,
+            new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock()),
+            TimeProvider.System, loggers.CreateLogger<AlertDispatcher>());
         var words = new ControlAssembly(identity, loop, log, commands);
         words.AddViews(view, forecasts);
         words.AddHistory(history, audit);

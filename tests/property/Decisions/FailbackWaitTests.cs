@@ -1,5 +1,4 @@
 using Drcm.Property.Tests.Decisions.Scenarios;
-using Drcm.Property.Tests.Views.Alerts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
@@ -117,8 +116,8 @@ public sealed class FailbackWaitTests
         var (seen, flaps) = (LeaderSight.Of(_run), new FlapDetector());
         foreach (var (_, batch, applied) in _run.Cluster.Log) flaps.Apply(batch, applied.Events);
 
-        var health = Health.Of(LeaderSight.Status(_run, seen));
-        var incidents = Incidents.Of(seen.State, AlertWorld.NoFacts with { Flapping = flaps.At(_run.Cluster.Now) });
+        var health = Health.Of(LeaderSight.Status(_run, seen) with { Flapping = flaps.At(_run.Cluster.Now) });
+        var incidents = health.Incidents;
 
         Assert.Equal(HealthLevel.Degraded, health.Level);
         Assert.Matches(

@@ -2,6 +2,7 @@ using Drcm.Consensus;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.Node.History.Observation;
 
@@ -17,6 +18,7 @@ internal sealed class EventHistory
     private readonly Lock _lock = new();
     private readonly Queue<AppliedEntry> _entries = new();
     private readonly ChangeSignal _changed = new();
+    private readonly FlapDetector _flaps = new();
     private LogIndex _snapshotAt = LogIndex.None;
     private int _events;
 
@@ -25,6 +27,7 @@ internal sealed class EventHistory
     {
         lock (_lock)
         {
+            _flaps.Apply(batch, events);
             _events += events.Length;
             while ((_entries.Count == EntriesMax || _events > EventsMax) && _entries.TryDequeue(out var oldest))
                 (DroppedUpTo, _events) = (oldest.Index, _events - oldest.Events.Length);
@@ -64,6 +67,12 @@ internal sealed class EventHistory
         {
             if (index > _snapshotAt) _snapshotAt = index;
         }
+    }
+
+    /// <summary>What happened too often within the last hour, and the time of a conflict in it.</summary>
+    public (ImmutableArray<Flap> Flapping, DateTimeOffset? ConflictAt) LastHour(DateTimeOffset wall)
+    {
+        lock (_lock) return (_flaps.At(wall), _flaps.ConflictAt(wall));
     }
 
     /// <summary>Entries after <paramref name="after"/>, and a task that completes when there are more.</summary>

@@ -67,6 +67,8 @@ internal static class StatusReport
             Unfit = [.. UnfitNode.Of(seen.State).Select(u => new UnfitLine(u.Node.Value, u.What, Secrets.Shown(u.Known.Why), u.Known.Since, [.. u.Served.Select(s => s.ToString())]))],
             Databases = [.. seen.Databases.Select(d => DatabaseLine.Of(d, seen.State))],
             Disks = [.. seen.Disks.Select(DiskLine.Of)],
+            LastHomes = LastHomeLine.Of(seen.State),
+            Alerts = AlertsStatus.Of(seen.State, now),
             Violation = seen.Violation,
             Wishes = WishLine.Of(seen.State, now),
             UpgradeWaitsFor = [.. seen.Behind.Select(b => new BehindLine(b.Node.Value, b.Release))],
@@ -80,7 +82,7 @@ internal static class StatusReport
     {
         null => line,
         { Phase: RunPhase.Started } running => line with { Degraded = running.Degraded, Halted = running.Halt },
-        { IsFailing: true } => line with { IsFailing = true },
+        { IsFailing: true } failing => line with { IsFailing = true, WhyFailing = Secrets.Shown(failing.Detail) },
         var waiting => line with { Phase = SlotPhase.Assigned, WaitsFor = waiting.WaitsFor?.ToString(), Halted = waiting.Halt },
     };
 

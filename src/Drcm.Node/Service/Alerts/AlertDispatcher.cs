@@ -10,6 +10,8 @@ using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Service.Alerts;
@@ -18,7 +20,8 @@ namespace Drcm.Node.Service.Alerts;
 /// sends the alerts that the log assigns to its current run, whether it leads or not. It checks every two seconds, so that a lost notification delays nothing
 /// for longer.</summary>
 internal sealed partial class AlertDispatcher(
-    NodeIdentity identity, Incarnation incarnation, NodeLoop loop, IReplicatedLog log, EventHistory history, CommandForwarder commands, AlertSender sender, TimeProvider wallClock,
+    NodeIdentity identity, Incarnation incarnation, NodeLoop loop, IReplicatedLog log,
+    Func<NodeSnapshot, ClusterStatus> status, CommandForwarder commands, AlertSender sender, TimeProvider wallClock,
     ILogger<AlertDispatcher> logger)
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
@@ -29,10 +32,8 @@ internal sealed partial class AlertDispatcher(
     private static readonly TimeSpan TestPatience = TimeSpan.FromSeconds(30);
 
     private readonly AlertSchedule _schedule = new();
-    private readonly FlapDetector _flaps = new();
     private readonly SortedDictionary<string, RowDelivery> _rows = new(StringComparer.Ordinal);
     private readonly LocalAlerts _local = new(identity.Id, Path.Combine(identity.Local.SpoolDir, LocalAlerts.FileName), sender, wallClock, logger);
-    private LogIndex _read = LogIndex.None;
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -81,7 +82,6 @@ internal sealed partial class AlertDispatcher(
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        ReadEvents();
         if ((loop.State.Definition ?? identity.Definition).Alerts.IsEmpty) return;
         var (seen, isLeading) = await loop.AskAsync((core, now) => (core.SnapshotAt(now), core.IsLeading)).WaitAsync(cancellationToken);
         var definition = seen.State.Definition ?? identity.Definition;
@@ -94,23 +94,9 @@ internal sealed partial class AlertDispatcher(
         await _local.LookAsync(now, wall, [.. definition.Alerts.Where(r => !alerts.IsDisabled(r.Label))], WhyNoQuorum(seen, definition), isSilenced, cancellationToken);
     }
 
-    private void ReadEvents()
-    {
-        foreach (var entry in history.After(_read).Entries)
-        {
-            _flaps.Apply(entry.Batch, entry.Events);
-            _read = entry.Index;
-        }
-    }
-
     private async Task RaiseAsync(TimeSpan now, DateTimeOffset wall, NodeSnapshot seen, CancellationToken cancellationToken)
     {
-        var facts = new IncidentFacts(seen.Fencing, _flaps.At(wall))
-        {
-            ConflictAt = _flaps.ConflictAt(wall), Outsiders = seen.Outsiders, Reported = seen.Reported,
-            Databases = seen.Databases, Disks = seen.Disks,
-        };
-        var due = _schedule.Due(now, wall, seen.State, facts);
+        var due = _schedule.Due(now, wall, seen.State, Health.Of(status(seen)).Incidents);
         // A repeated proposal has the same number, so it counts once.
         if (!due.IsEmpty) await loop.ProposeAsync(new RaiseAlerts(identity.Id, incarnation, due), cancellationToken);
     }

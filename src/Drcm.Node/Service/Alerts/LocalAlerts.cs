@@ -46,9 +46,10 @@ internal sealed partial class LocalAlerts(NodeId self, string path, AlertSender 
     {
         var since = _told?.Since ?? wall - Incident.HoldOf(IncidentKind.NoQuorum);
         var isOver = step == AlertStep.Recovered;
-        var incident = new Incident(IncidentKind.NoQuorum, self.Value, since, isOver ? $"{self} reaches a majority again" : $"no quorum: {self} reaches no majority", why, [self.Value]);
+        var what = isOver ? $"{self} reaches a majority again" : $"no quorum: {self} reaches no majority";
+        var incident = new Incident(IncidentKind.NoQuorum, self.Value, since, what, why);
         var item = AlertItem.Of(incident, step, wall);
-        foreach (var row in rows.Where(incident.IsFor))
+        foreach (var row in rows.Where(r => incident.IsFor(r, [self.Value])))
         {
             if (!_senders.TryGetValue(row.Label, out var sending)) _senders.Add(row.Label, sending = new RowSender(sender));
             _owed[row.Label] = (sending, item, row);

@@ -36,13 +36,16 @@ internal sealed class NodeView(
     /// <summary>Members try to connect several times a second. One that was not refused for this long was accepted, or is gone.</summary>
     private static readonly TimeSpan RefusedWindow = TimeSpan.FromSeconds(15);
 
-    public async Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken)
+    public async Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken) =>
+        StatusOf(await loop.AskAsync((core, now) => core.SnapshotAt(now)).WaitAsync(cancellationToken));
+
+    public ClusterStatus StatusOf(NodeSnapshot seen)
     {
-        var seen = await loop.AskAsync((core, now) => core.SnapshotAt(now)).WaitAsync(cancellationToken);
         var definition = seen.State.Definition ?? identity.Definition;
         var means = agents.Means(definition);
         var facts = protection();
         var status = StatusReport.Of(identity, seen, log.Leadership, loop.LeaderChanges, Counters(seen), means.All(m => m.EndsHost));
+        var (flapping, conflictAt) = history.LastHour(status.At);
         return status with
         {
             Nodes = [.. status.Nodes.Select(n => n with { Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs) })],
@@ -55,7 +58,10 @@ internal sealed class NodeView(
             Protection = facts.Lines(definition, identity.Id),
             Without = RefusalLine.Of(facts.Refused, definition, identity.Id),
             Fencing = FenceLine.Of(definition, means, seen.Fencing.IsEmpty ? ReportedFencing(seen.State, status.At) : seen.Fencing, status.At),
-            Alerts = AlertsStatus.Of(seen.State, TimeProvider.System.GetUtcNow()),
+            Flapping = flapping,
+            Cluster = status.Cluster.Pair is { } pair
+                ? status.Cluster with { Pair = pair with { ConflictAt = conflictAt } }
+                : status.Cluster,
             HistoryBeginsAfter = history.BeginsAfter.Value,
             Key = new KeyLine(ring.Fingerprint, seen.State.KeyRotation?.Fingerprint, StatusReport.Word(seen.State.KeyRotation?.Step ?? KeyStep.Done)),
         };

@@ -29,12 +29,13 @@ public sealed class AlertSchedule
     /// <summary>The steps that are due now. The leader calls this every second.</summary>
     /// <param name="now">Monotonic.</param>
     /// <param name="wall">Wall clock.</param>
+    /// <param name="present">The incidents of the leader's status.</param>
     /// <returns>Sorted: critical first, then by key; at most <see cref="AlertState.IncidentsMax"/>.</returns>
-    public ImmutableArray<AlertNotice> Due(TimeSpan now, DateTimeOffset wall, ClusterState state, IncidentFacts facts)
+    public ImmutableArray<AlertNotice> Due(
+        TimeSpan now, DateTimeOffset wall, ClusterState state, ImmutableArray<Incident> present)
     {
         if (state.Definition is not { Alerts: { IsEmpty: false } all }) return [];
         ImmutableArray<AlertRow> rows = [.. all.Where(r => !AlertState.Of(state).IsDisabled(r.Label))];
-        var present = Incidents.Of(state, facts);
         Measure(now, present, _since, i => i.Key);
         var alerts = AlertState.Of(state);
         var keys = present.Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
@@ -44,7 +45,7 @@ public sealed class AlertSchedule
         [
             .. present.Select(i => OfPresent(now, wall, state, alerts, rows, i)),
             .. gone.Where(k => now - _goneSince[k] >= RecoverAfter).Select(k => Recovery(wall, state, alerts, k)),
-            .. alerts.Incidents.Where(r => IsOrphaned(state, r.Value)).Select(r => Again(state, r.Key, r.Value)),
+            .. alerts.Incidents.Where(r => IsOrphaned(state, r.Value)).Select(r => Again(r.Key, r.Value)),
         ];
         return
         [
@@ -56,14 +57,15 @@ public sealed class AlertSchedule
     private AlertNotice? OfPresent(TimeSpan now, DateTimeOffset wall, ClusterState state, AlertState alerts, ImmutableArray<AlertRow> rows, Incident incident)
     {
         var known = alerts.Incidents.GetValueOrDefault(incident.Key);
-        if (incident.Since == default)
+        if (incident.Since is null)
         {
             var since = known is { IsOpen: true } ? known.Since : wall - (now - _since[incident.Key]);
             incident = incident with { Since = since };
         }
         var number = (known?.Number ?? 0) + 1;
         if (IsSilenced(wall, state, incident)) return null;
-        ImmutableArray<string> labels = [.. rows.Where(incident.IsFor).Select(r => r.Label)];
+        var names = incident.NamesIn(state);
+        ImmutableArray<string> labels = [.. rows.Where(r => incident.IsFor(r, names)).Select(r => r.Label)];
         if (labels.IsEmpty) return null;
         if (known is { IsOpen: true })
             return (wall - known.At).Duration() >= Repeat ? incident.Notice(AlertStep.Repeated, number, labels) : null;
@@ -86,8 +88,8 @@ public sealed class AlertSchedule
 
     private static bool IsSilenced(DateTimeOffset wall, ClusterState state, Incident incident) =>
         state.Level >= FeatureLevel.Third
-            ? AlertState.Of(state).IsSilenced(incident.Names)
-            : AlertState.Of(state).IsSilenced(wall, incident.Names);
+            ? AlertState.Of(state).IsSilenced(incident.NamesIn(state))
+            : AlertState.Of(state).IsSilenced(wall, incident.NamesIn(state));
 
     /// <summary>True if the node that had to send the alert is down, or has restarted and lost it. The leader then sends the alert: a recipient may get
     /// it twice, but no alert is lost.</summary>
@@ -95,7 +97,8 @@ public sealed class AlertSchedule
         !record.Owed.IsEmpty
         && (!state.Nodes.TryGetValue(record.By, out var node) || node.Status != NodeStatus.Up || node.Incarnation != record.Incarnation);
 
-    private static AlertNotice Again(ClusterState state, string key, IncidentRecord record) => Recoveries.Known(state, key, record).Notice(record.Step, record.Number + 1, [.. record.Owed]);
+    private static AlertNotice Again(string key, IncidentRecord record) =>
+        Recoveries.Known(key, record).Notice(record.Step, record.Number + 1, [.. record.Owed]);
 
     private static void Measure<T>(TimeSpan now, ImmutableArray<T> present, SortedDictionary<string, TimeSpan> since, Func<T, string> key)
     {

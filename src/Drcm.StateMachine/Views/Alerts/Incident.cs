@@ -1,21 +1,24 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Drbd;
-using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Leases.KeepAlive;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Alerts;
 
-/// <summary>A lasting problem that people should know of.</summary>
+/// <summary>The part of a finding that is about one subject, in the words of its alert. It is sent when it has lasted
+/// for the waiting time of its kind.</summary>
 /// <param name="Subject">A node, a slot or a row of the alerts. Together with <paramref name="Kind"/> it identifies the incident.</param>
-/// <param name="Since">Start of the incident, by the wall clock of the log; default: the log does not have it.</param>
+/// <param name="Since">Start of the incident, by the wall clock of the log; null: the log does not have it.</param>
 /// <param name="What">A clause that can be the subject of a mail: <c>n1 is down</c>.</param>
-/// <param name="Why">One or two sentences with the reason, from the log.</param>
-/// <param name="Names">Names of nodes and resources that match this incident in <c>only</c> of a row, or in a silence.</param>
-public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset Since, string What, string Why, ImmutableArray<string> Names)
+/// <param name="Why">One or two sentences with the reason.</param>
+public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset? Since, string What, string Why)
 {
+    /// <summary>Number of names listed in one clause; the others are only counted.</summary>
+    private const int NamesMax = 4;
+
+    /// <summary>Nodes and slots besides the subject that <c>only</c> of a row, or a silence, may name.</summary>
+    public ImmutableArray<string> Others { get; init; } = [];
+
     public string Key => $"{Kind.Word()}:{Subject}";
 
     public AlertSeverity Severity => IncidentRow.Of(Kind).Severity;
@@ -23,36 +26,61 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset 
     /// <summary>How long it has to last before it is reported.</summary>
     public static TimeSpan HoldOf(IncidentKind kind) => TimeSpan.FromSeconds(IncidentRow.Of(kind).Hold);
 
-    public bool IsMeantBy(ImmutableArray<string> names) => names.IsEmpty || Names.Any(n => names.Contains(n, StringComparer.Ordinal));
+    /// <summary>One incident for each key. Several findings about a node, such as its bad checks, are one. Of a slot,
+    /// the first finding says most.</summary>
+    internal static ImmutableArray<Incident> Joined(IEnumerable<Incident> all) =>
+    [
+        .. from incident in all
+           group incident by incident.Key into found
+           let first = found.First()
+           let parts = found.Where(part => part.What == first.What || !SlotId.TryParse(part.Subject, out _)).ToList()
+           select first with
+           {
+               Since = parts.Min(part => part.Since),
+               What = List(parts.Select(part => part.What)),
+               Why = Sentences([.. parts.SelectMany(part => parts.Count == 1 ? [part.Why] : part.Why.Split(". "))]),
+               Others = [.. found.SelectMany(part => part.Others).Distinct(StringComparer.Ordinal)],
+           },
+    ];
+
+    internal static string List(IEnumerable<string> names) =>
+        Words.List([.. names.Distinct(StringComparer.Ordinal)], NamesMax);
+
+    /// <summary>Each text with a full stop. One that repeats another is left out.</summary>
+    internal static string Sentences(params ReadOnlySpan<string> texts)
+    {
+        var joined = "";
+        foreach (var text in texts)
+        {
+            if (joined.Contains(text, StringComparison.Ordinal)) continue;
+            joined += $"{(joined.Length > 0 ? " " : "")}{text.TrimEnd('.', ' ')}.";
+        }
+
+        return joined;
+    }
+
+    /// <summary>All that means this incident in <c>only</c> of a row, or in a silence.</summary>
+    internal ImmutableArray<string> NamesIn(ClusterState state) =>
+        [.. Others.Prepend(Subject).SelectMany(name => NamesOf(state, name))];
 
     /// <summary>True if the row's recipient wants alerts about this incident.</summary>
-    public bool IsFor(AlertRow row) => Severity >= row.Severity && (row.Events.IsEmpty || row.Events.Contains(Kind.Word(), StringComparer.Ordinal)) && IsMeantBy(row.Only)
+    /// <param name="names">All that means this incident.</param>
+    public bool IsFor(AlertRow row, ImmutableArray<string> names) => Severity >= row.Severity
+        && (row.Events.IsEmpty || row.Events.Contains(Kind.Word(), StringComparer.Ordinal))
+        && (row.Only.IsEmpty || names.Intersect(row.Only, StringComparer.Ordinal).Any())
         // A row whose alerts do not arrive cannot report that itself.
         && !(Kind == IncidentKind.Undelivered && Subject == row.Label);
 
-    internal AlertNotice Notice(AlertStep step, int number, ImmutableArray<string> rows) => new(Key, step, number, Severity, Since, What, Why, rows);
-}
+    internal AlertNotice Notice(AlertStep step, int number, ImmutableArray<string> rows) =>
+        new(Key, step, number, Severity, Since ?? default, What, Why, rows);
 
-/// <summary>Facts about incidents that only the leader has. The state does not contain them.</summary>
-/// <param name="FencingFailed">Failed attempts to fence, for each node that needs fencing.</param>
-/// <param name="Flapping">Nodes that often go down, and slots that often change their owner.</param>
-public sealed record IncidentFacts(ImmutableSortedDictionary<NodeId, FenceTries> FencingFailed, ImmutableArray<Flap> Flapping)
-{
-    /// <summary>What runs without drcm, also by the reports of the nodes; null: only what the log has.</summary>
-    public Outsiders? Outsiders { get; init; }
-
-    /// <summary>What owners report about slots that do not run as they should.</summary>
-    public ImmutableSortedDictionary<SlotId, SlotReport> Reported { get; init; } =
-        ImmutableSortedDictionary<SlotId, SlotReport>.Empty;
-
-    /// <summary>What is known about replicated databases.</summary>
-    public ImmutableArray<DatabaseOutlook> Databases { get; init; } = [];
-
-    /// <summary>What is known about DRBD resources.</summary>
-    public ImmutableArray<DiskOutlook> Disks { get; init; } = [];
-
-    /// <summary>Wall clock of the newest <c>quorum.conflict</c>; null if there was none within <see cref="FlapDetector.Window"/>.</summary>
-    public DateTimeOffset? ConflictAt { get; init; }
+    private static ImmutableArray<string> NamesOf(ClusterState state, string name)
+    {
+        if (!SlotId.TryParse(name, out var slot)) return [name];
+        ImmutableArray<string> names = [name, slot.Resource.ToString(), slot.Resource.Nickname, slot.Home.Value];
+        var group = state.Definition is { } known ? Topology.Of(known).Groups.GetValueOrDefault(slot.Resource) : null;
+        return group is null ? names : names.Add(group.Name);
+    }
 }
 
 /// <param name="Subject">A node or a slot.</param>
@@ -75,5 +103,6 @@ public sealed record AlertItem(
     }
 
     public static AlertItem Of(Incident incident, AlertStep step, DateTimeOffset at) =>
-        new(incident.Kind, incident.Subject, step, incident.Severity, incident.Since, at, incident.What, incident.Why, 1);
+        new(incident.Kind, incident.Subject, step, incident.Severity, incident.Since ?? at, at,
+            incident.What, incident.Why, 1);
 }

@@ -10,6 +10,10 @@ internal sealed record IncidentEnd(ClusterState State, string Subject, IncidentR
 
     public SlotState? Slot { get; } = SlotId.TryParse(Subject, out var slot) ? State.Slots.GetValueOrDefault(slot) : null;
 
+    /// <summary>Nobody expects the return of a node that is inactive, or that an operator has given up.</summary>
+    public bool IsMissed => Node is { } node && State.Definition!.Nodes.Any(n => n.Id == node.Id && n.IsActive)
+        && !RecoveryState.StillLost(State).Contains(node.Id);
+
     /// <summary>Nothing more is known than that it is over.</summary>
     public Ended AsItWas => new(Record.What);
 

@@ -2,7 +2,7 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Alerts;
 
-/// <summary>Everything that a kind of incident is, apart from how it is found (<see cref="Incidents"/>).</summary>
+/// <summary>Everything that a kind of incident is, apart from the finding that raises it.</summary>
 /// <param name="Severity">Decides which rows of <c>[CM_ALERTS]</c> want it.</param>
 /// <param name="Hold">Seconds that an incident has to last before it is reported. If the cluster repairs it within that
 /// time, only the audit history has it.</param>
@@ -27,7 +27,7 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
             e => e.Node switch
             {
                 { Status: NodeStatus.Up } node => new($"{e.Subject} is up again", node.Reason),
-                { } node when !Incidents.IsMissed(e.State, node.Id) => new($"the cluster does without {e.Subject}"),
+                not null when !e.IsMissed => new($"the cluster does without {e.Subject}"),
                 _ => e.Gone,
             }),
         IncidentKind.NodeTrouble => new(Warning, 5,

@@ -6,10 +6,10 @@ namespace Drcm.StateMachine.Views.Alerts;
 public static class Recoveries
 {
     /// <summary>The incident as it was raised.</summary>
-    internal static Incident Known(ClusterState state, string key, IncidentRecord record)
+    internal static Incident Known(string key, IncidentRecord record)
     {
         var (kind, subject) = IncidentKinds.Split(key);
-        return new Incident(kind, subject, record.Since, record.What, record.Why, NamesOf(state, subject));
+        return new Incident(kind, subject, record.Since, record.What, record.Why);
     }
 
     /// <summary>The incident with a text about how it ended.</summary>
@@ -17,8 +17,7 @@ public static class Recoveries
     {
         var (kind, subject) = IncidentKinds.Split(key);
         var (what, why) = IncidentRow.Of(kind).Over(new IncidentEnd(state, subject, record));
-        return new Incident(kind, subject, record.Since, what, why.Length == 0 ? $"It was: {record.What}." : $"It was: {record.What}. Now: {why}.", NamesOf(state, subject));
+        var now = why.Length == 0 ? "" : $" Now: {why}.";
+        return new Incident(kind, subject, record.Since, what, $"It was: {record.What}.{now}");
     }
-
-    private static ImmutableArray<string> NamesOf(ClusterState state, string subject) => SlotId.TryParse(subject, out var slot) ? Incidents.NamesOf(state, slot) : [subject];
 }

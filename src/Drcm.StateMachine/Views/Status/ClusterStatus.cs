@@ -3,6 +3,7 @@ using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.StateMachine.Views.Status;
@@ -72,6 +73,12 @@ public sealed record ClusterStatus(
 
     /// <summary>DRBD resources of file systems.</summary>
     public ImmutableArray<DiskLine> Disks { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Slots that no other node could run now.</summary>
+    public ImmutableArray<LastHomeLine> LastHomes { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>Nodes that often went down within the last hour, and slots that often changed their owner.</summary>
+    public ImmutableArray<Flap> Flapping { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>What <see cref="Health"/> finds in the other fields. Null until <see cref="Judged"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -203,6 +210,9 @@ public sealed record PairLine(long Generation, string? Owner, bool IsAlone, bool
 {
     /// <summary>Why the answering node may start nothing now, with the remedy; null if it may.</summary>
     public string? WhyNotAlone { get; init; }
+
+    /// <summary>When the nodes found that both had continued alone; null if that was not within an hour.</summary>
+    public DateTimeOffset? ConflictAt { get; init; }
 }
 
 /// <param name="Since">When <paramref name="Status"/> changed; null if it never did.</param>
@@ -294,6 +304,13 @@ public sealed record SlotLine(
 
     /// <summary>True if the slot does not run, because it failed: its owner tries to start it again.</summary>
     public bool IsFailing { get; init; }
+
+    /// <summary>What the owner says of that failure; null if the slot is not failing.</summary>
+    public string? WhyFailing { get; init; }
+
+    /// <summary><c>kind:nickname</c>.</summary>
+    [JsonIgnore]
+    public string Resource => $"{Kind}:{Nickname}";
 
     /// <summary>The resource that has to run on the owner before this one can start, <c>kind:nickname</c>; null if the slot waits for none.</summary>
     public string? WaitsFor { get; init; }

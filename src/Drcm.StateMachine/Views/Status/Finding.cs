@@ -1,9 +1,11 @@
 using System.Text.Json.Serialization;
+using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.StateMachine.Views.Status;
 
-/// <summary>One thing that an operator should know. Status, the page and <c>drcm why</c> show the same ones.</summary>
+/// <summary>One thing that an operator should know. Status, the page, <c>drcm why</c> and alerts show the same
+/// ones.</summary>
 /// <param name="Code">A word for programs. If an alert reports the same, it is the kind of that alert.</param>
 /// <param name="Subjects">The nodes, slots and groups that it is about; empty: the whole cluster.</param>
 /// <param name="Sentence">What is the case, without a full stop.</param>
@@ -11,6 +13,16 @@ namespace Drcm.StateMachine.Views.Status;
 public sealed record Finding(
     HealthLevel Severity, string Code, ImmutableArray<string> Subjects, string Sentence, string Remedy = "")
 {
+    /// <summary>The code of the finding that causes this one; null: none is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CausedBy { get; init; }
+
+    /// <summary>The nodes whose absence, or the slots whose failures, would explain it.</summary>
+    internal IEnumerable<string> Because { get; init; } = [];
+
+    /// <summary>The alerts that it raises if it lasts. Only the leader reads them.</summary>
+    internal IEnumerable<Incident> Incidents { get; init; } = [];
+
     /// <summary>Sentence and remedy for people. A remedy that is a sentence of its own follows a full stop.</summary>
     [JsonIgnore]
     public string Text => Remedy switch

@@ -1,7 +1,7 @@
 using Drcm.Consensus;
 using Drcm.Node.History.Observation;
 using Drcm.Node.Spool.Identity;
-using Drcm.Property.Tests.Views.Alerts;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
@@ -10,14 +10,18 @@ using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Decisions.Postgres;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Property.Tests.Decisions.Scenarios;
 
 /// <summary>What people see of a story: the status and the incidents of its leader.</summary>
 internal static class LeaderSight
 {
+    private static readonly CmConfigFile NoFile = CmConfigReader.Read("");
+
     /// <summary>What the leader's daemon knows.</summary>
     public static NodeSnapshot Of(StoryRun run)
     {
@@ -34,18 +38,26 @@ internal static class LeaderSight
         };
     }
 
-    public static ImmutableArray<Incident> IncidentsOf(NodeSnapshot seen) => Incidents.Of(
-        seen.State, AlertWorld.NoFacts with { Outsiders = seen.Outsiders, Reported = seen.Reported, Databases = seen.Databases, Disks = seen.Disks });
+    public static ImmutableArray<Incident> IncidentsOf(NodeSnapshot seen) => Health.Of(Status(seen, null)).Incidents;
 
-    public static ClusterStatus Status(StoryRun run, NodeSnapshot seen)
+    public static ImmutableArray<Incident> IncidentsOf(ClusterState state) => IncidentsOf(Of(state));
+
+    /// <summary>A leader that has no reports.</summary>
+    public static NodeSnapshot Of(ClusterState state) => new(
+        state, TimeSpan.FromSeconds(1), ImmutableSortedDictionary<NodeId, HeardNode>.Empty, new LeaseCounters(),
+        ConfigDigest.OfText(state.DefinitionText), "", "");
+
+    public static ClusterStatus Status(StoryRun run, NodeSnapshot seen) => Status(seen, run.Cluster.Leader);
+
+    public static ClusterStatus Status(NodeSnapshot seen, NodeId? leader)
     {
         var definition = seen.State.Definition!;
         var identity = new NodeIdentity
         {
-            ConfigFile = "", ConfigText = "", KeyedBy = "", Config = CmConfigReader.Read(""), Definition = definition,
+            ConfigFile = "", ConfigText = "", KeyedBy = "", Config = NoFile, Definition = definition,
             Local = new(), BootId = "", AnnouncedBootId = "", AuthKey = [],
-            Self = definition.Nodes.FirstOrDefault(n => n.Id == run.Cluster.Leader) ?? definition.Nodes[0],
+            Self = definition.Nodes.FirstOrDefault(n => n.Id == leader) ?? definition.Nodes[0],
         };
-        return StatusReport.Of(identity, seen, new Leadership(1, run.Cluster.Leader.Value, true), 0, []);
+        return StatusReport.Of(identity, seen, new Leadership(1, (leader ?? identity.Id).Value, true), 0, []);
     }
 }

@@ -25,7 +25,8 @@ internal static class PostgresVerb
 
     private static void WriteAlerts(StoryRun run, NodeSnapshot seen)
     {
-        foreach (var incident in LeaderSight.IncidentsOf(seen).Where(i => i.Names.Contains("postgres:shop")))
+        var incidents = LeaderSight.IncidentsOf(seen).Where(i => i.NamesIn(seen.State).Contains("postgres:shop"));
+        foreach (var incident in incidents)
             run.Write($"alert {incident.Severity}: {incident.What}: {incident.Why}");
     }
 }

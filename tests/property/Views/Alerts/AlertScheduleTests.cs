@@ -1,3 +1,4 @@
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
@@ -10,6 +11,8 @@ using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
 using Xunit;
 
 namespace Drcm.Property.Tests.Views.Alerts;
@@ -54,11 +57,11 @@ public sealed class AlertScheduleTests
         var slot = new SlotState { Id = new SlotId(new ResourceId(ResourceKind.Filesystem, "disk"), N1), Phase = SlotPhase.Started, Owner = N1, HeldIdentity = "filesystem:/dev/sdb1 /srv/disk" };
         var state = _world.State with { Slots = _world.State.Slots.Add(slot.Id, slot) };
 
-        var incident = Assert.Single(Incidents.Of(state, Mounted(state, (N1, "/srv/copy"), (AlertWorld.N3, "/mnt"))));
+        var incident = Assert.Single(Mounted(state, (N1, "/srv/copy"), (AlertWorld.N3, "/mnt")));
 
         Assert.Equal("filesystem:disk is mounted twice, on n1 and n3", incident.What);
         Assert.Contains("n3 on /mnt without", incident.Why, StringComparison.Ordinal);
-        Assert.Empty(Incidents.Of(state, Mounted(state, (N1, "/srv/copy"))));
+        Assert.Empty(Mounted(state, (N1, "/srv/copy")));
     }
 
     [Fact]
@@ -75,13 +78,14 @@ public sealed class AlertScheduleTests
     {
         var slot = _world.State.Slots.Values.Single();
         var failing = new SlotReport(slot.Id, slot.Token, RunPhase.Starting, 3, "exit status 1");
-        var facts = AlertWorld.NoFacts with { Reported = AlertWorld.NoFacts.Reported.Add(slot.Id, failing) };
+        var seen = LeaderSight.Of(_world.State);
+        var shown = LeaderSight.Status(seen with { Reported = seen.Reported.Add(slot.Id, failing) }, N1);
         _world.Seconds(3600);
         var began = _world.Wall + _world.Pace;
 
-        for (var i = 0; i < 30; i++) _world.Second(facts: facts);
+        for (var i = 0; i < 30; i++) _world.Second(shown: shown);
         Assert.Empty(_world.Told);
-        _world.Second(facts: facts);
+        _world.Second(shown: shown);
 
         Assert.Contains(("exec:/bin/page", "not-running:service:web@n3", AlertStep.Opened, began), _world.Told);
     }
@@ -206,33 +210,44 @@ public sealed class AlertScheduleTests
     [Fact]
     public void FencingFailed_IsCritical()
     {
-        var tries = FenceTries.None with { Failed = 2, Why = "exit 1 after 30 ms: Unable to connect/login to fencing device" };
-        var facts = AlertWorld.NoFacts with { FencingFailed = ImmutableSortedDictionary<NodeId, FenceTries>.Empty.Add(AlertWorld.N3, tries) };
-        for (var i = 0; i < 7; i++) _world.Second(facts: facts);
+        var failed = new FailedFenceLine(2, _world.Wall, "exit 1 after 30 ms: Unable to connect/login to device");
+        var shown = _world.Status with { Fencing = [new FenceLine("n3", "fence_x", "", "", "") { Failed = failed }] };
+        for (var i = 0; i < 7; i++) _world.Second(shown: shown);
 
         Assert.Equal(["exec:/bin/page", "mail:root"], _world.Told.Select(t => t.Row).Order(StringComparer.Ordinal));
-        Assert.Contains("2 attempts failed, the last one: \"exit 1 after 30 ms: Unable to connect", Assert.Single(Incidents.Of(_world.State, facts), i => i.Kind == IncidentKind.FencingFailed).Why, StringComparison.Ordinal);
+        Assert.Contains(
+            "2 attempts failed, the last one: \"exit 1 after 30 ms: Unable to connect",
+            Assert.Single(Health.Of(shown).Incidents).Why, StringComparison.Ordinal);
     }
 
     /// <summary>The alert is sent at once. The incident lasts an hour, although the two nodes are one cluster again within seconds.</summary>
     [Fact]
     public void BothHadGoneOnAlone_ToldAtOnceAndForAnHour()
     {
-        var (won, lost) = (new Generation(1, AlertWorld.N3, new Incarnation(1)), new Generation(1, N1, new Incarnation(1)));
+        var lost = new Generation(1, N1, new Incarnation(1));
         var conflict = new ReasonedEvent(new QuorumConflict(lost.Owner, lost.Number, lost.By), "");
         var detector = new FlapDetector();
         detector.Apply(new EventBatch(_world.Wall, "node:n3", [conflict]), [new AppliedEvent(conflict, true, "")]);
-        var state = _world.State with { Pair = new PairState(won, IsSolo: false, IsTold: true, LogIndex.None) { Lost = lost } };
 
-        var incident = Assert.Single(Incidents.Of(state, AlertWorld.NoFacts with { ConflictAt = detector.ConflictAt(_world.Wall + TimeSpan.FromMinutes(59)) }));
+        var incident = Assert.Single(After(TimeSpan.FromMinutes(59)));
         Assert.Equal(("conflict:n1", AlertSeverity.Critical, TimeSpan.Zero), (incident.Key, incident.Severity, Incident.HoldOf(incident.Kind)));
         Assert.Equal("n3 and n1 both continued alone", incident.What);
-        Assert.Null(detector.ConflictAt(_world.Wall + TimeSpan.FromMinutes(61)));
-        Assert.Empty(Incidents.Of(state, AlertWorld.NoFacts));
+        Assert.Empty(After(TimeSpan.FromMinutes(61)));
+
+        ImmutableArray<Incident> After(TimeSpan time)
+        {
+            var pair = new PairLine(1, "n3", IsAlone: false, MayGoAlone: true, "", "n1");
+            var cluster = _world.Status.Cluster with
+            {
+                Pair = pair with { ConflictAt = detector.ConflictAt(_world.Wall + time) },
+            };
+            return Health.Of(_world.Status with { Cluster = cluster }).Incidents;
+        }
     }
 
     /// <summary>Each of the nodes reports that it has the disk mounted, not by drcm.</summary>
-    private static IncidentFacts Mounted(ClusterState state, params (NodeId Node, string Point)[] mounts)
+    private static ImmutableArray<Incident> Mounted(
+        ClusterState state, params (NodeId Node, string Point)[] mounts)
     {
         var reports = mounts.ToImmutableSortedDictionary(m => m.Node, m => new HeardReport(
             new NodeReport
@@ -242,7 +257,8 @@ public sealed class AlertScheduleTests
                 Mounts = [new MountReport("disk", m.Point)],
             },
             IsFresh: true));
-        return AlertWorld.NoFacts with { Outsiders = new Outsiders(state, LeaderView.Blind with { Reports = reports }) };
+        var outsiders = new Outsiders(state, LeaderView.Blind with { Reports = reports });
+        return LeaderSight.IncidentsOf(LeaderSight.Of(state) with { Outsiders = outsiders });
     }
 
     private void TakeOver()

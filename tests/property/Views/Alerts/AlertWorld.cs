@@ -1,3 +1,4 @@
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Reading;
@@ -6,6 +7,8 @@ using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Property.Tests.Views.Alerts;
 
@@ -53,9 +56,6 @@ internal sealed class AlertWorld
 
     public static readonly NodeId N3 = new("n3");
 
-    /// <summary>Nothing but the state causes incidents.</summary>
-    public static readonly IncidentFacts NoFacts = new(ImmutableSortedDictionary<NodeId, FenceTries>.Empty, []);
-
     private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>Time between two checks: a second in the daemon, longer in tests that simulate hours.</summary>
@@ -64,6 +64,7 @@ internal sealed class AlertWorld
     private readonly AlertMistake _mistake;
     private readonly AlertSchedule _schedule = new();
     private readonly HashSet<(NodeId By, Incarnation Run, string Row, string Key, LogIndex RaisedAt)> _settled = [];
+    private (ClusterState? State, ImmutableArray<Incident> Incidents) _judged;
     private long _index;
 
     public AlertWorld(AlertMistake mistake = AlertMistake.None, string text = Text)
@@ -86,6 +87,9 @@ internal sealed class AlertWorld
     public List<(string Row, string Key, AlertStep Step, DateTimeOffset Since)> Told { get; } = [];
 
     public DateTimeOffset Wall => Epoch + Now;
+
+    /// <summary>What follows from the state alone.</summary>
+    public ClusterStatus Status => LeaderSight.Status(LeaderSight.Of(State), Leader);
 
     public void Lead(NodeId node)
     {
@@ -113,10 +117,12 @@ internal sealed class AlertWorld
     public void Append(ImmutableArray<ReasonedEvent> events) => State = Transition.Apply(State, new LogIndex(++_index), new EventBatch(Wall, "node:n1", events)).State;
 
     /// <summary>Passes one interval: the leader raises the alerts that are due, and the nodes send them.</summary>
-    public void Second(bool isProposalLost = false, bool isTellingLost = false, bool isReportLost = false, IncidentFacts? facts = null)
+    public void Second(
+        bool isProposalLost = false, bool isTellingLost = false, bool isReportLost = false, ClusterStatus? shown = null)
     {
         Now += Pace;
-        var due = _schedule.Due(Now, Wall, State, facts ?? NoFacts);
+        if (!ReferenceEquals(_judged.State, State)) _judged = (State, LeaderSight.IncidentsOf(State));
+        var due = _schedule.Due(Now, Wall, State, shown is null ? _judged.Incidents : Health.Of(shown).Incidents);
         if (_mistake == AlertMistake.TellsBeforeTheLogHasIt)
         {
             foreach (var notice in due) Told.AddRange(notice.Rows.Select(r => (r, notice.Key, notice.Step, notice.Since)));

@@ -1,3 +1,4 @@
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
@@ -55,5 +56,6 @@ public sealed class JumpingClockTests
         detector.Apply(new EventBatch(at, "node:n2", [death]), [new AppliedEvent(death, true, "")]);
     }
 
-    private static ImmutableArray<AlertNotice> Due(ClusterState state, DateTimeOffset wall) => new AlertSchedule().Due(TimeSpan.Zero, wall, state, AlertWorld.NoFacts);
+    private static ImmutableArray<AlertNotice> Due(ClusterState state, DateTimeOffset wall) =>
+        new AlertSchedule().Due(TimeSpan.Zero, wall, state, LeaderSight.IncidentsOf(state));
 }

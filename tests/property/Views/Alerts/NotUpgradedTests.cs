@@ -25,7 +25,7 @@ public sealed class NotUpgradedTests
         cluster.Ask(new Configure(StoryRun.Definition("three")) { Reports = cluster.View().Reports });
         cluster.Settle();
 
-        var incidents = Incidents.Of(cluster.State, AlertWorld.NoFacts);
+        var incidents = LeaderSight.IncidentsOf(cluster.State);
 
         var told = Assert.Single(incidents, i => i.Kind == IncidentKind.NotUpgraded);
         Assert.Equal("n3 still runs the DataReel Cluster Manager", told.What);

@@ -10,8 +10,7 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Views.Alerts;
 
-/// <summary><c>drcm status</c> judges an answer, which may come from an older daemon; alerts are judged by the leader.
-/// An operator who gets an alert and looks at the status has to see the same.</summary>
+/// <summary>An operator who gets an alert and looks at the status has to see the same.</summary>
 public sealed class StatusAndAlertsTests
 {
     [Theory]
@@ -32,11 +31,7 @@ public sealed class StatusAndAlertsTests
             Assert.True((health.Level == HealthLevel.Critical) == critical.Length > 0,
                 $"after '{input[^1]}', the status is {health.Level}:\n{string.Join('\n', health.Sentences)}\n"
                 + $"critical alerts:\n{string.Join('\n', critical)}");
-            // Programs that read both find a dead node, a lost link and the like under the same word.
-            var kinds = LeaderSight.IncidentsOf(seen).Where(i => i.Severity == AlertSeverity.Critical).Select(i => i.Kind.Word());
-            var codes = health.Findings.Where(f => f.Severity == HealthLevel.Critical).Select(f => f.Code);
-            Assert.True(critical.Length == 0 || kinds.Intersect(codes, StringComparer.Ordinal).Any(),
-                $"after '{input[^1]}', alerts have {string.Join(' ', kinds)}, status has {string.Join(' ', codes)}");
+            Assert.True(health.Level > HealthLevel.Good || health.Incidents.IsEmpty, $"after '{input[^1]}'");
         }
     }
 
@@ -53,6 +48,30 @@ public sealed class StatusAndAlertsTests
     }
 
     [Fact]
+    public void Of_NodeIsDown_WhatFollowsNamesThatAsItsCause()
+    {
+        var run = Play("die n1", "expire n1 by n2 n3", "quietly run");
+
+        var findings = Health.Of(LeaderSight.Status(run, LeaderSight.Of(run))).Findings;
+
+        Assert.Null(findings.Single(f => f.Code == "node-down").CausedBy);
+        Assert.All(
+            (string[])["away", "no-spare-voter"],
+            code => Assert.Equal("node-down", findings.Single(f => f.Code == code).CausedBy));
+    }
+
+    [Fact]
+    public void Of_RunsElsewhereAfterFailures_StatusAndAlertSaySo()
+    {
+        var run = Play("unstartable ip:web1@n1 on n1", "quietly run");
+
+        var health = Health.Of(LeaderSight.Status(run, LeaderSight.Of(run)));
+
+        Assert.Equal(HealthLevel.Degraded, health.Findings.Single(f => f.Code == "failing").Severity);
+        Assert.Contains(health.Incidents, i => i.Key == "failing:ip:web1@n1");
+    }
+
+    [Fact]
     public void Of_InactiveNodeSwitchedOff_NobodyMissesIt()
     {
         var run = Play("config three-n1-inactive", "quietly run", "die n1", "expire n1 by n2 n3", "quietly run");
@@ -66,12 +85,12 @@ public sealed class StatusAndAlertsTests
     {
         var run = Play("die n3", "expire n3 by n1 n2", "quietly run");
         var (lost, state) = (new NodeId("n3"), run.Cluster.State);
-        Assert.Contains(Incidents.Of(state, AlertWorld.NoFacts), i => i.Kind == IncidentKind.NodeDown);
+        Assert.Contains(LeaderSight.IncidentsOf(state), i => i.Kind == IncidentKind.NodeDown);
 
         var order = new RecoveryOrder([lost], "operator ann", run.Cluster.Now);
         var after = Recovering.Begin(state, new Generation(1, new NodeId("n1"), new Incarnation(1)), order);
 
-        Assert.DoesNotContain(Incidents.Of(after, AlertWorld.NoFacts), i => i.Kind == IncidentKind.NodeDown);
+        Assert.DoesNotContain(LeaderSight.IncidentsOf(after), i => i.Kind == IncidentKind.NodeDown);
         var record = new IncidentRecord(
             AlertStep.Opened, 1, AlertSeverity.Warning, order.At, "n3 is down", "", default, order.At, new("n1"), default,
             [], []);

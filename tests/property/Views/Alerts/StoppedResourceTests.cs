@@ -17,7 +17,7 @@ public sealed class StoppedResourceTests
         var state = StateSnapshot.Decode(StateSnapshot.Encode(run.Cluster.State));
 
         Assert.Equal(3, state.Slots.Values.Count(s => s.Phase == SlotPhase.Free));
-        Assert.DoesNotContain(Incidents.Of(state, AlertWorld.NoFacts), i => i.Kind == IncidentKind.NotRunning);
+        Assert.DoesNotContain(LeaderSight.IncidentsOf(state), i => i.Kind == IncidentKind.NotRunning);
         Assert.Equal(StateDigest.Of(run.Cluster.State), StateDigest.Of(state));
     }
 }

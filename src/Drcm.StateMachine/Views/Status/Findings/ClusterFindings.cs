@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Views.Alerts;
 using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
 using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
 
@@ -37,7 +39,10 @@ internal static class ClusterFindings
         {
             yield return new(pair.IsAlone ? Critical : Good, "conflict", [lost],
                 $"CONFLICT: {lost} and {pair.Owner} both continued alone, and may have owned the same resources",
-                $"check what was written on {lost} meanwhile; see drcm events tail --type quorum.conflict");
+                $"check what was written on {lost} meanwhile; see drcm events tail --type quorum.conflict")
+            {
+                Incidents = pair.IsAlone || pair.ConflictAt is not null ? [Conflict(pair, lost)] : [],
+            };
         }
         if (status.Recovery is { Missing: { IsEmpty: false } missing } recovery)
         {
@@ -65,11 +70,16 @@ internal static class ClusterFindings
         foreach (var row in status.Alerts?.Rows.Where(r => r.FailingSince is not null) ?? [])
         {
             var (tried, test) = ($"{row.FailedOn} tried: {row.Failure}", $"run drcm alerts test {row.Label}");
-            yield return row.IsDisabled
+            Finding finding = row.IsDisabled
                 ? new(Degraded, "undelivered", [],
                     $"Alerts to {row.Label} are disabled, because the receiver refused all further ones ({tried})",
                     $"to enable them, {test}")
                 : new(Degraded, "undelivered", [], $"Alerts to {row.Label} do not arrive, {tried}", $"correct that, then {test}");
+            var title = $"alerts to {row.Label} do not arrive";
+            yield return finding with
+            {
+                Incidents = [new(IncidentKind.Undelivered, row.Label, row.FailingSince, title, tried)],
+            };
         }
     }
 
@@ -93,10 +103,34 @@ internal static class ClusterFindings
                 "bring nodes or links back"
                 + (status.LogWaiting is null ? ". If most hosts are lost for good: drcm cluster recover" : "")),
             { Pair: { IsAlone: true, WhyNotAlone: { } stopped } } when !hasLease =>
-                new(Critical, "solo", [self], $"{self} is alone and runs nothing exclusive now: {stopped}"),
+                new(Critical, "solo", [self], $"{self} is alone and runs nothing exclusive now: {stopped}")
+                {
+                    Incidents = [Alone(status, self)],
+                },
             { Pair: { IsAlone: true, Owner: { } alone } } => new(Critical, "solo", [alone],
-                $"{alone} continues alone, and no node is left to take over from it", "bring the other node back"),
+                $"{alone} continues alone, and no node is left to take over from it", "bring the other node back")
+            {
+                Because = NodesWith(status, node => node.Name != alone),
+                Incidents = [Alone(status, alone)],
+            },
             _ => null,
         };
     }
+
+    private static Incident Alone(ClusterStatus status, string node) => new(
+        IncidentKind.Solo, node, null, $"{node} continues alone",
+        $"{node} was sure that the other node is gone, and runs everything in generation "
+        + $"{status.Cluster.Pair!.Generation}. No node is left to take over from it")
+    {
+        Others = NodesWith(status, _ => true),
+    };
+
+    /// <summary>It lasts until both nodes are one cluster again, and at least an hour, so that people notice.</summary>
+    private static Incident Conflict(PairLine pair, string lost) => new(
+        IncidentKind.Conflict, lost, pair.ConflictAt, $"{pair.Owner} and {lost} both continued alone",
+        $"Until {lost} released, both may have owned the same resources. The history of {pair.Owner} counts; the log "
+        + $"of {lost} is set aside there")
+    {
+        Others = [pair.Owner ?? lost],
+    };
 }

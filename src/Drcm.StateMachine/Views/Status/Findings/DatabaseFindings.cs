@@ -1,3 +1,7 @@
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
+
 namespace Drcm.StateMachine.Views.Status.Findings;
 
 /// <summary>What an operator has to know about replicated databases.</summary>
@@ -19,12 +23,36 @@ public static class DatabaseFindings
     {
         foreach (var line in status.Databases)
         {
-            var slots = FindingWords.Slots(status, slot => $"{slot.Kind}:{slot.Nickname}" == line.Database);
-            if ((line.WhyNoPrimary ?? line.WhyCommitsWait) is { } why) yield return new(HealthLevel.Critical, "not-running", slots, why);
-            else if (line.WhyNoSuccessor is not null) yield return new(HealthLevel.Degraded, "no-standby", slots, Takeover(line).TrimEnd('.'));
+            var slots = FindingWords.Slots(status, slot => slot.Resource == line.Database);
+            if (WorstOf(status, line, slots) is { } worst) yield return worst;
             if (line.WhyNoPrimary is not null) continue;
             foreach (var doubt in line.Doubts) yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
         }
+    }
+
+    private static Finding? WorstOf(ClusterStatus status, DatabaseLine line, ImmutableArray<string> slots)
+    {
+        var lines = FindingWords.Lines(status, slots).Where(slot => !slot.IsRetired);
+        return line switch
+        {
+            { WhyNoPrimary: { } why } => Down("has no primary", why),
+            { WhyCommitsWait: { } why } => Down("acknowledges no commit", why),
+            { WhyNoSuccessor: { } why } => new(HealthLevel.Degraded, "no-standby", slots, Takeover(line).TrimEnd('.'))
+            {
+                Because = line.Copies.Select(copy => copy.Node).Where(node => node != line.Primary),
+                Incidents = lines.Select(slot => new Incident(
+                    IncidentKind.NoStandby, slot.Slot, null,
+                    $"no standby can take over {line.Database} from {line.Primary}", why)),
+            },
+            _ => null,
+        };
+
+        Finding Down(string what, string why) => new(HealthLevel.Critical, "not-running", slots, why)
+        {
+            Incidents = lines.Select(slot => new Incident(
+                IncidentKind.NotRunning, slot.Slot, slot.Phase == SlotPhase.Free ? slot.Since : null,
+                $"{line.Database} {what}", why)),
+        };
     }
 
     private static string Lacks(DatabaseLine line) =>

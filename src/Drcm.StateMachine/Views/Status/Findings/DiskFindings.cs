@@ -1,5 +1,7 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Replicas.Drbd;
+using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
 
@@ -10,7 +12,7 @@ internal static class DiskFindings
     {
         foreach (var line in status.Disks)
         {
-            if (line.SplitBrain is { } split) yield return new(HealthLevel.Critical, "split-brain", [line.Slot], split);
+            if (line.SplitBrain is { } split) yield return SplitBrain(line, split);
             foreach (var copy in line.Copies.Where(c => c.IsFrozen))
             {
                 yield return new(HealthLevel.Degraded, "frozen-writes", [copy.Node, line.Slot],
@@ -22,7 +24,10 @@ internal static class DiskFindings
             {
                 yield return new(HealthLevel.Degraded, "synchronising", [copy.Node, line.Slot],
                     $"DRBD copies {line.Disk} to {copy.Node}: {copy.Synchronised} % is there, and "
-                    + $"{Words.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then");
+                    + $"{Words.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then")
+                {
+                    Incidents = Covered(status, line, copy.Node),
+                };
             }
             if (line.Differing is { } bytes)
             {
@@ -39,7 +44,10 @@ internal static class DiskFindings
             {
                 yield return new(HealthLevel.Degraded, "outdated-copy", [heir, line.Slot], $"{heir} cannot take over {line.Disk}: its copy may lack the newest writes",
                     "Bring back the host or disk that has them. "
-                    + $"If it is lost for good, give them up: {StaleCopies.AcceptLoss(line.Disk, heir)}");
+                    + $"If it is lost for good, give them up: {StaleCopies.AcceptLoss(line.Disk, heir)}")
+                {
+                    Incidents = Covered(status, line, heir),
+                };
             }
             foreach (var copy in line.Copies.Where(c => IsPrimaryByHand(status, line, c)))
             {
@@ -56,6 +64,21 @@ internal static class DiskFindings
 
     /// <summary>The disk on which a file system is; null: it is on none.</summary>
     public static DiskLine? Under(ClusterStatus status, MountLine mount) => status.Disks.FirstOrDefault(d => d.Slot.StartsWith($"{mount.Filesystem}@", StringComparison.Ordinal));
+
+    private static Finding SplitBrain(DiskLine line, string advice)
+    {
+        ImmutableArray<string> nodes = [.. line.Copies.Select(c => c.Node)];
+        var title = $"{line.Disk} was written on {Incident.List(nodes)} while they were apart";
+        return new(HealthLevel.Critical, "split-brain", [line.Slot], advice)
+        {
+            Incidents = [new(IncidentKind.SplitBrain, line.Slot, null, title, advice) { Others = nodes }],
+        };
+    }
+
+    /// <summary>The alert of a report that <see cref="Cover"/> leaves to a finding here.</summary>
+    private static IEnumerable<Incident> Covered(ClusterStatus status, DiskLine line, string node) => status.Unfit
+        .Where(u => line.SplitBrain is null && u.Node == node && u.What == DrbdSource.NameOf(line.Disk))
+        .Select(UnfitFindings.IncidentOf);
 
     /// <summary>Without a primary, no copy becomes outdated.</summary>
     private static bool IsApartAtRest(DiskLine line) => line is { Owner: null, SplitBrain: null }

@@ -10,6 +10,9 @@ internal static class FindingWords
 
     public static string Names(ImmutableArray<string> names) => Words.List(names, NamesMax);
 
+    /// <summary><c>kind:nickname</c> of <c>kind:nickname@home</c>.</summary>
+    public static string ResourceOf(string slot) => slot[..slot.LastIndexOf('@')];
+
     public static string It(ImmutableArray<string> names) => names.Length == 1 ? "it" : "them";
 
     public static ImmutableArray<string> NodesWith(ClusterStatus status, Func<NodeLine, bool> which) =>
@@ -17,6 +20,13 @@ internal static class FindingWords
 
     public static ImmutableArray<string> Slots(ClusterStatus status, Func<SlotLine, bool> which) =>
         [.. status.Slots.Where(which).Select(slot => slot.Slot)];
+
+    /// <summary>The slots with these names, and those of the groups with these names.</summary>
+    public static IEnumerable<SlotLine> Lines(ClusterStatus status, ImmutableArray<string> names)
+    {
+        var wanted = names.ToHashSet(StringComparer.Ordinal);
+        return status.Slots.Where(slot => wanted.Contains(slot.Slot) || wanted.Contains(slot.Group ?? slot.Slot));
+    }
 
     /// <summary>Like <see cref="Slots"/>, but a group counts as one if all of its members match.</summary>
     public static ImmutableArray<string> Grouped(ClusterStatus status, Func<SlotLine, bool> which)

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
@@ -18,12 +19,19 @@ public enum HealthLevel
 /// daemon of an earlier release is judged in the same way.</summary>
 public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
 {
+    /// <summary>The findings that say why a node takes nothing, or a slot does not run.</summary>
+    private static readonly ImmutableArray<string> Causes =
+        ["node-down", "node-pending", "node-leaving", "node-trouble", "too-old", "not-upgraded", "standby", "failing"];
+
     /// <summary>One plain sentence for each finding.</summary>
     public IReadOnlyList<string> Sentences => [.. Findings.Select(finding => finding.Text)];
 
+    /// <summary>What the leader sends alerts about, if it lasts.</summary>
+    public ImmutableArray<Incident> Incidents => Incident.Joined(Findings.SelectMany(finding => finding.Incidents));
+
     public static Health Of(ClusterStatus status)
     {
-        ImmutableArray<Finding> findings = [.. All(status).OrderByDescending(finding => finding.Severity)];
+        var findings = WithCauses([.. All(status).OrderByDescending(finding => finding.Severity)]);
         if (findings is [{ Severity: > HealthLevel.Good } worst, ..]) return new Health(worst.Severity, findings);
         var active = status.Nodes.Count(node => node.IsActive);
         var running = status.Slots.Where(slot => slot is { StoppedWith: null, Halted: null }).ToList();
@@ -63,6 +71,19 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
         slot.Phase is SlotPhase.Assigned or SlotPhase.Started
         && status.Nodes.Any(node => node.Name == slot.Owner && node.Status == NodeStatus.Down);
 
+    /// <summary>A finding has a cause only if each name that could explain it has such a finding.</summary>
+    private static ImmutableArray<Finding> WithCauses(ImmutableArray<Finding> findings)
+    {
+        var causes = findings.Where(finding => Causes.Contains(finding.Code, StringComparer.Ordinal))
+            .SelectMany(finding => finding.Subjects, (finding, subject) => (Subject: subject, finding.Code))
+            .ToLookup(cause => cause.Subject, cause => cause.Code, StringComparer.Ordinal);
+        return
+        [
+            .. findings.Select(finding => finding.Because.FirstOrDefault() is { } first
+                && finding.Because.All(causes.Contains) ? finding with { CausedBy = causes[first].First() } : finding),
+        ];
+    }
+
     private static IEnumerable<Finding> All(ClusterStatus status) => status.Recovery is { IsLeftBehind: true }
         ? ClusterFindings.OfJoining(status)
         :
@@ -72,5 +93,6 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
             .. UnfitFindings.Of(status), .. ReachFindings.OfDisturbances(status), .. DatabaseFindings.Of(status),
             .. DiskFindings.Of(status), .. SlotFindings.Of(status), .. HaltFindings.Of(status),
             .. ProtectionFindings.Of(status), .. ClusterFindings.OfKeysAndAlerts(status), .. WishFindings.Of(status),
+            .. RiskFindings.Of(status),
         ];
 }

@@ -1,5 +1,7 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
 
@@ -19,17 +21,30 @@ internal static class MountFindings
             var release = disk is null ? Remedy(mount) : $"{Remedy(mount)} && drbdadm secondary {disk.Disk}";
             yield return owner switch
             {
-                null => new(HealthLevel.Critical, "unknown", subjects, $"{has}, not by drcm, so no other node mounts it", release),
+                null => Unknown(
+                    $"{mount.Filesystem} is mounted on {mount.Node}, not by drcm",
+                    $"{has}, not by drcm, so no other node mounts it", release),
                 _ when owner == mount.Node => new(HealthLevel.Good, "foreign", subjects, $"{has} as well, not by drcm",
                     $"before it can move to another node, {Remedy(mount)}"),
-                _ when disk?.Copies.Any(c => c.Node == owner && c.IsPrimary) == false => new(
-                    HealthLevel.Critical, "unknown", subjects,
+                _ when disk?.Copies.Any(c => c.Node == owner && c.IsPrimary) == false => Unknown(
+                    $"{mount.Node} is primary of {disk.Disk} without drcm",
                     $"{mount.Node} is primary of {disk.Disk} without drcm, and has {mount.Filesystem} mounted {place}, so {owner} cannot mount it",
                     $"stop what uses it there, then run {release}"),
-                _ => new(HealthLevel.Critical, "unknown", subjects,
+                _ => Unknown(
+                    $"{mount.Filesystem} is mounted twice, on {owner} and {mount.Node}",
                     $"{mount.Filesystem} is mounted twice, which destroys it: {owner} has it by drcm, {mount.Node} {place} without",
                     $"{Remedy(mount)} at once, then check the file system"),
             };
+
+            Finding Unknown(string title, string sentence, string remedy)
+            {
+                var finding = new Finding(HealthLevel.Critical, "unknown", subjects, sentence, remedy);
+                return finding with
+                {
+                    Incidents = status.Slots.Where(s => IsOf(mount, s) && !s.IsRetired)
+                        .Select(s => new Incident(IncidentKind.Unknown, s.Slot, null, title, finding.Text)),
+                };
+            }
         }
     }
 

@@ -1,6 +1,9 @@
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Text;
 using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
 using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
@@ -25,13 +28,19 @@ internal static class NodeFindings
             yield return new(Degraded, "not-upgraded", [node, .. left],
                 $"{node} still runs the DataReel Cluster Manager"
                 + (left.IsEmpty ? "" : $", and may run {Names(left)}: no other node starts {It(left)}"),
-                status.Cluster.HasQuorum ? Outsider.Original(new NodeId(node)).Remedy : $"upgrade {node} to drcm");
+                status.Cluster.HasQuorum ? Outsider.Original(new NodeId(node)).Remedy : $"upgrade {node} to drcm")
+            {
+                Incidents = [NotUpgraded(node, [.. Lines(status, left)])],
+            };
         }
         foreach (var node in status.Nodes.Where(n => n.IsTooOld))
         {
             yield return new(Degraded, "too-old", [node.Name],
                 $"{node.Name} runs drcm {node.Version}, which does not know features that the cluster uses, and is refused",
-                "upgrade drcm there");
+                "upgrade drcm there")
+            {
+                Incidents = node is { IsActive: true, Status: NodeStatus.Down } ? [Down(status, node)] : [],
+            };
         }
         if (status.UpgradeWaitsFor is { IsEmpty: false } behind)
         {
@@ -57,21 +66,31 @@ internal static class NodeFindings
         foreach (var alike in missed.GroupBy(n => n.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? n.Standby : StandbyKind.None))
         {
             ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
-            yield return Several("node-down", down, "down", HowToStart(alike.Key, down.Length));
+            yield return Several("node-down", down, "down", HowToStart(alike.Key, down.Length)) with
+            {
+                Incidents = alike.Select(node => Down(status, node)),
+            };
         }
         foreach (var node in status.Nodes.Where(n => n is { IsActive: true, DelaysFailback: true }))
         {
             var until = node.FailbackWaitsUntil is { } end ? $" (until {TimeText.Short(end, status.At)})" : "";
             yield return new(Degraded, "flapping", [node.Name],
                 $"{node.Name} {Deaths.Often}, so nothing fails back before it {Deaths.Quiet}{until}",
-                $"{Deaths.EndingCommand(node.Name)} ends the wait");
+                $"{Deaths.EndingCommand(node.Name)} ends the wait")
+            {
+                Incidents = lost.Contains(node.Name) ? [] : [ComesAndGoes(status, node.Name)],
+            };
         }
         if (Active(n => n.Status == NodeStatus.Pending) is { IsEmpty: false } pending)
             yield return Several("node-pending", pending, "not yet up", "start drcmd there");
         foreach (var node in status.Nodes.Where(n => IsActive(n) && n is { Status: NodeStatus.Up, Standby: StandbyKind.Trouble }))
         {
-            if (node.Name != self || status.Trouble is null)
-                yield return new(Degraded, "node-trouble", [node.Name], node.Reason, "run drcm status there to see what to do");
+            if (node.Name == self && status.Trouble is not null) continue;
+            yield return new(
+                Degraded, "node-trouble", [node.Name], node.Reason, "run drcm status there to see what to do")
+            {
+                Incidents = [Troubled(node)],
+            };
         }
         if (Active(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.Shutdown }) is { IsEmpty: false } leaving)
             yield return Several("node-leaving", leaving, "shutting down", "the next start of drcmd there ends that");
@@ -103,6 +122,36 @@ internal static class NodeFindings
                 $"{Names(going)} still {(going.Length == 1 ? "votes" : "vote")}, against the configuration", "voters change one at a time");
         }
     }
+
+    public static Incident Troubled(NodeLine node) =>
+        new(IncidentKind.NodeTrouble, node.Name, node.Since, Sentences.Troubled(new NodeId(node.Name)), node.Reason);
+
+    private static Incident Down(ClusterStatus status, NodeLine node)
+    {
+        var away = status.Slots.Where(s => s.Home == node.Name && s.Phase == SlotPhase.Started && s.Owner != node.Name)
+            .Select(s => $"{s.Resource} runs on {s.Owner}").ToList();
+        var why = Incident.Sentences(node.Reason, away.Count == 0 ? "" : $"By now {Incident.List(away)}");
+        return new(IncidentKind.NodeDown, node.Name, node.Since, $"{node.Name} is down", why);
+    }
+
+    private static Incident NotUpgraded(string node, ImmutableArray<SlotLine> left)
+    {
+        ImmutableArray<string> slots = [.. left.Select(s => s.Slot)];
+        var why = left.IsEmpty
+            ? "Nothing waits for it now"
+            : $"It may run {Incident.List(left.Select(s => s.Resource))}: no other node starts {It(slots)}, "
+                + $"even if {node} is silent";
+        return new(IncidentKind.NotUpgraded, node, null, $"{node} still runs the DataReel Cluster Manager", why)
+        {
+            Others = slots,
+        };
+    }
+
+    private static Incident ComesAndGoes(ClusterStatus status, string node) => new(
+        IncidentKind.Flapping, node, status.Flapping.FirstOrDefault(flap => flap.Subject == node)?.Since,
+        $"{node} comes and goes",
+        $"{node} {Deaths.Often}. Nothing fails back before it {Deaths.Quiet}, or an operator runs "
+        + $"{Deaths.EndingCommand(node)}. It still takes over from nodes that fail.");
 
     private static bool IsActive(NodeLine node) => node is { IsActive: true, RunsOriginal: false };
 

@@ -1,4 +1,7 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Text;
 using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
 
@@ -23,7 +26,11 @@ internal static class ProtectionFindings
         if (status.Trouble is { } trouble)
         {
             yield return new(Degraded, "node-trouble", [self], $"{self} has trouble of its own: {trouble}",
-                "free space on that disk or repair it. Other nodes run its resources until then");
+                "free space on that disk or repair it. Other nodes run its resources until then")
+            {
+                Incidents = status.Nodes.Where(n => n.Name == self && n.Standby == StandbyKind.Trouble)
+                    .Select(NodeFindings.Troubled),
+            };
         }
         else if (status.LogTrouble is { } log)
         {
@@ -55,12 +62,22 @@ internal static class ProtectionFindings
                     $"{line.Node} could not be fenced since {TimeText.Short(failed.Since, status.At)}: "
                     + Sentences.Attempts(failed.Attempts, failed.Why),
                     $"correct that, or switch {line.Node} off by hand and confirm it: "
-                    + $"drcm node confirm-down {ShellWords.Quoted(line.Node)}");
+                    + $"drcm node confirm-down {ShellWords.Quoted(line.Node)}")
+                {
+                    Because = [line.Node],
+                    Incidents = [NotFenced(status, line.Node, failed)],
+                };
             }
             if (line.Problem.Length > 0)
                 yield return new(Degraded, "cannot-fence", [line.Node], $"On {status.Cluster.Node}, {line.Problem}", line.Remedy);
         }
     }
+
+    private static Incident NotFenced(ClusterStatus status, string node, FailedFenceLine failed) => new(
+        IncidentKind.FencingFailed, node, status.Nodes.FirstOrDefault(n => n.Name == node)?.Since,
+        $"{node} cannot be fenced",
+        $"{node} is down and may still run exclusive resources, which no other node takes over until {node} is "
+        + $"fenced. {Sentences.Attempts(failed.Attempts, failed.Why)}");
 
     private static string Lacks(ProtectionLine line) => line.By switch
     {

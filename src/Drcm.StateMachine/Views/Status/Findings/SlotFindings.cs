@@ -1,4 +1,6 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
 using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
 using static Drcm.StateMachine.Configuration.Syntax.ShellWords;
@@ -15,7 +17,17 @@ internal static class SlotFindings
         var self = status.Cluster.Node;
         var unknown = Slots(status, s => s.Phase == SlotPhase.Unknown && !MountFindings.IsOccupied(status, s));
         if (!unknown.IsEmpty)
-            yield return Several(LevelOf(status, unknown), "unknown", unknown, "in an unknown state", WayOut(status, unknown[0]));
+        {
+            var (level, wayOut) = (LevelOf(status, unknown), WayOut(status, unknown[0]));
+            yield return Several(level, "unknown", unknown, "in an unknown state", wayOut) with
+            {
+                Because = Lines(status, unknown).Select(s => s.Owner ?? s.Home),
+                Incidents = Lines(status, unknown).Where(s => !s.IsRetired).Select(s => new Incident(
+                    IncidentKind.Unknown, s.Slot, s.Since,
+                    $"{s.Resource} may still run on {s.Owner}, so no other node starts it",
+                    Incident.Sentences(s.Reason, s.LastFailure))),
+            };
+        }
         foreach (var stuck in status.Unstopped.Where(u => !unknown.Any(slot => IsOf(u, slot))))
         {
             yield return new(Degraded, "not-stopped", [self], $"{self} could not stop {stuck.Resource} ({stuck.Detail})",
@@ -24,7 +36,11 @@ internal static class SlotFindings
         if (Slots(status, s => s.Phase == SlotPhase.Releasing) is { IsEmpty: false } releasing)
         {
             yield return Several(LevelOf(status, releasing), "not-running", releasing,
-                "waiting for the end of the release time of the node that went down");
+                "waiting for the end of the release time of the node that went down") with
+            {
+                Incidents = Lines(status, releasing).Where(s => s is { IsRetired: false, StoppedWith: null })
+                    .Select(RunsNowhere),
+            };
         }
     }
 
@@ -35,13 +51,26 @@ internal static class SlotFindings
         if (!nowhere.IsEmpty)
         {
             yield return Several(Critical, "not-running", nowhere, "running nowhere",
-                $"drcm why {Quoted(nowhere[0])} shows what keeps {It(nowhere)} from starting");
+                $"drcm why {Quoted(nowhere[0])} shows what keeps {It(nowhere)} from starting") with
+            {
+                Because = Lines(status, nowhere).SelectMany(s => s.Backups.Prepend(s.Home)),
+                Incidents = Lines(status, nowhere).Select(RunsNowhere),
+            };
         }
         if (Grouped(status, s => s.IsFailing) is { IsEmpty: false } failing)
         {
             yield return Several(Critical, "not-running", failing,
                 $"not running, but tried again on {(failing.Length == 1 ? "its node" : "their nodes")}",
-                $"correct what drcm why {Quoted(failing[0])} shows");
+                $"correct what drcm why {Quoted(failing[0])} shows") with
+            {
+                Because = Lines(status, failing).Select(s => s.Slot),
+                Incidents = Lines(status, failing).Select(s => RunsNowhere(s) with
+                {
+                    Since = null,
+                    Why = Incident.Sentences(
+                        $"It failed on {s.Owner}, which tries to start it again", s.WhyFailing ?? ""),
+                }),
+            };
         }
         foreach (var waiting in status.Slots.Where(s => IsHeldUp(status, s)).GroupBy(s => s.WaitsFor!, s => s.Slot, StringComparer.Ordinal))
             yield return Several(Critical, "not-running", [.. waiting], $"not running, because {waiting.Key} has to run first");
@@ -53,7 +82,13 @@ internal static class SlotFindings
     private static IEnumerable<Finding> Running(ClusterStatus status)
     {
         if (Away(status, staysAway: false).RemoveRange(WishFindings.Moved(status), StringComparer.Ordinal) is { IsEmpty: false } away)
-            yield return Several(Degraded, "away", away, "on a backup node", $"drcm why {Quoted(away[0])} shows what brings {It(away)} home");
+        {
+            var remedy = $"drcm why {Quoted(away[0])} shows what brings {It(away)} home";
+            yield return Several(Degraded, "away", away, "on a backup node", remedy) with
+            {
+                Because = Lines(status, away).Select(s => s.Home),
+            };
+        }
         if (Away(status, staysAway: true) is { IsEmpty: false } kept)
         {
             var home = status.Slots.First(s => s.Slot == kept[0] || s.Group == kept[0]).Home;
@@ -64,14 +99,7 @@ internal static class SlotFindings
         {
             yield return Several(Degraded, "left-running", [.. left], $"left running on {left.Key}, where drcm was stopped",
                 $"No other node starts {It([.. left])}, even if {left.Key} fails: start drcm there, or switch {left.Key} "
-                + $"off and run drcm node confirm-down {Quoted(left.Key)}");
-        }
-        if (WithoutBackup(status) is { IsEmpty: false } last)
-        {
-            // Another member of the group may be the one that has failed there.
-            var whole = Quoted(status.Slots.FirstOrDefault(s => s.Slot == last[0])?.Group ?? last[0]);
-            yield return Several(Degraded, "no-backup", last, "that no other node can take now, after too many failures there",
-                $"correct what drcm why {whole} shows, then run drcm resource clear {whole}");
+                + $"off and run drcm node confirm-down {Quoted(left.Key)}") with { Because = [left.Key] };
         }
         if (status.Slots.Where(s => s.Degraded is not null).ToArray() is { Length: > 0 } degraded)
         {
@@ -87,6 +115,10 @@ internal static class SlotFindings
     private static Finding Several(HealthLevel level, string code, ImmutableArray<string> slots, string what, string remedy = "") =>
         new(level, code, slots, $"{Count(slots.Length, "resource")} {what}: {Names(slots)}", remedy);
 
+    private static Incident RunsNowhere(SlotLine slot) => new(
+        IncidentKind.NotRunning, slot.Slot, slot.Since, $"{slot.Resource} runs nowhere",
+        Incident.Sentences(slot.Reason, slot.LastFailure));
+
     private static ImmutableArray<string> Away(ClusterStatus status, bool staysAway) =>
         Grouped(status, s => s is { IsRunning: true, ApartFrom: null } && s.StaysAway == staysAway && s.Owner != s.Home);
 
@@ -96,19 +128,8 @@ internal static class SlotFindings
 
     /// <summary>The resource that has to run first is not about to start: it has failed, or is not on that node.</summary>
     private static bool IsHeldUp(ClusterStatus status, SlotLine slot) => slot.WaitsFor is { } first && !status.Slots.Any(other =>
-        $"{other.Kind}:{other.Nickname}" == first && other.Owner == slot.Owner && other is { IsFailing: false, Phase: not SlotPhase.Unknown });
-
-    /// <summary>Slots that all their other nodes that are up have failed too often, or whose group they have.</summary>
-    private static ImmutableArray<string> WithoutBackup(ClusterStatus status)
-    {
-        var barred = status.Slots.SelectMany(s => s.Failures.Where(f => f.IsBarred).Select(f => (s.Group ?? s.Slot, f.Node))).ToHashSet();
-        return barred.Count == 0 ? [] : Grouped(status, slot =>
-        {
-            var others = NodesWith(status, n => n.Status == NodeStatus.Up && n.Name != slot.Owner
-                && (n.Name == slot.Home || slot.Backups.Contains(n.Name)));
-            return slot.Phase == SlotPhase.Started && !others.IsEmpty && others.All(n => barred.Contains((slot.Group ?? slot.Slot, n)));
-        });
-    }
+        other.Resource == first && other.Owner == slot.Owner
+        && other is { IsFailing: false, Phase: not SlotPhase.Unknown });
 
     private static bool IsOf(UnstoppedLine line, string slot) => slot.StartsWith($"{line.Resource}@", StringComparison.Ordinal);
 

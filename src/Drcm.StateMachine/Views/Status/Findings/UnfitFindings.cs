@@ -1,4 +1,6 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
 
@@ -15,16 +17,30 @@ internal static class UnfitFindings
             {
                 yield return new(HealthLevel.Critical, "checks-bad", [line.Node, .. line.Slots],
                     $"{problem}. No other node is better, so {FindingWords.Names(line.Slots)} "
-                    + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there");
+                    + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there")
+                {
+                    Incidents = line.Slots.Select(slot => new Incident(
+                        IncidentKind.ChecksBad, slot, line.Since,
+                        $"{FindingWords.ResourceOf(slot)} is where it does not work",
+                        Incident.Sentences(problem, "No other node that can run it is better"))),
+                };
             }
             // The node reports at once that its file is in force again, and this finding ends later.
             else if (fault?.Kind != HostFaultKind.Edit || status.Nodes.Any(n => n.Name == line.Node && n.ConfigMatches == false))
             {
                 yield return new(fault?.Kind == HostFaultKind.File ? HealthLevel.Good : HealthLevel.Degraded, "check-bad", [line.Node],
-                    fault is null || problem.StartsWith(line.Node, StringComparison.Ordinal) ? problem : Capital(problem));
+                    fault is null || problem.StartsWith(line.Node, StringComparison.Ordinal)
+                        ? problem : Capital(problem))
+                {
+                    Incidents = fault is { IsRemark: true } ? [] : [IncidentOf(line)],
+                };
             }
         }
     }
+
+    public static Incident IncidentOf(UnfitLine line) => new(
+        IncidentKind.CheckBad, line.Node, line.Since, UnfitNode.TitleOf(line.Node, line.What),
+        UnfitNode.ProblemOf(line.Node, line.What, line.Why));
 
     /// <summary>A name such as <c>check:web</c> stays as it is.</summary>
     private static string Capital(string clause) => clause.Split(' ')[0].Contains(':', StringComparison.Ordinal) ? clause : char.ToUpperInvariant(clause[0]) + clause[1..];

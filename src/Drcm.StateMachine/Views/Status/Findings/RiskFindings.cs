@@ -1,0 +1,92 @@
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
+using static Drcm.StateMachine.Configuration.Syntax.ShellWords;
+using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
+using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+/// <summary>Warnings in advance: what has failed lately, and what one more failure would stop.</summary>
+internal static class RiskFindings
+{
+    public static IEnumerable<Finding> Of(ClusterStatus status) =>
+        [.. Failures(status), .. Flapping(status), .. status.Cluster.HasQuorum ? LastOnes(status) : []];
+
+    private static IEnumerable<Finding> Failures(ClusterStatus status)
+    {
+        var failed = status.Slots.Where(s => s is { Failures.IsEmpty: false, IsRetired: false, LeftTo: null }).ToList();
+        if (failed.Count == 0) yield break;
+        var first = Quoted(failed[0].Group ?? failed[0].Slot);
+        yield return new(Degraded, "failing", [.. failed.Select(s => s.Slot)],
+            $"{Count(failed.Count, "resource")} with failures: "
+            + Names([.. failed.Select(s => $"{s.Slot} ({Counted(s)})")]),
+            $"correct what drcm why {first} shows, then run drcm resource clear {first}")
+        {
+            Incidents = failed.Select(s => new Incident(
+                IncidentKind.Failing, s.Slot, s.Since, $"{s.Resource} fails: {Counted(s)}", s.LastFailure)),
+        };
+
+        static string Counted(SlotLine slot) =>
+            Incident.List(slot.Failures.Select(f => $"{Sentences.Failures(f.Count)} on {f.Node}"));
+    }
+
+    /// <summary>Nothing ends it but time, and an operator's moves count too. So it does not change the health. A node
+    /// to which nothing fails back has a finding that does.</summary>
+    private static IEnumerable<Finding> Flapping(ClusterStatus status) =>
+        from flap in status.Flapping
+        where !status.Nodes.Any(n => n.Name == flap.Subject && n is { IsActive: true, DelaysFailback: true })
+        let what = flap.IsNode ? "went down" : "changed its owner"
+        let sentence = $"{flap.Subject} {what} {flap.Count} times within an hour"
+        select new Finding(Good, "flapping", [flap.Subject], sentence)
+        {
+            Incidents =
+                [new(IncidentKind.Flapping, flap.Subject, flap.Since, $"{flap.Subject} comes and goes", sentence)],
+        };
+
+    private static IEnumerable<Finding> LastOnes(ClusterStatus status)
+    {
+        foreach (var lines in status.LastHomes.GroupBy(line => line.Node, StringComparer.Ordinal))
+        {
+            var names = lines.Select(line => line.Slot).ToHashSet(StringComparer.Ordinal);
+            var slots = status.Slots.Where(slot => names.Contains(slot.Slot)).ToList();
+            var what = Incident.List(slots.Select(slot => slot.Resource));
+            var sentence = $"Only {lines.Key} can run {what} now: {Incident.List(lines.SelectMany(line => line.Why))}";
+            var title = $"if {lines.Key} fails as well, {what} {(slots.Count == 1 ? "has" : "have")} no node left";
+            yield return new(Degraded, "no-backup", Grouped(status, slot => names.Contains(slot.Slot)), sentence)
+            {
+                Because = slots.SelectMany(slot => slot.Backups.Prepend(slot.Home)).Where(node => node != lines.Key),
+                Incidents =
+                [
+                    new(IncidentKind.NoBackup, lines.Key, lines.Max(line => line.Since), title, sentence)
+                    {
+                        Others = [.. slots.Select(slot => slot.Slot)],
+                    },
+                ],
+            };
+        }
+
+        if (LastVoters(status) is { } voters) yield return voters;
+    }
+
+    private static Finding? LastVoters(ClusterStatus status)
+    {
+        var voters = status.Nodes.Where(node => node.IsVoter).ToList();
+        var missing = voters.Where(node => node.Status != NodeStatus.Up).ToList();
+        var up = voters.Count - missing.Count;
+        if (missing.Count == 0 || up != (voters.Count / 2) + 1) return null;
+        ImmutableArray<string> names = [.. missing.Select(node => node.Name)];
+        var sentence = $"{up} of {voters.Count} voters are up, without {Incident.List(names)}: if one more of them "
+            + "fails, there is no majority, and nothing exclusive runs";
+        var since = missing.Max(node => node.Since);
+        return new(Degraded, "no-spare-voter", [], sentence)
+        {
+            Because = names,
+            Incidents =
+            [
+                new(IncidentKind.NoSpareVoter, "voters", since, "no other voter may fail", sentence) { Others = names },
+            ],
+        };
+    }
+}
