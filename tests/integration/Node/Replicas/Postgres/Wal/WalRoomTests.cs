@@ -19,11 +19,11 @@ public sealed class WalRoomTests
     [InlineData(0, 64L << 20)]
     public async Task Free_DiskWithSoManyInodes_HasRoomUnlessTheyRunOut(int inodes, long expected)
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
         var script = $"mount -t tmpfs -o size=64m,nr_inodes={inodes} disk /mnt && echo mounted && read -r end";
         using var host = Process.Start(new ProcessStartInfo("unshare", ["--mount", "sh", "-c", script])
         {
-            RedirectStandardInput = true, RedirectStandardOutput = true,
+            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,
         })!;
         Assert.Equal("mounted", await host.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
 
