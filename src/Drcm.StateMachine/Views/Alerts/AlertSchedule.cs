@@ -88,8 +88,8 @@ public sealed class AlertSchedule
 
     private static bool IsSilenced(DateTimeOffset wall, ClusterState state, Incident incident) =>
         state.Level >= FeatureLevel.Third
-            ? AlertState.Of(state).IsSilenced(incident.NamesIn(state))
-            : AlertState.Of(state).IsSilenced(wall, incident.NamesIn(state));
+            ? AlertState.Of(state).IsSilenced(incident.SilencedBy(state))
+            : AlertState.Of(state).IsSilenced(wall, incident.SilencedBy(state));
 
     /// <summary>True if the node that had to send the alert is down, or has restarted and lost it. The leader then sends the alert: a recipient may get
     /// it twice, but no alert is lost.</summary>

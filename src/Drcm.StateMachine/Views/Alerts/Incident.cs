@@ -59,9 +59,16 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
         return joined;
     }
 
-    /// <summary>All that means this incident in <c>only</c> of a row, or in a silence.</summary>
+    /// <summary>All that means this incident in <c>only</c> of a row.</summary>
     internal ImmutableArray<string> NamesIn(ClusterState state) =>
-        [.. Others.Prepend(Subject).SelectMany(name => NamesOf(state, name))];
+        [.. Others.Prepend(Subject).Append(SlotIn(state)?.Owner?.Value ?? Subject).SelectMany(n => NamesOf(state, n))];
+
+    /// <summary>Whoever silences a node for a repair has to hear if its resources fail on the node that has them
+    /// now.</summary>
+    internal ImmutableArray<string> SilencedBy(ClusterState state) =>
+        SlotIn(state) is { Owner: { } owner } slot && owner != slot.Id.Home
+            ? NamesIn(state).RemoveAll(name => name == slot.Id.Home.Value)
+            : NamesIn(state);
 
     /// <summary>True if the row's recipient wants alerts about this incident.</summary>
     /// <param name="names">All that means this incident.</param>
@@ -73,6 +80,9 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
 
     internal AlertNotice Notice(AlertStep step, int number, ImmutableArray<string> rows) =>
         new(Key, step, number, Severity, Since ?? default, What, Why, rows);
+
+    private SlotState? SlotIn(ClusterState state) =>
+        SlotId.TryParse(Subject, out var slot) ? state.Slots.GetValueOrDefault(slot) : null;
 
     private static ImmutableArray<string> NamesOf(ClusterState state, string name)
     {

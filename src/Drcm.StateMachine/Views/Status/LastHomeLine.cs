@@ -6,8 +6,7 @@ namespace Drcm.StateMachine.Views.Status;
 
 /// <summary>A running slot that no other node could run now, although the configuration names backup nodes.</summary>
 /// <param name="Why">A clause for each of the other nodes.</param>
-/// <param name="Since">When the last of them came or went; null: none has.</param>
-public sealed record LastHomeLine(string Slot, string Node, ImmutableArray<string> Why, DateTimeOffset? Since)
+public sealed record LastHomeLine(string Slot, string Node, ImmutableArray<string> Why)
 {
     public static ImmutableArray<LastHomeLine> Of(ClusterState state)
     {
@@ -26,9 +25,7 @@ public sealed record LastHomeLine(string Slot, string Node, ImmutableArray<strin
         // Whether another node may become the primary of a database is a question of its data.
         var hasBackup = others.Any(c => board.Why(c, topology, slot) is null or { Code: Fitness.NotPrimary });
         if (hasBackup || others.Length == 0) return null;
-        var since = others.Max(c => state.Nodes.GetValueOrDefault(board.Id(c))?.Since ?? default);
-        return new(
-            slot.Id.ToString(), owner.Value, [.. others.Select(c => board.Why(c, topology, slot)!.Clause("it"))],
-            since == default ? null : since);
+        var why = others.Select(c => board.Why(c, topology, slot)!.Clause("it"));
+        return new(slot.Id.ToString(), owner.Value, [.. why]);
     }
 }

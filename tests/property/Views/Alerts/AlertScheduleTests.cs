@@ -128,6 +128,22 @@ public sealed class AlertScheduleTests
         Assert.Contains(_world.Told, t => t is { Key: "node-down:n3", Step: AlertStep.Opened });
     }
 
+    [Theory]
+    [InlineData("n3", true)]
+    [InlineData("n1", false)]
+    public void Silenced_ResourceFailsOnItsBackup_OnlyThatNodeSilencesIt(string silenced, bool isTold)
+    {
+        Ask(new SilenceAlerts(silenced, _world.Wall + TimeSpan.FromHours(1), "operator ada"));
+        _world.Die(AlertWorld.N3);
+        TakeOver();
+        var status = _world.Status;
+        var shown = status with { Slots = [status.Slots.Single() with { IsFailing = true }] };
+
+        for (var i = 0; i < 40; i++) _world.Second(shown: shown);
+
+        Assert.Equal(isTold, _world.Told.Any(t => t.Key == "not-running:service:web@n3"));
+    }
+
     [Fact]
     public void Silence_OfNobody_IsRefused() => Assert.Equal(
         "n9 is neither a node nor a resource of this cluster, nor 'all'; 'drcm status' lists them",

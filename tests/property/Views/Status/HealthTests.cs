@@ -148,7 +148,7 @@ public sealed partial class HealthTests
             health.Sentences.Take(2));
         Assert.Equal("waits for filesystem:d", StatusTables.SlotWord(db).Text);
 
-        var mounting = Good with { Slots = [disk with { IsFailing = false }, db] };
+        var mounting = Good with { Slots = [disk with { IsFailing = false, Failures = [] }, db] };
         Assert.Equal("2 resources starting or stopping: filesystem:d@n1, service:db@n1.", Assert.Single(Health.Of(mounting).Sentences));
     }
 

@@ -59,7 +59,7 @@ internal static class RiskFindings
                 Because = slots.SelectMany(slot => slot.Backups.Prepend(slot.Home)).Where(node => node != lines.Key),
                 Incidents =
                 [
-                    new(IncidentKind.NoBackup, lines.Key, lines.Max(line => line.Since), title, sentence)
+                    new(IncidentKind.NoBackup, lines.Key, null, title, sentence)
                     {
                         Others = [.. slots.Select(slot => slot.Slot)],
                     },
