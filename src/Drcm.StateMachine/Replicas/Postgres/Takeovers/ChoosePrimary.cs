@@ -29,6 +29,17 @@ internal static class ChoosePrimary
             : null;
     }
 
+    /// <summary>The node that would be promoted if its disk had room; null: the takeover lacks no room.</summary>
+    public static NodeId? WithoutRoom(DatabaseState database, DatabaseView view)
+    {
+        var answers = Answers(database, view);
+        var haveAnswered = database.AwaitsPrimary && view.Copies.Where(view.IsAble).All(answers.Contains);
+        return haveAnswered && Best(database, view, answers) is null
+            ? answers.Where(a => view.IsUp(a) && !a.Report.IsHung)
+                .FirstOrDefault(a => Succession.MayFollow(database, answers, a))?.Node
+            : null;
+    }
+
     /// <summary>Rule 4: a report counts for one takeover, and only after the replication has ended.</summary>
     private static HeardCopy[] Answers(DatabaseState database, DatabaseView view) =>
         [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];

@@ -19,7 +19,10 @@ internal static class WhyNoPrimary
             return $"{name} waits for {last}, which may have continued alone with newer rows: {why}{remedy}";
         if (Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
-            return view.Copies.Any(view.IsAble) ? null : $"{name} has no node that can be its primary at present: {why}";
+            if (!view.Copies.Any(view.IsAble)) return $"{name} has no node that can be its primary at present: {why}";
+            return ChoosePrimary.WithoutRoom(database, view) is { } full
+                ? $"{name} waits for room on the disk of {full}, which has the newest rows"
+                : null;
         }
         return database.Successors.IsNobody
             ? $"{name} waits for {last}, which alone has the newest rows: {why}{remedy}"
