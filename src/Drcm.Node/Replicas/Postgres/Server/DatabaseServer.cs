@@ -152,7 +152,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
         catch (DatabaseException e)
         {
-            return log.Reason() is { } reason ? $"PostgreSQL does not start: {reason}" : e.Message;
+            return log.Reason() is { } reason ? $"PostgreSQL does not start: {reason}"
+                : new ServerFolders(files).WhyNoLog() ?? e.Message;
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
@@ -11,10 +13,9 @@ internal sealed class ServerFolders(DatabaseFiles files)
     private const UnixFileMode ForAll = (UnixFileMode)0b111_101_101;
 
     /// <summary>Makes the log if it is missing. The owner of the data may be unable to, as beside <c>/srv/pgdata</c>.</summary>
-    /// <exception cref="IOException">It cannot be made, or not be written.</exception>
+    /// <exception cref="IOException">It cannot be made.</exception>
     public void MakeLog()
     {
-        if (WhyNoLog() is { } why) throw new IOException(why);
         if (FileFacts.Of(files.Log, followsLink: false) is not null) return;
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite };
         if (BestEffort.Do(() => files.Owner.Do(() => new FileStream(files.Log, options).Dispose()))) return;
@@ -45,18 +46,12 @@ internal sealed class ServerFolders(DatabaseFiles files)
         return made;
     }
 
-    /// <summary>The log may be a pipe, whose writer waits unless it also reads.</summary>
+    /// <summary>Opens it as <c>pg_ctl</c> does, because it may be append-only. A pipe is not waited for.</summary>
     private bool IsLogClosed()
     {
-        try
-        {
-            File.OpenHandle(files.Log, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
-            return false;
-        }
-        catch (Exception e) when (e is UnauthorizedAccessException or IOException)
-        {
-            return e is UnauthorizedAccessException;
-        }
+        const int flags = Posix.WriteOnly | Posix.Append | Posix.NonBlocking | Posix.CloseOnExec;
+        using var log = Posix.Open(files.Log, flags, 0);
+        return log.IsInvalid && Marshal.GetLastPInvokeError() == Posix.Eacces;
     }
 
     private void Make(string path)

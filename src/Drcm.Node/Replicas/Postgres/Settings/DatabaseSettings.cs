@@ -19,7 +19,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     /// <param name="list">Copies that commits wait for. That of a standby is <see cref="SyncList.Closed"/>: if somebody promotes it by hand, it
     /// acknowledges nothing (rule 1).</param>
     /// <param name="slot">Slot to receive through; empty: none.</param>
-    /// <exception cref="IOException">Not stored; the former settings are still in place.</exception>
+    /// <exception cref="IOException">Not stored, or not flushed.</exception>
     public void Write(string primary, SyncList list, string slot = "") => Write(TextOf(list, NamesFor(list), primary, slot));
 
     /// <summary>Stores the settings of a standby of that primary, and its password.</summary>
@@ -68,7 +68,9 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
             file.WriteByte(0);
         }
         _ = BestEffort.Do(() => files.Owner.Do(Try), reason => why = reason.TrimEnd('.'));
-        return why is null ? null : $"drcm cannot store its settings ({why}); check room and inodes of that disk";
+        return why is null
+            ? null
+            : $"drcm cannot store its settings ({why}); check that its disk is writable, and has room and inodes";
     }
 
     private void Write(string text)

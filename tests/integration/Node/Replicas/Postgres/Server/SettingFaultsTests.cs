@@ -128,12 +128,15 @@ public sealed class SettingFaultsTests
     {
         await using var database = await TestDatabase.MakePrimaryAsync();
         var folders = new ServerFolders(database.Files);
+        File.SetUnixFileMode(database.Files.Log, UnixFileMode.UserWrite);
         Assert.Null(folders.WhyNoLog());
 
         File.SetUnixFileMode(database.Files.Log, UnixFileMode.UserRead);
 
         Assert.Contains($"write to {database.Files.Log}", folders.WhyNoLog());
-        Assert.Equal(folders.WhyNoLog(), Assert.Throws<IOException>(folders.MakeLog).Message);
+        await database.Server.StopAtOnceAsync();
+        var failed = await Assert.ThrowsAsync<DatabaseException>(() => database.Server.StartAsync(None));
+        Assert.Equal(folders.WhyNoLog(), failed.Message);
     }
 
     [Fact]
