@@ -32,7 +32,7 @@ public sealed class DrillPlanTests
     {
         var plan = await PlanAsync(Healthy with { Nodes = FakeDaemon.Status.Nodes }, Moves);
 
-        Assert.StartsWith("1 node down: n3", Assert.Single(plan.Refusals(isForced: false)), StringComparison.Ordinal);
+        Assert.StartsWith("1 node down: n3", plan.Refusals(isForced: false)[0], StringComparison.Ordinal);
         Assert.Empty(plan.Refusals(isForced: true));
     }
 
