@@ -80,6 +80,8 @@ public sealed partial class PrometheusTests
         await cluster.UntilAtHomeAsync(1, [1, 2, 3], Ended);
         await prometheus.UntilAsync("max(drcm_failbacks_total) > 0 and on () sum(up) == 3", Ended);
         await prometheus.UntilAsync("cluster_cause:drcm_failbacks:increase1h > 0", Ended);
+        // A scrape may have the count of a move, but not yet its duration.
+        await prometheus.UntilAsync("max(drcm_failback_duration_seconds_count) > 0", Ended);
     }
 
     /// <summary>Metrics and health are needed most when there is no leader.</summary>
