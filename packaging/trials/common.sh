@@ -7,6 +7,8 @@ trial=$(basename "$0")
 hosts=${DRCM_HOSTS:?$trial: DRCM_HOSTS is to name the program that makes hosts}
 work=$(mktemp -d)
 failures=0
+# Seconds between two questions of until_true.
+pause=0.2
 # Processes that end with the trial.
 background=()
 
@@ -25,13 +27,13 @@ finish() {
 }
 trap finish EXIT
 
-# until_true SECONDS WHAT COMMAND...: looks five times a second.
+# until_true SECONDS WHAT COMMAND...: asks again after each pause.
 until_true() {
     local end=$((SECONDS + $1)) what=$2
     shift 2
     until "$@" >/dev/null 2>&1; do
         ((SECONDS < end)) || { fail "not within its time: $what"; return 0; }
-        sleep 0.2
+        sleep "$pause"
     done
 }
 

@@ -21,8 +21,9 @@ modules=${2-}
 # shellcheck source=packaging/trials/common.sh
 . "$(dirname "$0")/common.sh"
 
-# Emulated hosts are slow.
+# Emulated hosts are slow, and each question takes processor time from them.
 patience=240
+pause=1
 # Seconds in which a host that may take over would have done so.
 takeover_time=45
 port=7100
@@ -32,7 +33,13 @@ has_witness=1
 ask() {
     if ((has_witness)); then "$work/package/usr/lib/drcm/drcm" "$@" --run-dir "$work/run"; else on 2 drcm "$@"; fi
 }
-healthy() { ask status --check; }
+# Failures that are over count for ten minutes, unless an operator clears them.
+healthy() {
+    local said
+    said=$(ask status --check) && return
+    [[ $said != *"with failures"* ]] || ask resource clear group:data
+    return 1
+}
 address_of() { on "$1" ip -o -4 addr show dev eth0 | awk '{ sub("/.*", "", $4); print $4; exit }'; }
 acknowledged() { grep -c " h$1-" "$work/received" || true; }
 has_more() { (($(acknowledged "$1") > $2)); }
@@ -272,7 +279,6 @@ step_read_only() {
     local name="an error makes the file system read-only"
     on 1 sh -ec 'mount -o remount,errors=remount-ro /srv/data; echo trial >/sys/fs/ext4/drbd0/trigger_fs_error'
     until_event 'resource\.repaired'
-    ask resource clear group:data >&2 || true
     row "$name"
     has_nothing_below "$name"
 }
@@ -441,7 +447,7 @@ row "\`drcm drbd init\`"
 for step in "${steps[@]}"; do
     ((failures == 0)) || break
     [[ " ${chosen[*]} " == *" $step "* ]] || continue
-    say "... step: $step"
+    say "... step: $step, after $SECONDS s"
     "step_${step//-/_}"
 done
 ((failures == 0)) || { ask status || true; ask events tail -n 40 || true; } >&2
