@@ -19,6 +19,7 @@ internal static class ClusterCommand
         --databases: a replicated PostgreSQL with clients and an operator who works by hand; no acknowledged row may be lost unless the log announces it. Without
         --pair and --recovered, a quarter of the seeds are of each of these kinds. Not with --upgraded.
         --disks: the same for a DRBD resource whose disks and link fail; no acknowledged write may be lost. With --databases, each cluster has both.
+        --digests: prints for each seed a hash of all decisions, to compare two programs with diff.
         --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant must be caught by its own story, and
         --break all does this for every variant.
         Exit code 0: no violation, or each caught; 1: a violation, or one was not; 2: usage.
@@ -28,6 +29,7 @@ internal static class ClusterCommand
     {
         var options = new ClusterOptions();
         string? story = null;
+        var printsDigests = false;
         for (var i = 0; i < args.Length; i++)
         {
             switch (args[i])
@@ -46,6 +48,9 @@ internal static class ClusterCommand
                     break;
                 case "--disks":
                     options = options with { HasDisk = true };
+                    break;
+                case "--digests":
+                    printsDigests = true;
                     break;
                 case "--json":
                     options = options with { Json = true };
@@ -84,7 +89,8 @@ internal static class ClusterCommand
         if (options.Break == "all" || (options is { Break: not null, Last: 0 } && story is null)) return ClusterBreaks.CatchAll(options);
         if (options.Break is { } name) options = options with { Rules = ClusterBreaks.All[name].Rules };
         if (story is not null) return Replay(story, options);
-        return options.Last == 0 ? Refuse() : new ClusterSimulation(options).Run();
+        if (options.Last == 0) return Refuse();
+        return printsDigests ? DecisionDigests.Run(options) : new ClusterSimulation(options).Run();
     }
 
     private static int Replay(string file, ClusterOptions options)
