@@ -1,5 +1,5 @@
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Decisions.Postgres;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;

@@ -1,5 +1,5 @@
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Decisions.Postgres;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
@@ -69,7 +69,7 @@ public sealed record LeaderView
     public bool KnowsSolo { get; init; }
 
     /// <summary>Since both nodes of a pair last voted, this one has watched the other one without a gap
-    /// (<see cref="Replicas.Postgres.Takeovers.DatabaseView.HasWatched"/>).</summary>
+    /// (<see cref="Replicas.Databases.Takeovers.DatabaseView.HasWatched"/>).</summary>
     public bool HasWatched { get; init; }
 
     /// <summary>A history that the other node started at the same time, and that lost; null: none known.</summary>

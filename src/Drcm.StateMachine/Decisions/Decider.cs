@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Drbd;
-using Drcm.StateMachine.Decisions.Postgres;
 using Drcm.StateMachine.Decisions.Requests;
 using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.State;

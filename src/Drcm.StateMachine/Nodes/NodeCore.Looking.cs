@@ -1,8 +1,8 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Decisions.Placing;
-using Drcm.StateMachine.Decisions.Postgres;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.Solo;
 using Drcm.StateMachine.State;

@@ -4,7 +4,7 @@ using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;

@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Replicas.Postgres;
+using Drcm.StateMachine.Replicas.Databases;
 using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.Decisions;

@@ -1,6 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Replicas.Postgres;
+using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Simulation.Databases;
 

@@ -1,7 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 namespace Drcm.Simulation.Databases;
 

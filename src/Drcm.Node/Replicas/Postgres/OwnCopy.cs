@@ -7,7 +7,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
-using Drcm.StateMachine.Replicas.Postgres;
+using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres;
 

@@ -9,7 +9,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Status;

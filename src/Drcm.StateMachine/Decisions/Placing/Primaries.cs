@@ -1,8 +1,8 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Postgres;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 

@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Placing;
-using Drcm.StateMachine.Decisions.Postgres;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;

@@ -1,5 +1,5 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Postgres;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 

@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Replicas.Postgres;
+using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.StateMachine.Events.Databases;
 

@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Requests;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Forecasts;

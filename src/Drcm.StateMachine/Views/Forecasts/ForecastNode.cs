@@ -1,7 +1,7 @@
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
-using Drcm.StateMachine.Replicas.Postgres;
+using Drcm.StateMachine.Replicas.Databases;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Forecasts;

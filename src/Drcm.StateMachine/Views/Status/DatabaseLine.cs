@@ -1,5 +1,5 @@
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Status;

@@ -11,7 +11,7 @@ using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Status;
 using Microsoft.AspNetCore.Builder;

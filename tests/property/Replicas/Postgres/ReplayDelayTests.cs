@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Replicas.Postgres;
+using Drcm.StateMachine.Replicas.Databases;
 using Xunit;
 
 namespace Drcm.Property.Tests.Replicas.Postgres;

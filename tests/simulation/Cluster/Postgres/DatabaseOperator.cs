@@ -4,7 +4,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Postgres;

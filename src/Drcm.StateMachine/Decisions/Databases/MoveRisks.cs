@@ -4,7 +4,7 @@ using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
-namespace Drcm.StateMachine.Decisions.Postgres;
+namespace Drcm.StateMachine.Decisions.Databases;
 
 /// <summary>What an operator has to know before a command moves the primary of a database. A gap in the WAL archive cannot be repaired, so the
 /// operator has to accept it.</summary>

@@ -1,7 +1,7 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Rule 3: S becomes the list when the primary has proved that its members have all acknowledged rows.</summary>
 internal static class SecureSuccessors

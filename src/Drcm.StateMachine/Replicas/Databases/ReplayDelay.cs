@@ -1,4 +1,4 @@
-namespace Drcm.StateMachine.Replicas.Postgres;
+namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>How old the data are that queries on a standby see. It compares what the standby has replayed with former ends of the
 /// primary's WAL, so that neither an idle primary nor a standby that receives old WAL misleads it.</summary>

@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres;
+namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>A copy for forecasts: it does at once what the log demands, and a standby has all rows, unless it is still being copied.</summary>
 public static class PredictedCopy

@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>A replicated database as a node sees it: for people, metrics and alerts.</summary>
 /// <param name="Nodes">The nodes of the database, in order of preference.</param>

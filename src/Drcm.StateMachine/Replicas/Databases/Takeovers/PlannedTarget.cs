@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Whether the takeover of a planned move still waits for its target. Waiting only delays a promotion; rule 5 decides who may
 /// get it.</summary>

@@ -1,7 +1,7 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then the node whose last failure is oldest, then the order of the nodes.</summary>
 internal static class ChoosePrimary

@@ -1,7 +1,7 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Rules 1 and 4: a primary that is gone, or that has stopped, is replaced, even if by itself.</summary>
 internal static class BeginTakeover

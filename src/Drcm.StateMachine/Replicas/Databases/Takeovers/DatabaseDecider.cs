@@ -1,7 +1,7 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>The leader's next decision about a database. Pure: it follows from the record and the newest reports.</summary>
 public static class DatabaseDecider

@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Explains to an operator why no node takes over a database.</summary>
 internal static class WhyNoPrimary

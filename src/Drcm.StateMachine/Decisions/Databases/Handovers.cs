@@ -5,7 +5,7 @@ using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
-namespace Drcm.StateMachine.Decisions.Postgres;
+namespace Drcm.StateMachine.Decisions.Databases;
 
 /// <summary>Planned moves of replicated databases. Slots that run together with one follow it: a standby takes over first.</summary>
 internal static class Handovers

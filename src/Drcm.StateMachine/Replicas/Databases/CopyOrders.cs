@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres;
+namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>Derives a node's order from the state that it has applied. Pure: the same state and copy give the same order.</summary>
 public static class CopyOrders

@@ -1,10 +1,10 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
-namespace Drcm.StateMachine.Decisions.Postgres;
+namespace Drcm.StateMachine.Decisions.Databases;
 
 /// <summary>The servers of a replicated database follow <c>drcm resource stop</c> and <c>start</c> (docs/internals/postgres.md).</summary>
 internal static class StopDatabase

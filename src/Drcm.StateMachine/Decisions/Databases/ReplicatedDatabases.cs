@@ -1,11 +1,11 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Replicas.Postgres.Takeovers;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
-namespace Drcm.StateMachine.Decisions.Postgres;
+namespace Drcm.StateMachine.Decisions.Databases;
 
 /// <summary>Decides about replicated databases: who is primary, and which standbys have to confirm commits
 /// (docs/internals/postgres.md).</summary>

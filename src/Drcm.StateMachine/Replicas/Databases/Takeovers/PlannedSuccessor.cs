@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Which standby can take over from a primary that works, without losing a row and almost without a pause.</summary>
 internal static class PlannedSuccessor

@@ -2,7 +2,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Decisions.Postgres;
+namespace Drcm.StateMachine.Decisions.Databases;
 
 /// <summary><c>drcm postgres init</c>: a new database begins with the promotion of the node that has the data. All others copy it from
 /// there. drcm never chooses the data itself.</summary>

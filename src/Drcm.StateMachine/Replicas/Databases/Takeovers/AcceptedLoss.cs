@@ -1,7 +1,7 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.StateMachine.Replicas.Postgres.Takeovers;
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>An operator accepts the loss of rows that only lost copies have, so that another copy can continue (rule 7).</summary>
 internal static class AcceptedLoss
