@@ -116,6 +116,8 @@ SCRIPT
 }
 
 install_on() {
+    # An emulator translates a program anew for each address that it is loaded at, so starts take ten times as long.
+    on "$1" sh -ec 'echo kernel.randomize_va_space=0 >/etc/sysctl.d/trial.conf; sysctl -qp /etc/sysctl.d/trial.conf'
     "$hosts" push "$1" "$work/plain.deb" /tmp/drcm.deb
     on "$1" dpkg -i /tmp/drcm.deb >/dev/null
     "$hosts" push "$1" "$work/etc/cm.cfg" /etc/drcm/cm.cfg

@@ -53,7 +53,30 @@ public sealed class DrbdInitTests
         var result = await RunAsync((node, order) => (node, order.Step) == ("n2", DiskStep.Create) ? new DiskHost(node, "drbdadm up r0: exit 10") : Answer(node, order), "--yes");
 
         Assert.Equal((1, "drcm: n2: drbdadm up r0: exit 10\n"), (result.Exit, result.Errors));
-        Assert.Equal(["n1 Undo", "n2 Undo"], _steps[^2..]);
+        Assert.Equal(["n1 Undo", "n2 Undo"], _steps[^2..].Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Init_OneAnswerIsLost_AsksAgainAndUndoesNothing()
+    {
+        var asked = 0;
+        var result = await RunAsync(
+            (node, order) => order.Step == DiskStep.Begin && asked++ == 0 ? Silent(node) : Answer(node, order),
+            "--yes");
+
+        Assert.Equal((0, ""), (result.Exit, result.Errors));
+        Assert.DoesNotContain("n1 Undo", _steps);
+    }
+
+    [Fact]
+    public async Task Init_SecondHostIsLostWhileItCopies_DoesNotCallTheCopiesTheSame()
+    {
+        var result = await RunAsync(
+            (node, order) => order.Step == DiskStep.Progress ? Silent(node) : Answer(node, order), "--yes");
+
+        Assert.Equal(1, result.Exit);
+        Assert.DoesNotContain("is the same on n1 and n2", result.Output, StringComparison.Ordinal);
+        Assert.Contains("drbdadm status r0 shows whether", result.Errors, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -70,6 +93,8 @@ public sealed class DrbdInitTests
         Assert.Equal(2, result.Exit);
         Assert.StartsWith($"drcm: {error}", result.Errors, StringComparison.Ordinal);
     }
+
+    private static DiskHost Silent(string node) => new(node, "it cannot be asked") { IsSilent = true };
 
     private static DiskHost Answer(string node, DiskOrder order) => new(node, "")
     {

@@ -7,6 +7,9 @@ namespace Drcm.Cli.Replicas.Drbd;
 /// <summary>One run of <c>drcm drbd init</c>: the daemons of both nodes do their parts, in this order.</summary>
 internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter output)
 {
+    /// <summary>How often a node is asked that gives no answer, before the command fails.</summary>
+    private const int QuestionsMax = 12;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly string _run = Guid.NewGuid().ToString("N");
@@ -56,7 +59,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     private static string Row(DrbdSetup setup) => $"""
         To use it, write into cm.cfg, and run drcm config apply:
           [CM_FILESYSTEMS]
-          data, {DrbdSource.NameOf(setup.Name)}, /srv/data, /etc/drcm/resources/nfs.sh --type {setup.Type}
+          data, {DiskSource.NameOf(setup.Name)}, /srv/data, /etc/drcm/resources/nfs.sh --type {setup.Type}
         with node_filesystems = data for {setup.Hosts[0].Node}, and node_backup_filesystems = {setup.Hosts[0].Node}:data for {setup.Hosts[1].Node}.
         """;
 
@@ -69,7 +72,8 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         }
         catch (ControlException)
         {
-            foreach (var host in setup.Hosts) await DoAsync(host.Node, DiskStep.Undo, setup, CancellationToken.None);
+            // A host that cannot be asked must not keep the other one from undoing its part.
+            await Task.WhenAll(setup.Hosts.Select(h => DoAsync(h.Node, DiskStep.Undo, setup, CancellationToken.None)));
             throw;
         }
     }
@@ -87,14 +91,29 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
 
     private async Task ShowProgressAsync(string node, DrbdSetup setup, CancellationToken cancellationToken)
     {
-        while (await AskAsync(node, DiskStep.Progress, setup, cancellationToken) is { IsDone: false } answer)
+        DiskHost answer;
+        while ((answer = await AskAsync(node, DiskStep.Progress, setup, cancellationToken)) is { IsDone: false })
         {
             if (!Console.IsOutputRedirected) output.Write($"\r\e[K{node} {ProgressBar.Of(answer.Synchronised)}");
             await Task.Delay(Pause, cancellationToken);
         }
         if (!Console.IsOutputRedirected) output.Write("\r\e[K");
+        if (answer.Problem.Length == 0) return;
+        throw new ControlException(
+            $"{node}: {answer.Problem}",
+            $"{setup.Name} is made; drbdadm status {setup.Name} shows whether its second copy is complete",
+            ExitCodes.Failed);
     }
 
-    private Task<DiskHost> AskAsync(string node, DiskStep step, DrbdSetup setup, CancellationToken cancellationToken) =>
-        client.InitDiskAsync(node, new DiskOrder(_run, step, setup), cancellationToken);
+    /// <summary>A node carries out each step of a run once, however often it is asked.</summary>
+    private async Task<DiskHost> AskAsync(
+        string node, DiskStep step, DrbdSetup setup, CancellationToken cancellationToken)
+    {
+        for (var question = 1; ; question++)
+        {
+            var answer = await client.InitDiskAsync(node, new DiskOrder(_run, step, setup), cancellationToken);
+            if (!answer.IsSilent || step == DiskStep.Look || question == QuestionsMax) return answer;
+            await Task.Delay(Pause, cancellationToken);
+        }
+    }
 }

@@ -32,6 +32,9 @@ public sealed record DiskHost(string Node, string Problem)
     /// <summary>False while the step continues.</summary>
     public bool IsDone { get; init; } = true;
 
+    /// <summary>True if the node gave no answer. The step may continue there, and may be asked for again.</summary>
+    public bool IsSilent { get; init; }
+
     /// <summary>What <c>uname -n</c> prints.</summary>
     public string Hostname { get; init; } = "";
 
