@@ -7,13 +7,15 @@ namespace Drcm.Consensus.Transport;
 internal sealed class RequestPeer(
     string name, IPEndPoint endPoint, PeerHandshake handshake, IPAddress? localAddress, TimeSpan connectTimeout, TransportCounters counters) : IDisposable
 {
-    /// <summary>Shortest time limit of a handshake. With slower election times, it may take as long as connecting.</summary>
+    /// <summary>Shortest time limit of a handshake. With slower election times, it may take as long as the other end
+    /// waits, which is three times as long as connecting.</summary>
     private static readonly TimeSpan HandshakeLeast = TimeSpan.FromSeconds(1);
 
     /// <summary>Shorter than <see cref="RequestServing.IdleMax"/>, so that the requesting side closes the connection first.</summary>
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(30);
 
-    private readonly TimeSpan _handshakeTimeout = connectTimeout > HandshakeLeast ? connectTimeout : HandshakeLeast;
+    private readonly TimeSpan _handshakeTimeout =
+        3 * connectTimeout > HandshakeLeast ? 3 * connectTimeout : HandshakeLeast;
     private readonly SemaphoreSlim _free = new(RequestLimits.ToOneMemberMax);
     private readonly Stack<(PeerStream Stream, long Since)> _idle = new();
     private bool _isClosed;

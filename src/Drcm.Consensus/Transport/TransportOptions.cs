@@ -26,5 +26,10 @@ public record TransportOptions
     public ElectionTimes Times { get; init; } = ElectionTimes.Default;
 
     /// <summary>Longest wait for the first bytes of an incoming connection.</summary>
-    public TimeSpan PreambleTimeout { get; init; } = TimeSpan.FromSeconds(2);
+    /// <remarks>Two seconds, or the longest election timeout: slow times are chosen for slow hosts.</remarks>
+    public TimeSpan PreambleTimeout
+    {
+        get => field != default ? field : TimeSpan.FromSeconds(Math.Max(2, Times.Upper.TotalSeconds));
+        init;
+    }
 }

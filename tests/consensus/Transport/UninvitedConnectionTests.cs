@@ -13,6 +13,20 @@ public sealed class UninvitedConnectionTests
     public static TheoryData<string> Openings => new("GET / HTTP/1.1\r\n\r\n", "DRC1X", "DRC2R", "\0\0\0\0\0", "DR");
 
     [Theory]
+    [InlineData(1.2, 2)]
+    [InlineData(12, 7.2)]
+    public void PreambleTimeout_NotGiven_GrowsWithTheElectionTimes(double election, double seconds)
+    {
+        var options = new TransportOptions
+        {
+            Self = "a", Members = new Dictionary<string, IPEndPoint>(StringComparer.Ordinal), Keys = null!,
+            Times = ElectionTimes.Within(TimeSpan.FromSeconds(election)),
+        };
+
+        Assert.Equal(seconds, options.PreambleTimeout.TotalSeconds, precision: 3);
+    }
+
+    [Theory]
     [MemberData(nameof(Openings))]
     public async Task Connect_WithoutValidPreamble_ClosedAndCountedOnly(string opening)
     {
