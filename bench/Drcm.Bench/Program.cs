@@ -17,6 +17,8 @@ const string usage = """
            Drcm.Bench shutdown [--fast] [--runs N]        the same when its owner's daemon is ended in order, and started again
            Drcm.Bench idle [--seconds N]           processor time and memory of daemons that have nothing to do (default 30 s)
            Drcm.Bench scale [--slow] [--nodes N]   first start, rest, a change, a new leader and the loss of a third, with ten addresses on each node (default 100 nodes; --slow: D = 7.5 s)
+           Drcm.Bench scale [--slow] --resources N  what an entry costs a node that does not vote, with 100 and with N
+                                                   resources on ten nodes
            Drcm.Bench slow-member                  what a voter with a slow disk, a bad link or a pause costs the others; needs strace
            Drcm.Bench events [--events N]          memory of the daemons over many events (default 1000000)
            Drcm.Bench witness [--seconds N]        processor time, memory and traffic of a witness of two nodes
@@ -101,6 +103,10 @@ switch (words[0])
         return 0;
     case "idle":
         await IdleBench.RunAsync(TimeSpan.FromSeconds(count ?? IdleBench.SecondsDefault));
+        return 0;
+    case "scale" when words is [_, "--resources", _]:
+        if (count < EventCostBench.Nodes * EventCostBench.Addresses) return Usage();
+        await EventCostBench.RunAsync(count!.Value, timing);
         return 0;
     case "scale" when count is null or (>= ClusterConfiguration.Nodes and <= TestNetwork.HostsMax):
         await ScaleBench.RunAsync(count ?? ScaleBench.NodesDefault, timing);

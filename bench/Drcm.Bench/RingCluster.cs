@@ -25,10 +25,11 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
     public ClusterOfHosts Hosts => hosts;
 
     /// <summary>The hosts are on, and no daemon runs yet.</summary>
-    public static async Task<RingCluster> CreateAsync(int nodes, int addresses, ClusterTiming timing)
+    /// <param name="further">As in <see cref="RingConfiguration.Text"/>.</param>
+    public static async Task<RingCluster> CreateAsync(int nodes, int addresses, ClusterTiming timing, int further = 0)
     {
         var hosts = await ClusterOfHosts.CreateAsync(
-            timing, RingConfiguration.Text(nodes, addresses, timing), nodes, CancellationToken.None);
+            timing, RingConfiguration.Text(nodes, addresses, timing, further), nodes, CancellationToken.None);
         await hosts.Network.IntroduceAsync(CancellationToken.None);
         // On real hosts, the voters do not share their processors with the other nodes.
         foreach (var other in hosts.Daemons.Skip(Voters)) other.Niceness = 0;

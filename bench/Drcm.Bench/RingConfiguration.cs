@@ -7,8 +7,11 @@ namespace Drcm.Bench;
 /// node before it.</summary>
 internal static class RingConfiguration
 {
+    /// <summary>So many nodes share further addresses. They and their backups are voters.</summary>
+    private const int FurtherNodes = 4;
+
     /// <param name="addresses">On each node.</param>
-    /// <param name="further">Further addresses on the first node.</param>
+    /// <param name="further">Further addresses, for the first nodes in turn.</param>
     public static string Text(int nodes, int addresses, ClusterTiming timing, int further = 0)
     {
         var rows = Enumerable.Range(0, (nodes * addresses) + further)
@@ -34,6 +37,8 @@ internal static class RingConfiguration
             """;
 
         IEnumerable<string> AtHomeOn(int node) => Enumerable.Range((node - 1) * addresses, addresses)
-            .Concat(Enumerable.Range(nodes * addresses, node == 1 ? further : 0)).Select(a => $"v{a}");
+            .Concat(Enumerable.Range(0, further).Where(a => a % FurtherNodes == node - 1)
+                .Select(a => (nodes * addresses) + a))
+            .Select(a => $"v{a}");
     }
 }
