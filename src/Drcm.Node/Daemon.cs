@@ -6,8 +6,7 @@ using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.Node.Protection.Guarding;
-using Drcm.Node.Replicas.Drbd;
-using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Addresses;
 using Drcm.Node.Resources.Checks;
@@ -79,7 +78,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("the key rotation", parts.Rotator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the replication", parts.Replicator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the table of mounts", parts.Mounts.RunAsync(_stopping.Token)));
-        _pumps.Add(WatchAsync("DRBD", parts.Disks.RunAsync(_stopping.Token)));
+        _pumps.Add(WatchAsync("the replicated disks", parts.FollowDisks(_stopping.Token)));
         _pumps.Add(WatchAsync("the readiness of this host", parts.Readiness.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the audit history", StartLaterAsync(parts.Audit.Start, AuditDelayMax, _stopping.Token)));
         _pumps.Add(WatchAsync("alerts", TellPeopleAsync(_stopping.Token)));
@@ -293,7 +292,7 @@ internal sealed record DaemonParts(
     CheckMonitor Checks,
     ReadinessMonitor Readiness,
     OwnCopies Databases,
-    DiskMonitor Disks,
+    Func<CancellationToken, Task> FollowDisks,
     ExitMonitor<ResourceId> Exits,
     ResourceLogs Logs,
     OwnFileMonitor OwnFile);

@@ -122,10 +122,6 @@ internal sealed partial class LinuxHost : IHostFacts
     public OcfMetadata AskOcf(string path) => _ocf.GetOrAdd(path, p =>
         Run(p, OcfCall.MetaData, OcfCall.Common, out var problem) is { } run ? OcfMetadata.Read(run.Exit, run.Output) : OcfMetadata.None($"cannot be started: {problem}"));
 
-    public string ShowDrbd(string resource) => AskDrbd("drbdadm", ["-d", "dump-xml", resource]);
-
-    public string ShowDrbdInKernel(string resource) => AskDrbd("drbdsetup", ["show", resource]);
-
     public string Validate(string path, ImmutableArray<string> environment) => Run(path, OcfCall.ValidateAll, environment, out var problem) switch
     {
         { Exit: { } code } run => OcfExit.WhyNotValid(code, run.Output + run.Errors),
@@ -133,7 +129,7 @@ internal sealed partial class LinuxHost : IHostFacts
         _ => $"its {OcfCall.ValidateAll} did not end within {OcfMetadata.Patience.TotalSeconds:0} s",
     };
 
-    private static string AskDrbd(string program, string[] arguments)
+    public string Show(string program, params string[] arguments)
     {
         try
         {

@@ -98,7 +98,8 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.Replicator.LeaseMoved(leaseEnd);
     }
 
-    void INodeEffects.Discarded(ClusterDefinition definition) => _parts.Databases.Discard(definition.Resources.OfType<PostgresDefinition>());
+    void INodeEffects.Discarded(ClusterDefinition definition) =>
+        _parts.Databases.Discard(definition.Resources.OfType<DatabaseDefinition>());
 
     void INodeEffects.GiveOrder(GuardOrder order) => _parts.Guard.Give(order);
 

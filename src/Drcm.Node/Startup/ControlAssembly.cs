@@ -4,13 +4,9 @@ using Drcm.Node.History.Audit;
 using Drcm.Node.History.Observation;
 using Drcm.Node.Loop;
 using Drcm.Node.Replicas.Directories;
-using Drcm.Node.Replicas.Drbd;
-using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Service.Alerts;
 using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
-using Drcm.Node.Service.Drbd;
-using Drcm.Node.Service.Postgres;
 using Drcm.Node.Service.Rotation;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine.Configuration.Reading;
@@ -23,14 +19,11 @@ namespace Drcm.Node.Startup;
 /// <summary>Gives each word of the control protocol its handler.</summary>
 internal sealed class ControlAssembly
 {
-    private readonly NodeIdentity _identity;
-    private readonly NodeLoop _loop;
     private readonly ClusterLog _log;
-    private readonly CommandForwarder _commands;
 
     public ControlAssembly(NodeIdentity identity, NodeLoop loop, ClusterLog log, CommandForwarder commands)
     {
-        (_identity, _loop, _log, _commands) = (identity, loop, log, commands);
+        (Identity, Loop, _log, Commands) = (identity, loop, log, commands);
         foreach (var word in OperatorCommands.Words)
             Routes.AddCommand(word, (call, stop) => commands.RunAsync(call.Actor, call.Request, stop));
         var stops = new FailedStopHandler(identity.Id.Value, log.Requests, loop);
@@ -39,13 +32,21 @@ internal sealed class ControlAssembly
         Routes.Add(ControlProtocol.ConfigPreview, PreviewAsync);
     }
 
+    public NodeIdentity Identity { get; }
+
+    public NodeLoop Loop { get; }
+
+    public CommandForwarder Commands { get; }
+
+    public IPeerRequests Peers => _log.Requests;
+
     public ControlRoutes Routes { get; } = new();
 
     public void AddViews(INodeView view, ForecastHandler forecasts)
     {
         new ViewRoutes(view).AddTo(Routes);
-        PeerStatusHandler.Open(_log.Requests, view);
-        var why = new LeaderWhy(_identity.Id, _log, new ExplanationHandler(_identity, _loop, _log, view));
+        PeerStatusHandler.Open(Peers, view);
+        var why = new LeaderWhy(Identity.Id, _log, new ExplanationHandler(Identity, Loop, _log, view));
         why.Open();
         Routes.Add(Why, why.AnswerAsync);
         Routes.Add(Forecast, async (call, stop) => await forecasts.RunAsync(call.Actor, call.Request, stop));
@@ -53,14 +54,14 @@ internal sealed class ControlAssembly
 
     public void AddHistory(EventHistory history, AuditWriter audit)
     {
-        var recovery = new RecoveryHandler(_identity, _log, _loop, history, TimeProvider.System);
+        var recovery = new RecoveryHandler(Identity, _log, Loop, history, TimeProvider.System);
         Routes.Add(ClusterRecovery, async (_, stop) => new(Recovery: await recovery.PlanAsync(stop)));
         Routes.AddCommand(
             ClusterRecover, async (call, stop) => await recovery.RecoverAsync(call.Actor, call.Request, stop));
         Routes.Add(AuditRebuild, async (_, stop) => new(Audit: await audit.RebuildAsync(stop)));
         Routes.Add(AuditVerify, async (_, stop) =>
         {
-            var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(stop);
+            var state = await Loop.AskAsync((core, _) => core.State).WaitAsync(stop);
             return new(Audit: await audit.VerifyAsync(state, stop));
         });
     }
@@ -86,27 +87,6 @@ internal sealed class ControlAssembly
         }
     }
 
-    public void AddPostgres(OwnCopies databases)
-    {
-        var init = new InitHandler(_identity.Id, _log.Requests, _loop, databases, _commands);
-        var restart = new RestartHandler(_identity.Id, databases);
-        Routes.Add(PostgresPreview, async (call, stop) => new(Postgres: await init.PlanAsync(call.Name, stop)));
-        Routes.AddCommand(PostgresInit, (call, stop) => init.RunAsync(call.Actor, call.Name, stop));
-        Routes.AddCommand(PostgresRestart, async (call, stop) => await restart.RunAsync(call.Name, stop));
-    }
-
-    public void AddDrbd(DrbdPrograms drbd, DiskMonitor disks)
-    {
-        var fence = new FencePeerHandler(_identity.Id, _loop, _commands, disks);
-        var loss = new AcceptLossHandler(_log.Requests, _loop, _commands, new OutdatedMark(_identity.Id, drbd, disks));
-        var init = new DiskInitHandler(_log.Requests, new Service.Drbd.DiskInit(_identity.Self, drbd, disks));
-        Routes.AddCommand(DiskFence, async (call, stop) => await fence.RunAsync(call.Request, stop));
-        Routes.AddCommand(DiskAcceptLoss, (call, stop) => loss.RunAsync(call.Actor, call.Request, stop));
-        Routes.Add(ControlProtocol.DiskInit, async (call, stop) => call.Request is { Node: { } node, Disk: { } order }
-            ? new(Disk: await init.AskAsync(node, order, stop))
-            : ControlAnswer.Refused("the request has no node or no order", "use drcm drbd init", ControlRoutes.Usage));
-    }
-
     private static async Task<ControlAnswer?> KeyAsync(KeyRotator rotator, string verb, CancellationToken stop)
     {
         try
@@ -130,7 +110,7 @@ internal sealed class ControlAssembly
             return ControlAnswer.Refused(
                 "the request has no usable cm.cfg", "check the file with drcm config check", ControlRoutes.Usage);
         }
-        var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(stop);
+        var state = await Loop.AskAsync((core, _) => core.State).WaitAsync(stop);
         return new ControlAnswer(Preview: StateMachine.Views.Protocol.ConfigPreview.Of(state, definition));
     }
 }

@@ -16,9 +16,8 @@ using Drcm.Node.Peers.Solo;
 using Drcm.Node.Protection.Fencing;
 using Drcm.Node.Protection.Gate;
 using Drcm.Node.Protection.Guarding;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Directories;
-using Drcm.Node.Replicas.Drbd;
-using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Addresses;
 using Drcm.Node.Resources.Announcements;
@@ -35,6 +34,8 @@ using Drcm.Node.Service.Support;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
 using Drcm.Node.Spool.Storage;
+using Drcm.Node.Startup.Drbd;
+using Drcm.Node.Startup.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Stored;
@@ -97,7 +98,7 @@ internal static class DaemonAssembly
         var links = new LinkMonitor(identity.Id, identity.Definition, loggers.CreateLogger<LinkMonitor>());
         var checks = new CheckMonitor(identity.Id, identity.Definition, new ScriptRunner(), loggers.CreateLogger<CheckMonitor>())
         {
-            CopyOf = name => databases.Of(new ResourceId(ResourceKind.Postgres, name))?.Report,
+            CopyOf = name => databases.Of(ResourceKinds.Database(name))?.Report,
         };
         var agents = new FenceAgents(identity.Id, new ScriptRunner());
         var loop = new NodeLoop(
@@ -169,16 +170,7 @@ internal static class DaemonAssembly
         };
         floating.Start(identity.Definition, adopted, lease.Inherited, local.AnnounceInterval);
         var commands = new CommandForwarder(identity.Id.Value, log, log.Requests, loop);
-        databases.SiteOf = DatabaseAssembly.Sites(identity, ring, loop, commands, loggers.CreateLogger<OwnCopies>()).FindAsync;
         Replicate(identity, replicator, copies, gates, loop, log, commands, groups, logs);
-        var drbd = new DrbdPrograms(identity.Id, new ScriptRunner());
-        var disks = new DiskMonitor(identity.Id, drbd)
-        {
-            State = () => loop.State,
-            IsLeading = () => log.Leadership.IsSelf,
-            Tell = (report, cancellationToken) => commands.RunAsync($"node:{identity.Id}", DiskReports.Request(report), cancellationToken),
-            Changed = (reports, unfit) => loop.Notice((host, _) => host.DisksSeen(reports, unfit)),
-        };
         var readiness = ReadinessAssembly.Assemble(identity, loop, log.Requests, udp, configuration);
         var rotator = new KeyRotator(identity.Id, ring, loop, log, log.Requests, loggers.CreateLogger<KeyRotator>());
         var watch = new GuardSupervisor(guard, (isGuarded, why) => loop.Notice((host, _) => host.GuardChanged(isGuarded, why)), loggers.CreateLogger<GuardSupervisor>());
@@ -204,8 +196,8 @@ internal static class DaemonAssembly
         words.AddKeys(rotator);
         words.AddAlerts(alerts);
         words.AddDirectories(replicator);
-        words.AddPostgres(databases);
-        words.AddDrbd(drbd, disks);
+        PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>());
+        var disks = DrbdAssembly.Assemble(words, () => log.Leadership.IsSelf);
         PartHandler.Open(log.Requests, new ReportPlace(identity.ConfigFile, local), view);
         var control = new ControlServer(
             new ControlOptions(Path.Combine(local.RunDir, ControlProtocol.SocketName), local.ClusterGroup),

@@ -1,4 +1,4 @@
-using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Addresses;
 using Drcm.Node.Resources.Announcements;
@@ -25,7 +25,7 @@ internal sealed class ResourceWorks(CrontabPlace crontabs, AddressHolder address
         IpAddressDefinition ip => new AddressWork(ip, addresses, announcer, TakeRemoval),
         FilesystemDefinition filesystem => new MountWork(filesystem, _mounts),
         CrontabDefinition crontab => new CrontabWork(crontab, crontabs),
-        PostgresDefinition postgres => new PrimaryWork(postgres, Databases),
+        DatabaseDefinition database => new PrimaryWork(database, Databases),
         _ => new ResourceWork(resource),
     };
 }

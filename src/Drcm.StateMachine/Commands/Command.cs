@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
@@ -38,7 +37,7 @@ public abstract record MovingCommand : WishCommand
     /// <summary>Newest report of each reachable node, including the leader. They show which standby of a database can take over.</summary>
     public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } = ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
 
-    /// <summary>The operator accepts a gap in a WAL archive (<see cref="MoveRisks"/>).</summary>
+    /// <summary>The operator accepts a gap in a WAL archive.</summary>
     public bool AcceptsGap { get; init; }
 
     internal override WishCommand By(ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> reports) =>

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
-using Drcm.StateMachine.Decisions.Databases;
-using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Decisions.Requests;
 using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.State;
@@ -14,7 +12,7 @@ namespace Drcm.StateMachine.Decisions;
 public static class Decider
 {
     /// <summary>The steps of <see cref="Observe"/>, in order: each works on what the ones before it decided.</summary>
-    private static readonly ImmutableArray<Action<Plan, LeaderView>> Pipeline =
+    private static readonly ImmutableArray<Step> Pipeline =
     [
         TellOfRecovery.Run,
         Introduce.Run,
@@ -27,8 +25,7 @@ public static class Decider
         Suspicions.Close,
         Suspicions.Declare,
         FenceReports.Run,
-        ReplicatedDatabases.Run,
-        ReplicatedDisks.Run,
+        .. Replication.All.Select(kind => (Step)kind.Decide),
         Originals.Run,
         CountHostReports.Foreign,
         CountHostReports.Links,
@@ -41,15 +38,17 @@ public static class Decider
         RestartInTurn.Run,
         UnlessFull(StopSlots.Run),
         UnlessFull(MoveUnits.Run),
-        Handovers.Gather,
+        .. Replication.All.Select(kind => (Step)kind.BeforeStarts),
         UnlessFull(StartSlots.Run),
-        Handovers.Cancel,
+        .. Replication.All.Select(kind => (Step)kind.AfterStarts),
         FenceNodes.Run,
         SettleTiming.Run,
         ArmSolo.Run,
         ChangeVoters.Run,
         EnableFeatures.Run,
     ];
+
+    private delegate void Step(Plan plan, LeaderView view);
 
     public static Decision Decide(ClusterState state, Command command) => Decide(state, command, FeatureTable.All);
 
@@ -76,25 +75,19 @@ public static class Decider
             case EnterMaintenance c: MaintenanceCommands.Enter(plan, c); break;
             case LeaveMaintenance: MaintenanceCommands.Leave(plan); break;
             case SwitchPartMaintenance c: MaintenanceCommands.Run(plan, c); break;
-            case BeginDatabase c: BeginDatabaseCommand.Run(plan, c); break;
             case AdvanceKeyRotation c: KeyRotationCommand.Run(plan, c); break;
             case ConfirmFenced or ConfirmCutOff or ReportFencing: FenceReports.Run(plan, command); break;
-            case AcceptRowLoss c: ReplicatedDatabases.Run(plan, c); break;
-            case ReportStrayCopy c: ReplicatedDatabases.Run(plan, c); break;
-            case ReportDeletion c: ReplicatedDatabases.Run(plan, c); break;
-            case AcceptLoss c: DiskLoss.Run(plan, c); break;
-            case ReportDisk c: ReplicatedDisks.Run(plan, c); break;
-            case ReportPush c: ReportPushCommand.Run(plan, c); break;
             case RaiseAlerts c: AlertCommands.Raise(plan, c); break;
             case ReportDelivery c: AlertCommands.Report(plan, c); break;
             case SilenceAlerts c: AlertCommands.Silence(plan, c); break;
+            case var own when Replication.All.Any(kind => kind.TryRun(plan, own)): break;
             default: throw new UnreachableException($"{command.GetType().Name} has no decision");
         }
         return plan.ToDecision();
     }
 
     /// <summary>For steps that may judge every slot. The next decision follows a full batch at once.</summary>
-    private static Action<Plan, LeaderView> UnlessFull(Action<Plan, LeaderView> step) => (plan, view) =>
+    private static Step UnlessFull(Step step) => (plan, view) =>
     {
         if (!plan.IsFull) step(plan, view);
     };

@@ -12,7 +12,8 @@ internal static class FailureCounts
     /// <summary>The failures of a slot on each node. A node that was to become the primary of a database and did not serve has failed once.</summary>
     public static ImmutableSortedDictionary<NodeId, int> Of(ClusterState state, SlotState slot)
     {
-        if (slot.Id.Resource.Kind != ResourceKind.Postgres || !state.Databases.TryGetValue(slot.Id.Resource.Nickname, out var database)) return slot.Failures;
+        var id = slot.Id.Resource;
+        if (!id.Kind.IsDatabase() || !state.Databases.TryGetValue(id.Nickname, out var database)) return slot.Failures;
         return slot.Failures.SetItems(database.Failed.Keys.Select(n => KeyValuePair.Create(n, slot.Failures.GetValueOrDefault(n) + 1)));
     }
 

@@ -15,7 +15,9 @@ internal static class Needs
         var all = topology.Needs.GetValueOrDefault(slot.Resource, []);
         foreach (var needed in all)
         {
-            if (beside.Any(s => s.Id.Resource == needed) || Copies.Of(plan.State, needed).Any(s => s.Phase == SlotPhase.Started && !plan.IsAboutToStop(s.Id))) continue;
+            if (beside.Any(s => s.Id.Resource == needed)) continue;
+            var started = plan.State.SlotsOf(needed).Where(s => s.Phase == SlotPhase.Started);
+            if (started.Any(s => !plan.IsAboutToStop(s.Id))) continue;
             return topology.NameOf(needed, all);
         }
         return null;
@@ -33,8 +35,10 @@ internal static class Needs
         {
             // A slot that has not started yet is part of a takeover, which stops nothing else.
             if (slot.Phase != SlotPhase.Started || !topology.NeededBy.TryGetValue(slot.Id.Resource, out var all)) continue;
-            if (Copies.Of(plan.State, slot.Id.Resource).Any(s => s.Phase == SlotPhase.Started && !leaving.Any(l => l.Id == s.Id))) continue;
-            foreach (var user in all.SelectMany(u => Copies.Of(plan.State, u)).Where(s => s.Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked).ToArray())
+            var started = plan.State.SlotsOf(slot.Id.Resource).Where(s => s.Phase == SlotPhase.Started);
+            if (started.Any(s => !leaving.Any(l => l.Id == s.Id))) continue;
+            var users = all.SelectMany(plan.State.SlotsOf).Where(s => s.IsPlaced || s.Phase == SlotPhase.Revoked);
+            foreach (var user in users.ToArray())
             {
                 awaited ??= user.Id;
                 // A slot that leaves together with the others still stops before them.

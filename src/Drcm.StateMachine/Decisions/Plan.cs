@@ -1,6 +1,5 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
-using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
@@ -105,7 +104,7 @@ internal sealed class Plan(ClusterState state)
             return;
         }
         if (cause.Target is not null && Topology.Of(State.Definition!).Slots.GetValueOrDefault(slots[0].Id) is { } first
-            && _board.Of is { Primaries.AreNone: false } board && Handovers.Order(this, board, first.Unit, cause, all)) return;
+            && _board.Of?.Replicas.HandsOverBeforeMove(this, first.Unit, cause, all) == true) return;
         foreach (var slot in slots) Emit(new SlotRevoked(slot.Id, slot.Token), CauseText.Of(cause, names.IsEmpty ? slot.Id.ToString() : all, names.Length > 1), cause);
     }
 

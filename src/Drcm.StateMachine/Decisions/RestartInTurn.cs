@@ -35,7 +35,7 @@ internal static class RestartInTurn
     /// <param name="left">Slots that are not restarted yet.</param>
     private static void Continue(Plan plan, LeaderView view, ResourceId resource, SlotState[] left)
     {
-        var begun = Copies.Of(plan.State, resource).Except(left)
+        var begun = plan.State.SlotsOf(resource).Except(left)
             .Where(c => c.Stop is { RestartOn: not null } || c.Token > left[0].RestartQueuedAt).ToArray();
         var waiting = begun.Where(c => c is not { Phase: SlotPhase.Started, Stop: null, FailuresCounted: 0 }).ToArray();
         if (WhyEnd(plan.State, plan.BoardOf(view), left, waiting) is { } whyEnd)

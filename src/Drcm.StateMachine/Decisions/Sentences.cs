@@ -26,4 +26,9 @@ internal static class Sentences
     public static string Left(SlotState slot) =>
         $"{slot.Id} stays on {slot.Owner}: drcm was stopped there and has left it running; start drcm on {slot.Owner}, "
         + $"or switch {slot.Owner} off and run drcm node confirm-down {ShellWords.Quoted(slot.Owner)}";
+
+    /// <summary>The remedy for failures that count against a node.</summary>
+    /// <param name="word">The slot as a word of a command.</param>
+    public static string Forgotten(NodeId node, string word) =>
+        $"the failures of {node} are forgotten: ten minutes after the last one, or drcm resource clear {word}";
 }

@@ -20,11 +20,8 @@ internal static class StopCommands
         else if (slots.Where(s => Maintenance.Covers(plan.State, s)).ToArray() is [var maintained, ..])
             plan.Refuse(RefusalCode.Maintenance, MaintenanceCommands.WhyRefused(plan.State, maintained));
         else if (command.Kind == SwitchKind.Start) Start(plan, slots, name);
-        else if (command.Kind == SwitchKind.Restart && slots.Where(s => s.Resource.Kind == ResourceKind.Postgres).ToArray() is [var database, ..])
-        {
-            plan.Refuse(RefusalCode.Invalid, $"this would not restart PostgreSQL: run drcm postgres restart {ShellWords.Quoted(database.Resource.Nickname)} "
-                + $"on each standby, then drcm resource move {ShellWords.Quoted(name)} NODE");
-        }
+        else if (command.Kind == SwitchKind.Restart && WhyNotRestart(slots, name) is { } whyNot)
+            plan.Refuse(RefusalCode.Invalid, whyNot);
         else if (command.Resource is { } resource && Running(plan.State, slots).DistinctBy(s => s.Owner).Skip(1).Any())
             RestartInTurn.Begin(plan, resource, Running(plan.State, slots));
         else Stop(plan, slots, name, command.Kind == SwitchKind.Restart, command.End?.Until);
@@ -79,17 +76,18 @@ internal static class StopCommands
             else plan.Emit(new StopRequested(slot.Id) { Until = until }, $"an operator wants {slot.Id} stopped, on every node, {end}");
         }
         plan.Note(isRestart ? $"{name} is stopped, then started where it runs" : $"{name} is stopped and stays so on every node, {end}");
-        foreach (var database in plan.State.Slots.Keys.Where(s => s.Resource.Kind == ResourceKind.Postgres && Stops.By(plan.State, s) is not null && Stops.By(before, s) is null))
-            plan.Note(ServersOf(plan.State, database.Resource));
+        var notes = from slot in plan.State.Slots.Keys
+                    where Stops.By(plan.State, slot) is not null && Stops.By(before, slot) is null
+                    from kind in Replication.All
+                    select kind.NoteOnStop(plan.State, slot);
+        foreach (var note in notes.OfType<string>()) plan.Note(note);
         var others = plan.State.Slots.Values.Where(s => s.Phase is SlotPhase.Assigned or SlotPhase.Started && !slots.Contains(s.Id) && Stops.By(plan.State, s.Id) is not null && Stops.By(before, s.Id) is null);
         if (others.Select(s => s.Id.ToString()).ToArray() is { Length: > 0 } also) plan.Note($"{Words.List<string>([.. also])} {(also.Length == 1 ? "starts" : "start")} after it, and {(also.Length == 1 ? "stops" : "stop")} first");
     }
 
-    private static string ServersOf(ClusterState state, ResourceId database) =>
-        !state.Databases.ContainsKey(database.Nickname) ? $"{database} has not begun, so drcm leaves PostgreSQL as it is"
-        : Stops.EndsServers(state, database) ? $"the primary of {database} stops, then its standbys; that empties unlogged tables"
-        : $"the servers of {database} keep running, and accept writes at the address of their node, until all nodes run this release; "
-            + "to stop them now: drcm maintenance on, then pg_ctl stop";
+    private static string? WhyNotRestart(ImmutableArray<SlotId> slots, string name) =>
+        slots.SelectMany(_ => Replication.All, (slot, kind) => kind.WhyNotRestart(slot, name))
+            .FirstOrDefault(why => why is not null);
 
     private static void Start(Plan plan, ImmutableArray<SlotId> slots, string name)
     {

@@ -8,7 +8,8 @@ public readonly record struct EventAbout(NodeId? Node = null, SlotId? Slot = nul
     /// <summary>Set if the event concerns a resource and none of its slots.</summary>
     public ResourceId? Resource { get; init; }
 
-    internal static EventAbout Of(string database, NodeId? node = null) => new(node) { Resource = new ResourceId(ResourceKind.Postgres, database) };
+    internal static EventAbout Of(string database, NodeId? node = null) =>
+        new(node) { Resource = ResourceKinds.Database(database) };
 
     /// <param name="name">A node, a slot or a group.</param>
     internal static EventAbout Part(string name)

@@ -81,8 +81,8 @@ public partial class NodeCore
             DiscardedIn = _lease.View.Histories.DiscardedIn,
             RefusedForGood = _lease.Refused.ToImmutableSortedDictionary(r => r.Key, r => now - r.Value),
             Originals = _originals.Seen,
-            Databases = ReplicatedDatabases.Look(State, Seen(now)),
-            Disks = ReplicatedDisks.Look(State, Seen(now)),
+            Databases = ReplicatedDatabases.Outlooks(State, Seen(now)),
+            Disks = ReplicatedDisks.Outlooks(State, Seen(now)),
         };
     }
 }

@@ -1,9 +1,9 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Replicas;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 

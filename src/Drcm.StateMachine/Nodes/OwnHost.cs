@@ -105,8 +105,9 @@ public sealed class OwnHost
     private static ImmutableArray<UnfitReport> NotSeen(NodeCoreOptions options) =>
     [
         .. options.Definition.Resources.OfType<FilesystemDefinition>()
-            .Where(f => f.Drbd is not null && options.Definition.Nodes.Any(n => n.Id == options.Self && ReleaseRules.MayRun(n, f.Id)))
-            .Select(f => new UnfitReport(DrbdSource.NameOf(f.Drbd!), "")).Distinct(),
+            .Where(f => f.ReplicatedDisk is not null)
+            .Where(f => options.Definition.Nodes.Any(n => n.Id == options.Self && ReleaseRules.MayRun(n, f.Id)))
+            .Select(f => new UnfitReport(DiskSource.NameOf(f.ReplicatedDisk!), "")).Distinct(),
     ];
 
     private static ImmutableArray<UnfitReport> Clipped(ImmutableArray<UnfitReport> unfit) =>

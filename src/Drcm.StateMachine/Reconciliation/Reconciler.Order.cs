@@ -43,7 +43,7 @@ public partial class Reconciler
     private bool StartsBeside(LocalResource resource, ResourceId member) => resource.Id.Kind == ResourceKind.Ip
         && _resources.GetValueOrDefault(member) is { IsPromoted: true, Action.Kind: ActionKind.Start, FailuresInRow: 0 };
 
-    private bool IsPromoted(ResourceId id, ClusterState state) => id.Kind == ResourceKind.Postgres
+    private bool IsPromoted(ResourceId id, ClusterState state) => id.Kind.IsDatabase()
         && state.Databases.GetValueOrDefault(id.Nickname) is { AwaitsPrimary: false } database && database.Last.Node == _self;
 
     /// <summary>The resource that keeps this one from starting. If that one waits as well, it is the one at the beginning of the chain.

@@ -76,7 +76,7 @@ internal static class Assignment
     public static SlotId? HeldUnnamed(ClusterState state, SlotTopology topology, SlotId id)
     {
         if (topology.Identity.Length == 0 || id.Resource.Kind.IsAlwaysExclusive()) return null;
-        return Copies.Of(state, id.Resource).FirstOrDefault(c => c.Id != id && c.Phase != SlotPhase.Free)?.Id;
+        return state.SlotsOf(id.Resource).FirstOrDefault(c => c.Id != id && c.Phase != SlotPhase.Free)?.Id;
     }
 
     public static Outcome Revoked(ClusterState state, EventContext context, SlotRevoked e)

@@ -27,7 +27,7 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
 
     /// <summary>Whether the finding comes from the look that a node takes every few minutes.</summary>
     public static bool IsOfReadiness(string what) =>
-        HostFault.Of(what) is not null || (ResourceId.TryParse(what, out var resource) && resource.Kind != ResourceKind.Postgres);
+        HostFault.Of(what) is not null || (ResourceId.TryParse(what, out var resource) && !resource.Kind.IsDatabase());
 
     /// <summary>Of the nodes that are up.</summary>
     public static ImmutableArray<UnfitNode> Of(ClusterState state)

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Drcm.Cli.Replicas.Postgres;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;

@@ -11,6 +11,7 @@ using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Integration.Tests.Cli;

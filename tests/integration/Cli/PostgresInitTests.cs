@@ -3,6 +3,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 

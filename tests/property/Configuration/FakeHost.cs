@@ -39,11 +39,10 @@ internal sealed class FakeHost : IHostFacts
     /// <summary>DRBD resources by name, as <c>drbdadm dump-xml</c> prints them.</summary>
     public Dictionary<string, string> Disks { get; } = [];
 
-    public string ShowDrbd(string resource) => Disks.GetValueOrDefault(resource, "");
-
     public string DiskInKernel { get; set; } = "";
 
-    public string ShowDrbdInKernel(string resource) => DiskInKernel;
+    public string Show(string program, params string[] arguments) =>
+        program == "drbdadm" ? Disks.GetValueOrDefault(arguments[^1], "") : DiskInKernel;
 
     /// <summary>Metadata that each fence agent prints. An agent that is not listed prints none.</summary>
     public Dictionary<string, AgentMetadata> Agents { get; } = [];

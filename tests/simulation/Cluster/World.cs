@@ -51,7 +51,8 @@ internal sealed class World
         foreach (var node in definition.Nodes) Hosts.Add(node.Id, new WorldHost(this, node.Id));
         _hosts = [.. Hosts.Values];
         if (definition.Resources.Any(r => r.Id == DatabaseCluster.Id)) Database = new WorldDatabase(this);
-        if (definition.Resources.Any(r => r is FilesystemDefinition { Drbd: not null })) Drbd = new WorldDrbd(this);
+        if (definition.Resources.Any(r => r is FilesystemDefinition { ReplicatedDisk: not null }))
+            Drbd = new WorldDrbd(this);
         Log.Begin(definition.Nodes.Where(n => n.IsVoter).Select(n => Hosts[n.Id]));
         foreach (var host in _hosts) host.StartDaemon();
     }

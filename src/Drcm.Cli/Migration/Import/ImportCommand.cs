@@ -88,7 +88,9 @@ internal static class ImportCommand
         {
             var texts = parsed.GetRequiredValue(files).Select(Read).ToLookup(t => t.Contains("<resource ", StringComparison.Ordinal));
             var (host, given) = (new LinuxHost(), texts[true].SelectMany(DrbdFile.ReadAll).ToArray());
-            var import = new ReactorImport(name => Array.Find(given, f => f.Name == name) ?? DrbdFile.Read(host.ShowDrbd(name)), unit => host.Read($"{units}/{unit}"));
+            var import = new ReactorImport(
+                name => Array.Find(given, f => f.Name == name) ?? DrbdFile.Read(DrbdFile.Shown(host, name)),
+                unit => host.Read($"{units}/{unit}"));
             try
             {
                 return (import.Of([.. texts[false]], Read(hosts)), "drbd-reactor");

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
 

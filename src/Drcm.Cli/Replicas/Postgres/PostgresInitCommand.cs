@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Acting;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
 

@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Views.Protocol.Postgres;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Replicas.Postgres;

@@ -47,7 +47,8 @@ internal static class OperatorAction
 
     public static Option<bool> DryRun() => new("--dry-run") { Description = "change nothing; show every stop and start that would follow, and how long resources are away" };
 
-    public static Option<bool> AcceptGap() => new("--accept-gap") { Description = "also if that may leave a gap in the WAL archive of a PostgreSQL" };
+    public static Option<bool> AcceptGap() =>
+        new("--accept-gap") { Description = "also if that may leave a gap in the WAL archive of a database" };
 
     /// <returns>The exit code: as if the command had been given.</returns>
     public static int Foretell(ForecastAnswer answer, bool isJson)

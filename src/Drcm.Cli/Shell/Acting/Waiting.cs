@@ -72,7 +72,8 @@ internal sealed class Waiting
             string[] handovers =
             [
                 .. status.Databases.Where(d => d.MovesTo is { } next && open.Any(o => o.Goal.Node == next))
-                    .Select(d => $"{d.Database} still prepares its handover to {d.MovesTo}, and moves when that is done; drcm postgres status shows it"),
+                    .Select(d => $"{d.Database} still prepares its handover to {d.MovesTo}, "
+                        + $"and moves when that is done; drcm {d.Database.Split(':')[0]} status shows it"),
             ];
             var now = string.Join('\n', open.Select(o => Goal.Trace(o.Now)).Concat(handovers));
             if (now != seen || open.Any(o => Goal.IsUnderWay(o.Now))) (seen, since) = (now, _clock.GetTimestamp());

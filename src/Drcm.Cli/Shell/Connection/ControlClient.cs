@@ -28,21 +28,9 @@ internal sealed class ControlClient(string socketPath)
     public Task<RecoveryPlan> RecoveryAsync(CancellationToken cancellationToken) =>
         OneAsync(Request(ControlProtocol.ClusterRecovery), a => a.Recovery, cancellationToken);
 
-    /// <summary>What <see cref="InitPostgresAsync"/> would do. The daemon asks the other nodes of the database.</summary>
-    public Task<PostgresPlan> PostgresPlanAsync(string name, CancellationToken cancellationToken) =>
-        OneAsync(Request(ControlProtocol.PostgresPreview, name), a => a.Postgres, cancellationToken);
-
-    /// <summary>Begins a replicated database with the data of the node that is asked.</summary>
-    public Task<CommandAnswer> InitPostgresAsync(string name, CancellationToken cancellationToken) =>
-        CommandAsync(Request(ControlProtocol.PostgresInit, name), cancellationToken);
-
     /// <summary>Has a node do its part in <c>drcm drbd init</c>.</summary>
     public Task<DiskHost> InitDiskAsync(string node, DiskOrder order, CancellationToken cancellationToken) =>
         OneAsync(Request(ControlProtocol.DiskInit) with { Node = node, Disk = order }, a => a.Disk, cancellationToken);
-
-    /// <summary>Restarts the standby of the node that is asked.</summary>
-    public Task<CommandAnswer> RestartPostgresAsync(string name, CancellationToken cancellationToken) =>
-        CommandAsync(Request(ControlProtocol.PostgresRestart, name), cancellationToken);
 
     /// <summary>What would end if the file were applied; nothing if the daemon is of a release that does not know the question.</summary>
     public async Task<ConfigPreview> PreviewAsync(string file, CancellationToken cancellationToken)
@@ -101,10 +89,11 @@ internal sealed class ControlClient(string socketPath)
         await foreach (var answer in AskAsync(request, cancellationToken)) yield return answer.Why ?? throw Odd();
     }
 
-    private static ControlRequest Request(string command, string? name = null) =>
+    public static ControlRequest Request(string command, string? name = null) =>
         new(ControlProtocol.Version, command, Name: name);
 
-    private async Task<T> OneAsync<T>(
+    /// <summary>Sends a request whose answer is one line, and takes a part of that.</summary>
+    public async Task<T> OneAsync<T>(
         ControlRequest request, Func<ControlAnswer, T?> part, CancellationToken cancellationToken)
         where T : class
     {

@@ -1,4 +1,5 @@
 using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Cli.Watching.Status;
 
@@ -10,7 +11,8 @@ internal static class DiskTable
         [
             .. status.Disks.SelectMany(line => line.Copies.Select((copy, index) => (Cell[])
             [
-                index == 0 ? $"drbd:{line.Disk}" : "", copy.Node, copy.State is null ? "-" : copy.IsPrimary ? "primary" : "secondary", State(copy), Connection(copy),
+                index == 0 ? DiskSource.NameOf(line.Disk) : "", copy.Node,
+                copy.State is null ? "-" : copy.IsPrimary ? "primary" : "secondary", State(copy), Connection(copy),
                 TakesOver(line, copy), copy.WhyNot ?? "",
             ])),
         ]);

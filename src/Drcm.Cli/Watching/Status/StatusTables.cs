@@ -82,11 +82,12 @@ internal static class StatusTables
 
     public static TableModel Resources(ClusterStatus status) => new(
         ["RESOURCE", "HOME", "OWNER", "STATUS", "SINCE", "WHAT", "WHY"],
-        [.. status.Slots.Where(slot => slot.GroupPlace < 2).GroupBy(CopyTable.NameOf).SelectMany(slots => slots.ToArray() switch
+        [.. status.Slots.Where(slot => slot.GroupPlace < 2).GroupBy(InstanceTable.NameOf)
+            .SelectMany(slots => slots.ToArray() switch
         {
             [{ Group: { } group }] => GroupTable.Rows(group, status),
             [var slot] => [SlotRow(slot, status)],
-            var copies => CopyTable.Rows(copies, status),
+            var copies => InstanceTable.Rows(copies, status),
         })]);
 
     public static Cell NodeWord(NodeLine node) => node switch

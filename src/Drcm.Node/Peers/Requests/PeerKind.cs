@@ -29,10 +29,10 @@ internal static class PeerKind
     public const byte Why = 27;
 
     /// <summary>Whether the node can copy a database, for <c>drcm postgres init</c>.</summary>
-    public const byte PostgresInit = 28;
+    public const byte DatabaseInit = 28;
 
     /// <summary>A step of <c>drcm drbd init</c>.</summary>
-    public const byte DrbdInit = 29;
+    public const byte DiskInit = 29;
 
     /// <summary>A piece of the node's files, for <c>drcm report</c>.</summary>
     public const byte ReportPiece = 32;
@@ -44,5 +44,5 @@ internal static class PeerKind
     public const byte HostCheck = 41;
 
     /// <summary>Lifts DRBD's mark from the named resource. The answer is a line for the operator, or empty.</summary>
-    public const byte DrbdMark = 45;
+    public const byte DiskMark = 45;
 }

@@ -79,13 +79,15 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         var (reports, unfit) = (ImmutableArray.CreateBuilder<DiskReport>(), ImmutableArray.CreateBuilder<UnfitReport>());
         foreach (var slot in Topology.Of(definition).InOrder)
         {
-            if (slot.Resource is not FilesystemDefinition { Drbd: { } disk } || !slot.Lists(definition, self)) continue;
+            if (slot.Resource is not FilesystemDefinition { ReplicatedDisk: { } disk }) continue;
+            if (!slot.Lists(definition, self)) continue;
             // The log first, then DRBD: what DRBD says must be newer than the entry that it ends.
             var state = State();
             var watch = WatchOf(disk);
             var news = watch.See(state, slot.Id, await programs.StateAsync(disk, cancellationToken), IsLeading(), isDue);
             var isOwner = state.Slots.GetValueOrDefault(slot.Id)?.IsPlacedOn(self) == true;
-            if ((_held.GetValueOrDefault(disk) ?? watch.Fault) is { } why) unfit.Add(new UnfitReport(DrbdSource.NameOf(disk), why));
+            if ((_held.GetValueOrDefault(disk) ?? watch.Fault) is { } why)
+                unfit.Add(new UnfitReport(DiskSource.NameOf(disk), why));
             if (watch.Seen is not { } seen) continue;
             reports.Add(ReportOf(disk, seen));
             if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);

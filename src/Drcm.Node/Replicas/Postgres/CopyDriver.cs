@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Drcm.Node.Host.Clock;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Roles;
@@ -10,9 +11,8 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>Runs the copy of one database on this node: carries out the newest order, and reports. Orders may come at
-/// any time and as often as wanted; reports are asked for one at a time.</summary>
-internal sealed class CopyDriver : IAsyncDisposable
+/// <summary>Carries out the orders of the log with PostgreSQL.</summary>
+internal sealed class CopyDriver : ICopyDriver
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
@@ -61,38 +61,33 @@ internal sealed class CopyDriver : IAsyncDisposable
     /// <summary>Called when the next report will tell something new.</summary>
     public Action? Progressed { get; init; }
 
+    public bool IsFoundEarly { get; init; }
+
     public DatabaseFiles Files => _site.Files;
 
-    /// <summary>The main process of the server; null: it does not run.</summary>
+    /// <summary>A server that runs is also found through a new link.</summary>
+    public bool MayHaveMoved => Server is null || FileFacts.RealPath(Files.Data) != Files.Data;
+
     public int? Server => _server.Running?.Id;
 
-    /// <summary><see cref="StopCopy"/> is done, or nothing was ever ordered.</summary>
     public bool HasStopped => _order is null || (_order is StopCopy && _running.IsCompleted);
 
-    /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
     public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
         : WalRoom.WhyFull(_site.Files)
             ?? Array.Find([_idle.Problem, _state.Failure], text => text.Length > 0) ?? _state.Trouble;
 
-    /// <summary>What has to be corrected in the settings, also while an order is carried out; empty: nothing is known.</summary>
     public string Faults => _state.Faults;
 
-    /// <summary>Why backups are at risk; empty: nothing is known, or this is no primary.</summary>
     public string ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : "";
 
-    /// <summary>What clients of the primary would miss here; empty: nothing is known, or this is the primary.</summary>
     public string SettingsProblem => _order is Follow && _work.ReplayProblem is [_, ..] why ? why : _care.Unlike;
 
-    /// <summary>The last report has got no answer of the server yet.</summary>
     public bool IsAsking => _watch.IsAsking;
 
-    /// <summary>Why a promotion has failed lately; empty: none has.</summary>
     public string PromotionProblem => _state.LastFailure.Reason;
 
-    /// <summary>Orders have changed a server that ran without drcm, and it has neither served nor followed since.</summary>
     public bool IsBeginning => new FormerServer(_site).IsNoted;
 
-    /// <summary>The server and the files are left to the administrator.</summary>
     public bool IsMaintained
     {
         get => _hold.IsOn;
@@ -102,7 +97,6 @@ internal sealed class CopyDriver : IAsyncDisposable
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
     public double Copied => _state.Copied;
 
-    /// <summary>Replaces the order before. The same order again changes nothing.</summary>
     public void Take(CopyOrder order)
     {
         var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType();
@@ -177,6 +171,11 @@ internal sealed class CopyDriver : IAsyncDisposable
             DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
             Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
         };
+    }
+
+    public async Task StopServerAsync(CancellationToken cancellationToken)
+    {
+        if (Postmaster.Of(Files)?.IsOwn(Files) == true) await new DatabaseServer(Files).StopAsync(cancellationToken);
     }
 
     /// <summary>Ends the work on the order. PostgreSQL continues to run.</summary>

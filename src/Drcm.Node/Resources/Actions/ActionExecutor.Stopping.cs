@@ -60,7 +60,7 @@ internal sealed partial class ActionExecutor
             var seen = await SeeAsync(request, cancellationToken);
             if (seen.State != ProbeState.Absent) return hasSucceeded ? Failed($"the script reported success, but {seen.Why}") : result;
             // The table of mounts does not show whether this host is still primary.
-            if (!hasSucceeded && request.Resource is FilesystemDefinition { Drbd: not null }) return result;
+            if (!hasSucceeded && request.Resource is FilesystemDefinition { ReplicatedDisk: not null }) return result;
             return await workOf(request.Resource).WhyNotGoneAsync(cancellationToken) is { Length: > 0 } why ? Failed(why) : Succeeded("");
         }
         if (hasSucceeded) return result;

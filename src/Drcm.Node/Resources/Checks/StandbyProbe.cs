@@ -1,3 +1,4 @@
+using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Nodes;
@@ -11,14 +12,15 @@ internal sealed class StandbyProbe(string of, Func<string, CopyReport?> copyOf) 
     public override ValueTask<Look> LookAsync(CancellationToken cancellationToken)
     {
         var (database, limit) = CheckTarget.Standby(of)!.Value;
+        var id = ResourceKinds.Database(database);
         return new(copyOf(database) switch
         {
-            null => new Look($"this node has no copy of postgres:{database}"),
-            { Role: CopyRole.Primary or CopyRole.Promoting } => new Look($"postgres:{database} is the primary here"),
-            { Role: CopyRole.Down } => new Look($"postgres:{database} does not run here"),
-            { DelayMs: null } => new Look($"it is not known how old the data of postgres:{database} are"),
+            null => new Look($"this node has no copy of {id}"),
+            { Role: CopyRole.Primary or CopyRole.Promoting } => new Look($"{id} is the primary here"),
+            { Role: CopyRole.Down } => new Look($"{id} does not run here"),
+            { DelayMs: null } => new Look($"it is not known how old the data of {id} are"),
             { DelayMs: var delay } when delay > limit.TotalMilliseconds =>
-                new Look($"postgres:{database} is more than {limit.TotalSeconds:0} s behind"),
+                new Look($"{id} is more than {limit.TotalSeconds:0} s behind"),
             _ => Look.Good,
         });
     }

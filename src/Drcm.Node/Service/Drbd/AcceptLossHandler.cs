@@ -22,7 +22,7 @@ internal sealed class AcceptLossHandler
     public AcceptLossHandler(IPeerRequests peers, NodeLoop loop, CommandForwarder commands, OutdatedMark mark)
     {
         (_peers, _loop, _commands, _mark) = (peers, loop, commands, mark);
-        peers.Serve(PeerKind.DrbdMark, AnswerAsync);
+        peers.Serve(PeerKind.DiskMark, AnswerAsync);
     }
 
     /// <returns>Null: there is no leader.</returns>
@@ -35,7 +35,7 @@ internal sealed class AcceptLossHandler
         string line;
         try
         {
-            var told = await _peers.AskAsync(node, PeerKind.DrbdMark, Encoding.UTF8.GetBytes(disk), cancellationToken);
+            var told = await _peers.AskAsync(node, PeerKind.DiskMark, Encoding.UTF8.GetBytes(disk), cancellationToken);
             line = Encoding.UTF8.GetString(told.Span);
         }
         catch (PeerUnreachableException e)

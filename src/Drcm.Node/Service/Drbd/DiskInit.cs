@@ -132,7 +132,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         if (!monitor.TryHold(setup.Name, StillWorks(setup))) return;
         var (began, first) = (Stopwatch.GetTimestamp(), new NodeId(setup.Hosts[0].Node));
         while (_created == run && Stopwatch.GetElapsedTime(began) < BehindLimit
-            && monitor.State().Nodes.GetValueOrDefault(first)?.Unfit.ContainsKey(DrbdSource.NameOf(setup.Name)) == true)
+            && monitor.State().Nodes.GetValueOrDefault(first)?.Unfit.ContainsKey(DiskSource.NameOf(setup.Name)) == true)
         {
             await Task.Delay(Pause);
         }

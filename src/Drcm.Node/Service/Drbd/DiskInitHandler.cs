@@ -9,7 +9,7 @@ namespace Drcm.Node.Service.Drbd;
 internal sealed class DiskInitHandler
 {
     private static readonly PeerCall<DiskOrder, DiskHost> Call =
-        new(PeerKind.DrbdInit, ControlJson.Default.DiskOrder, ControlJson.Default.DiskHost);
+        new(PeerKind.DiskInit, ControlJson.Default.DiskOrder, ControlJson.Default.DiskHost);
 
     private readonly Lock _lock = new();
     private readonly IPeerRequests _peers;
@@ -30,7 +30,7 @@ internal sealed class DiskInitHandler
         }
         catch (PeerUnreachableException e)
         {
-            return new DiskHost(node, $"it cannot be asked: {e.Message}");
+            return new DiskHost(node, $"it cannot be asked: {e.Message}") { IsSilent = true };
         }
     }
 

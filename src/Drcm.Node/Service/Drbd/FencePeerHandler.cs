@@ -36,7 +36,9 @@ internal sealed class FencePeerHandler(NodeId self, NodeLoop loop, CommandForwar
 
     /// <summary>The file system on the disk, if this node owns it. It still does while it unmounts it.</summary>
     private SlotState? Owned(ClusterState state, string disk) => state.Slots.Values.FirstOrDefault(s =>
-        s.Owner == self && s.Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked or SlotPhase.Unknown && FilesystemDefinition.DrbdIn(s.HeldIdentity) == disk);
+        s.Owner == self
+            && s.Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked or SlotPhase.Unknown
+            && FilesystemDefinition.DiskIn(s.HeldIdentity) == disk);
 
     private NodeId? PeerOf(ClusterState state, SlotId slot, string host)
     {

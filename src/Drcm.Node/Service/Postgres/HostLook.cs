@@ -2,6 +2,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Node.Service.Postgres;
 

@@ -1,7 +1,7 @@
 using Drcm.Consensus.Transport;
 using Drcm.Node.Loop;
 using Drcm.Node.Peers.Requests;
-using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
@@ -9,6 +9,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Node.Service.Postgres;
 
@@ -17,7 +18,7 @@ namespace Drcm.Node.Service.Postgres;
 internal sealed class InitHandler
 {
     private static readonly PeerCall<PostgresNeeds, PostgresHost> Call =
-        new(PeerKind.PostgresInit, ControlJson.Default.PostgresNeeds, ControlJson.Default.PostgresHost);
+        new(PeerKind.DatabaseInit, ControlJson.Default.PostgresNeeds, ControlJson.Default.PostgresHost);
 
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;

@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Node.Service.Postgres;
 

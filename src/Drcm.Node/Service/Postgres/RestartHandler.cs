@@ -1,5 +1,4 @@
-using Drcm.Node.Replicas.Postgres;
-using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Databases;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Nodes;
@@ -27,7 +26,7 @@ internal sealed class RestartHandler(NodeId self, OwnCopies copies)
             await copy.RestartAsync(cancellationToken);
             return new CommandAnswer(CommandOutcome.Committed, 0, [$"PostgreSQL on {self} has restarted, and receives all changes again."]);
         }
-        catch (DatabaseException e)
+        catch (ReplicaException e)
         {
             return CommandAnswer.Refused(RefusalCode.CannotRun, e.Message);
         }

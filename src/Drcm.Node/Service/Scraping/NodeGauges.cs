@@ -7,8 +7,8 @@ using Drcm.Node.Loop;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Stored;
-using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Replicas;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
@@ -142,7 +142,8 @@ internal sealed class NodeGauges : IDisposable
             f => Databases(f, d => d.Successors.Count()));
         Gauges("drcm_database_awaited_copies", "", "Copies that can confirm a commit: those in synchronous_standby_names.",
             f => Databases(f, d => d.State?.List.Copies.Count ?? 0));
-        Gauges("drcm_database_role", "", "1, with what PostgreSQL does on the node as a label.", f => Copies(f, (_, c) => 1,
+        Gauges("drcm_database_role", "", "1, with what the server does on the node as a label.",
+            f => Copies(f, (_, c) => 1,
             (_, c) => Label("role", StatusReport.Word(c.Report.Role))));
         Gauges("drcm_database_behind", "By", "WAL that the copy of a node lacks. Copies of another history are left out.",
             f => Copies(f, (d, c) => d.BehindOf(c.Node)));
@@ -151,11 +152,11 @@ internal sealed class NodeGauges : IDisposable
 
     private void AddDisks()
     {
-        Gauges("drcm_disk_split_brain", "", "1: both copies of a DRBD resource were written while they were apart.",
+        Gauges("drcm_disk_split_brain", "", "1: both copies of a replicated disk were written while they were apart.",
             f => f.Seen.Disks.Select(d => Of(Bit(d.SplitBrain is not null), "disk", d.Disk)));
-        Gauges("drcm_disk_ready", "", "1: the node has the file system on the DRBD resource, or may take it over.",
+        Gauges("drcm_disk_ready", "", "1: the node has the file system on the replicated disk, or may take it over.",
             f => Disks(f, c => Bit(c.WhyNot is null)));
-        Gauges("drcm_disk_out_of_sync", "By", "Data in which the copies of a DRBD resource differ, as the node knows it.",
+        Gauges("drcm_disk_out_of_sync", "By", "Data in which the copies of a disk differ, as the node knows it.",
             f => Disks(f, c => c.Report?.OutOfSync * Kilo));
     }
 

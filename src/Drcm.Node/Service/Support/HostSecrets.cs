@@ -36,7 +36,7 @@ internal static class HostSecrets
             .Select(path => BestEffort.Read(() => Beginning(path), []));
         string[] databases =
         [
-            .. place.Definition()?.Resources.Where(r => r.Id.Kind == ResourceKind.Postgres).Select(r => r.Id.Nickname)
+            .. place.Definition()?.Resources.Where(r => r is DatabaseDefinition).Select(r => r.Id.Nickname)
                 ?? [],
         ];
         return new Secrets(

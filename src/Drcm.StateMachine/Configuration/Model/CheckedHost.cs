@@ -34,9 +34,12 @@ internal static class CheckedHost
                 .FirstOrDefault(ip => Addresses.TryNormalize(ip.Address, out var own) && own == address);
     }
 
-    private static string? MissingRow(ClusterDefinition definition, CheckTarget target) =>
-        target.Kind == CheckKind.Standby && CheckTarget.Standby(target.Of) is var (name, _)
-        && !definition.Resources.Any(r => r.Id == new ResourceId(ResourceKind.Postgres, name)) ? $"row {name} in [CM_POSTGRES]" : null;
+    private static string? MissingRow(ClusterDefinition definition, CheckTarget target)
+    {
+        if (target.Kind != CheckKind.Standby || CheckTarget.Standby(target.Of) is not var (name, _)) return null;
+        var id = ResourceKinds.Database(name);
+        return definition.Resources.Any(r => r.Id == id) ? null : $"row {name} in [{KindLayout.Of(id.Kind).Section}]";
+    }
 
     private static string? Missing(CheckTarget target, IHostFacts host) => target.Kind switch
     {

@@ -8,7 +8,8 @@ internal static class DatabasePromise
     {
         foreach (var slot in Topology.Of(definition).InOrder)
         {
-            if (slot.Resource is PostgresDefinition database) yield return (database.Id, Of(definition, database, NodesOf(definition, slot)));
+            if (slot.Resource is DatabaseDefinition database)
+                yield return (database.Id, Of(definition, database, NodesOf(definition, slot)));
         }
     }
 
@@ -16,7 +17,8 @@ internal static class DatabasePromise
     public static NodeId[] NodesOf(ClusterDefinition definition, SlotTopology slot) =>
         [.. slot.Candidates.Select(c => definition.Nodes[c]).Where(n => n is { IsActive: true, IsWitness: false }).Select(n => n.Id)];
 
-    private static string Of(ClusterDefinition definition, PostgresDefinition database, NodeId[] nodes) => nodes.Length < 2
+    private static string Of(ClusterDefinition definition, DatabaseDefinition database, NodeId[] nodes) =>
+        nodes.Length < 2
         ? "one copy: if its disk breaks, all rows are lost"
         : $"{(database.SyncCopies == 1 ? OfOne(database.Sync, nodes.Length == 2 ? "the standby is" : "all standbys are") : OfMany(database))}{Takeover(definition)}";
 
@@ -25,7 +27,7 @@ internal static class DatabasePromise
         : $"sync = available: no acknowledged row is lost when one host fails; while {others} down, commits continue, "
             + "and their rows are on one disk only";
 
-    private static string OfMany(PostgresDefinition database) =>
+    private static string OfMany(DatabaseDefinition database) =>
         $"sync = {(database.Sync == SyncMode.Always ? "always" : "available")}: each acknowledged row is on {database.SyncCopies + 1} hosts; "
         + $"while fewer than {database.SyncCopies} standbys are up, commits {(database.Sync == SyncMode.Always ? "wait" : "continue, and their rows are on fewer hosts")}";
 

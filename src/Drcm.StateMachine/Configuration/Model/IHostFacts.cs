@@ -42,11 +42,8 @@ public interface IHostFacts
     /// <summary>Runs the OCF agent at an absolute path for its metadata, for at most <see cref="OcfMetadata.Patience"/>.</summary>
     OcfMetadata AskOcf(string path);
 
-    /// <summary>A DRBD resource as <c>drbdadm -d dump-xml</c> prints it, followed by its errors; empty if the host has no <c>drbdadm</c>.</summary>
-    string ShowDrbd(string resource) => "";
-
-    /// <summary>A DRBD resource as <c>drbdsetup show</c> prints it; empty if the host has no <c>drbdsetup</c>.</summary>
-    string ShowDrbdInKernel(string resource) => "";
+    /// <summary>Output and errors of a program that only shows something; empty if the host does not have it.</summary>
+    string Show(string program, params string[] arguments) => "";
 
     /// <summary>Bytes that are free on the disk of a directory, and its size; null if that is not known.</summary>
     (long Free, long Size)? RoomAt(string directory) => null;

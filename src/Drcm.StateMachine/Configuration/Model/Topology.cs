@@ -39,8 +39,8 @@ public sealed class Topology
         _byResource = InOrder.Select(s => s.Id).ToLookup(s => s.Resource);
         _byHome = InOrder.ToLookup(s => s.Id.Home);
         _byId = InOrder.ToDictionary(s => s.Id);
-        Databases = [.. InOrder.Where(s => s.Resource.Id.Kind == ResourceKind.Postgres)];
-        Disks = [.. InOrder.Where(s => s.Resource is FilesystemDefinition { Drbd: not null })];
+        Databases = [.. InOrder.Where(s => s.Resource is DatabaseDefinition)];
+        Disks = [.. InOrder.Where(s => s.Resource is FilesystemDefinition { ReplicatedDisk: not null })];
         Filesystems = [.. Resources.Keys.Where(r => r.Kind == ResourceKind.Filesystem)];
         foreach (var slot in InOrder) slot.Follow(Uses);
     }

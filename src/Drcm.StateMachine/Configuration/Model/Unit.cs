@@ -13,7 +13,12 @@ public sealed class Unit(ImmutableArray<SlotTopology> members)
 
     /// <summary>The replicated databases, in the start order of their group. The first one decides where the unit is.</summary>
     public ImmutableArray<ResourceId> Databases { get; } =
-        [.. members.Where(m => m.Id.Resource.Kind == ResourceKind.Postgres).OrderBy(m => m.Group?.Members.IndexOf(m.Id.Resource)).Select(m => m.Id.Resource)];
+    [
+        .. from member in members
+           where member.Resource is DatabaseDefinition
+           orderby member.Group?.Members.IndexOf(member.Id.Resource)
+           select member.Id.Resource,
+    ];
 
     /// <summary>Only an operator brings the unit home, because the failback of a member is manual.</summary>
     public bool StaysAway => Members.Any(m => m.Resource.Failback.Kind == FailbackKind.Manual);

@@ -5,10 +5,11 @@ internal static class DatabaseCheck
 {
     public static void Check(ClusterDefinition definition, ResourceRows rows, OptionRows options, DiagnosticBag bag)
     {
-        if (!definition.Resources.Any(r => r is PostgresDefinition)) return;
+        if (!definition.Resources.Any(r => r is DatabaseDefinition)) return;
         foreach (var slot in Topology.Of(definition).Databases)
         {
-            if (slot.Resource is not PostgresDefinition { Id: var id } database || rows.Rows.FirstOrDefault(r => r.Id == id) is not { } row) continue;
+            var (id, database) = (slot.Id.Resource, (DatabaseDefinition)slot.Resource);
+            if (rows.Rows.FirstOrDefault(r => r.Id == id) is not { } row) continue;
             var nodes = DatabasePromise.NodesOf(definition, slot);
             if (database.SyncCopies > 1 && database.SyncCopies >= nodes.Length)
             {

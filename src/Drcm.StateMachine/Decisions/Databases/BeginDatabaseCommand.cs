@@ -34,8 +34,11 @@ internal static class BeginDatabaseCommand
     }
 
     /// <summary>Why a database without a record does not run.</summary>
-    public static string Missing(string database) =>
-        $"{NameOf(database)} has not begun: run 'drcm postgres init {ShellWords.Quoted(database)}' on the node that has the data";
+    public static string Missing(string database)
+    {
+        var init = NameOf(database).Kind.Command($"init {ShellWords.Quoted(database)}");
+        return $"{NameOf(database)} has not begun: run '{init}' on the node that has the data";
+    }
 
     private static Refusal? WhyNot(Plan plan, BeginDatabase command)
     {
@@ -47,12 +50,14 @@ internal static class BeginDatabaseCommand
         if (topology?.SlotsOf(name).Select(s => topology.Slots[s]).ToArray() is not { Length: > 0 } slots)
         {
             return new Refusal(
-                RefusalCode.NotFound, $"{name} is not configured: add it to [CM_POSTGRES] and to the lists of its nodes, then run 'drcm config apply FILE'");
+                RefusalCode.NotFound,
+                $"{name} is not configured: add it to [{KindLayout.Of(name.Kind).Section}] and to the lists of its "
+                + "nodes, then run 'drcm config apply FILE'");
         }
         if (StopDatabase.WhyRefused(state, slots[0].Id) is { } stopped) return new Refusal(RefusalCode.NotYet, stopped);
         return slots.Any(s => s.Lists(topology.Definition, command.Node)) ? null : new Refusal(
             RefusalCode.CannotRun, $"{command.Node} is not listed for {name}: add it there in cm.cfg, then run 'drcm config apply FILE'");
     }
 
-    private static ResourceId NameOf(string database) => new(ResourceKind.Postgres, database);
+    private static ResourceId NameOf(string database) => ResourceKinds.Database(database);
 }

@@ -14,14 +14,14 @@ internal static class Handovers
     /// <param name="cause">Why; with the target.</param>
     /// <param name="names">What moves, for the sentence.</param>
     /// <returns>True: the slots have to wait until the first database is there. The others may follow later.</returns>
-    public static bool Order(Plan plan, Board board, Unit unit, Cause cause, string names)
+    public static bool Order(Plan plan, Primaries primaries, Unit unit, Cause cause, string names)
     {
         var isAwaited = false;
         foreach (var id in unit.Databases)
         {
             if (plan.State.Databases.GetValueOrDefault(id.Nickname) is not { } database || database.PrimaryNode == cause.Target) continue;
             isAwaited |= id == unit.Databases[0];
-            Order(plan, board.Primaries.ReportOf(cause.Target!.Value, database.Name), database, cause, names);
+            Order(plan, primaries.ReportOf(cause.Target!.Value, database.Name), database, cause, names);
         }
         return isAwaited;
     }
@@ -29,9 +29,8 @@ internal static class Handovers
     /// <summary>After a takeover, the newest rows of two databases may be on different nodes. The first database decides where both belong.</summary>
     public static void Gather(Plan plan, LeaderView view)
     {
-        var board = plan.BoardOf(view);
-        if (board.Primaries.AreNone) return;
-        foreach (var topology in Topology.Of(plan.State.Definition!).Databases.Where(board.Primaries.IsToFollow))
+        var primaries = new Primaries(plan.State, view);
+        foreach (var topology in Topology.Of(plan.State.Definition!).Databases.Where(primaries.IsToFollow))
         {
             var leading = plan.State.Databases[topology.Unit.Databases[0].Nickname];
             if (plan.State.Databases.GetValueOrDefault(topology.Id.Resource.Nickname) is not { AwaitsPrimary: false } database || plan.IsMoving(database.Name)) continue;
@@ -39,30 +38,36 @@ internal static class Handovers
             if (leading is { AwaitsPrimary: true, Move: null } || plan.IsMoving(leading.Name)) continue;
             if (Stops.By(plan.State, topology.Id) is not null || Maintenance.Covers(plan.State, topology.Id)) continue;
             var (from, to) = (database.Last.Node, leading.PrimaryNode);
-            if (board.Primaries.WhyNot(database, to) is { } why)
+            if (primaries.WhyNot(database, to) is { } why)
                 plan.Refuse($"{topology.Id} waits: its primary is on {from}, and that of {leading.FullName} on {to}; {why}", topology.Id);
             else
-                Order(plan, board.Primaries.ReportOf(to, database.Name), database, new Cause(CauseCode.Group, from, to, leading.FullName), database.FullName);
+            {
+                var cause = new Cause(CauseCode.Group, from, to, leading.FullName);
+                Order(plan, primaries.ReportOf(to, database.Name), database, cause, database.FullName);
+            }
         }
     }
 
     /// <summary>A node that has to stop its slots for good, for example because cm.cfg no longer lists it, hands its databases over first. Only a
     /// node that shuts down does not wait for a standby that can take over.</summary>
     /// <returns>True: the slot has to wait.</returns>
-    public static bool ComesFirst(Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause)
+    public static bool ComesFirst(
+        Plan plan, Primaries primaries, Placement placement, SlotTopology topology, SlotState slot, Cause cause)
     {
         if (topology.Unit.Databases is not [var first, ..] || plan.State.Databases.GetValueOrDefault(first.Nickname) is not { } database || database.PrimaryNode != slot.Owner) return false;
         if (cause.Code is not (CauseCode.Shutdown or CauseCode.Inactive or CauseCode.Witness or CauseCode.Unlisted or CauseCode.Retired)) return false;
-        if (slot.IsRetired && placement.Board.Primaries.WhyLeave(topology) is null) return GoToNewHome(plan, placement, topology, slot);
+        if (slot.IsRetired && primaries.WhyLeave(topology) is null)
+            return GoToNewHome(plan, primaries, placement, topology, slot);
         var running = slot.IsRetired ? new Running(topology.Unit, topology.Unit.Members, slot.Owner!.Value) : Running.With(plan.State, topology, slot);
-        if (placement.Refuge(running) is { } target) return Order(plan, placement.Board, topology.Unit, cause with { Target = target }, Words.List(running.Names));
+        if (placement.Refuge(running) is { } target)
+            return Order(plan, primaries, topology.Unit, cause with { Target = target }, Words.List(running.Names));
         if (cause.Code == CauseCode.Shutdown && database.Successors == database.List) return false;
         plan.Refuse($"{slot.Id} stays on {cause.Owner}, although {CauseText.Why(cause, $"{first}")}: {placement.WhyNoStandby(running)}", slot.Id);
         return true;
     }
 
     /// <summary>Ends moves that nothing asks for any more.</summary>
-    public static void Cancel(Plan plan, LeaderView view)
+    public static void Cancel(Plan plan)
     {
         foreach (var database in plan.State.Databases.Values)
         {
@@ -76,13 +81,15 @@ internal static class Handovers
     /// <summary>The slots of the former home have to stop in any case, so the primary moves at the same time. If the new home cannot take over now,
     /// the new slots begin where the primary is.</summary>
     /// <returns>True: the retired slot has to wait.</returns>
-    private static bool GoToNewHome(Plan plan, Placement placement, SlotTopology heir, SlotState retired)
+    private static bool GoToNewHome(
+        Plan plan, Primaries primaries, Placement placement, SlotTopology heir, SlotState retired)
     {
-        var (primaries, unit, owner, home) = (placement.Board.Primaries, heir.Unit, retired.Owner!.Value, heir.Id.Home);
+        var (unit, owner, home) = (heir.Unit, retired.Owner!.Value, heir.Id.Home);
         if (owner == home || primaries.OfFormerHome(heir) is null || unit.Members.Any(m => Maintenance.Covers(plan.State, m.Id))) return false;
         if (!placement.IsReady(unit, home) || primaries.WithArchiveBehind(unit, home) is not null) return false;
         var names = Words.List(new Running(unit, unit.Members, owner).Names);
-        if (!primaries.IsArchiveUnknown(unit, home)) return Order(plan, placement.Board, unit, new Cause(CauseCode.Retired, owner, home, names), names);
+        if (!primaries.IsArchiveUnknown(unit, home))
+            return Order(plan, primaries, unit, new Cause(CauseCode.Retired, owner, home, names), names);
         plan.Refuse($"{retired.Id} stays on {owner} until that node has reported on the WAL archive", retired.Id);
         return true;
     }

@@ -15,37 +15,37 @@ internal static class ReplicatedDatabases
     {
         if (plan.State.Level < FeatureLevel.Third) return;
         foreach (var slot in Topology.Of(plan.State.Definition!).Databases)
-        {
-            if (slot.Resource is PostgresDefinition postgres) Decide(plan, ViewOf(plan.State, view, slot, postgres), slot.Id);
-        }
+            Decide(plan, ViewOf(plan.State, view, slot), slot.Id);
     }
 
     public static void Run(Plan plan, AcceptRowLoss command)
     {
         var (state, name) = (plan.State, command.Database);
         var slot = state.Definition is null ? null
-            : Topology.Of(state.Definition).Databases.FirstOrDefault(s => s.Resource is PostgresDefinition { Id: var id } && id.Nickname == name);
+            : Topology.Of(state.Definition).Databases.FirstOrDefault(s => s.Id.Resource.Nickname == name);
         if (state.Level < FeatureLevel.Third) plan.Refuse(Upgrade.NeedsAll);
-        else if (slot?.Resource is not PostgresDefinition postgres) plan.Refuse(RefusalCode.NotFound, $"postgres:{name} is not configured");
+        else if (slot is null) plan.Refuse(RefusalCode.NotFound, $"{ResourceKinds.Database(name)} is not configured");
         else if (state.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot.Id);
         else if (StopDatabase.WhyRefused(state, slot.Id) is { } stopped) plan.Refuse(stopped, slot.Id);
         else
         {
-            var (accepted, whyNot) = AcceptedLoss.Of(database, ViewOf(state, command.View, slot, postgres), command.Node, command.HeardBy);
+            var view = ViewOf(state, command.View, slot);
+            var (accepted, whyNot) = AcceptedLoss.Of(database, view, command.Node, command.HeardBy);
             if (accepted is null) plan.Refuse(whyNot, slot.Id);
             else
             {
                 plan.EmitTold(accepted.Event, accepted.Reason);
                 var others = slot.Candidates.Select(c => state.Definition!.Nodes[c].Id).Where(n => n != command.Node).ToArray();
-                if (plan.State.Databases != state.Databases && others.Length > 0) plan.Note(WhereKept(postgres, command.Node, others));
+                if (plan.State.Databases != state.Databases && others.Length > 0)
+                    plan.Note(WhereKept((DatabaseDefinition)slot.Resource, command.Node, others));
             }
         }
     }
 
     /// <summary>A sentence: where an operator finds the rows that are given up.</summary>
-    private static string WhereKept(PostgresDefinition postgres, NodeId chosen, NodeId[] others) =>
+    private static string WhereKept(DatabaseDefinition row, NodeId chosen, NodeId[] others) =>
         $"{Words.List(others)} will copy the data of {chosen}; the former data stay there for 7 days, "
-        + $"beside the data directory in {postgres.Cluster.TrimEnd('/').Split('/')[^1]}.replaced-DATE";
+        + $"beside the data directory in {row.Cluster.TrimEnd('/').Split('/')[^1]}.replaced-DATE";
 
     public static void Run(Plan plan, ReportStrayCopy command)
     {
@@ -54,7 +54,7 @@ internal static class ReplicatedDatabases
         {
             plan.EmitTold(
                 new DatabaseCopySetAside(command.Database, command.Node),
-                $"the copy of postgres:{command.Database} on {command.Node} {Words.Clip(command.Why)}: "
+                $"the copy of {ResourceKinds.Database(command.Database)} on {command.Node} {Words.Clip(command.Why)}: "
                     + "it counts for nothing, and is replaced; its data will be kept");
         }
     }
@@ -66,7 +66,8 @@ internal static class ReplicatedDatabases
         {
             plan.EmitTold(
                 new DatabaseDataDeleted(command.Database, command.Node, Words.Clip(command.Folder)),
-                $"{command.Node} has deleted former data of postgres:{command.Database}: {command.Folder}");
+                $"{command.Node} has deleted former data of {ResourceKinds.Database(command.Database)}: "
+                    + command.Folder);
         }
     }
 
@@ -83,19 +84,18 @@ internal static class ReplicatedDatabases
     }
 
     /// <summary>What a node knows about each database. One that an operator has stopped is left out.</summary>
-    public static ImmutableArray<DatabaseOutlook> Look(ClusterState state, LeaderView view)
+    public static ImmutableArray<DatabaseOutlook> Outlooks(ClusterState state, LeaderView view)
     {
         if (state.Definition is not { } definition) return [];
         var found = ImmutableArray.CreateBuilder<DatabaseOutlook>();
         foreach (var slot in Topology.Of(definition).Databases)
         {
-            if (slot.Resource is PostgresDefinition postgres && Stops.By(state, slot.Id) is null)
-                found.Add(Look(state, ViewOf(state, view, slot, postgres), slot));
+            if (Stops.By(state, slot.Id) is null) found.Add(OutlookOf(state, ViewOf(state, view, slot), slot));
         }
         return found.DrainToImmutable();
     }
 
-    private static DatabaseOutlook Look(ClusterState state, DatabaseView view, SlotTopology slot)
+    private static DatabaseOutlook OutlookOf(ClusterState state, DatabaseView view, SlotTopology slot)
     {
         var name = slot.Id.Resource.Nickname;
         var database = state.Databases.GetValueOrDefault(name);
@@ -119,26 +119,30 @@ internal static class ReplicatedDatabases
         else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why) plan.Refuse(why, slot);
     }
 
-    private static DatabaseView ViewOf(ClusterState state, LeaderView view, SlotTopology slot, PostgresDefinition postgres)
+    private static DatabaseView ViewOf(ClusterState state, LeaderView view, SlotTopology slot)
     {
+        var (row, name) = ((DatabaseDefinition)slot.Resource, slot.Id.Resource.Nickname);
         // A node that cannot keep the primary gets it only if no other has the newest rows. The last primary may have left the list.
         NodeId[] listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
-        NodeId[] all = state.Databases.TryGetValue(postgres.Id.Nickname, out var database) ? [.. listed.Union([database.Last.Node])] : listed;
+        NodeId[] all = state.Databases.TryGetValue(name, out var database)
+            ? [.. listed.Union([database.Last.Node])]
+            : listed;
         NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>()
             .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))
-            .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(postgres.Id.Nickname)))];
+            .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name)))];
         NodeId[] lost = [.. RecoveryState.StillLost(state)];
         return new DatabaseView
         {
-            Copies = [.. nodes.Select(n => CopyOf(view, n, postgres.Id.Nickname)).OfType<HeardCopy>()],
+            Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<HeardCopy>()],
             Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id)],
             Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
-            WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, postgres.Id.Nickname) is null
-                && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == postgres.Id.ToString()) == true).Select(n => n.Id)],
+            WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, name) is null
+                && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == row.Id.ToString()) == true)
+                .Select(n => n.Id)],
             Lost = [.. lost.Intersect(all)],
             IsRestUp = nodes.All(n => n.Status == NodeStatus.Up || lost.Contains(n.Id)),
-            Needed = postgres.SyncCopies,
-            IsAlways = postgres.Sync == SyncMode.Always,
+            Needed = row.SyncCopies,
+            IsAlways = row.Sync == SyncMode.Always,
             IsMaintained = Maintenance.Covers(state, slot.Id),
             IsAlone = state.Pair is { IsSolo: true },
             HasWatched = view.HasWatched,

@@ -16,13 +16,15 @@ internal static class StopDatabase
         if (view.IsMaintained) return database.IsStopped;
         if (database.IsStopped)
         {
-            if (!isWanted) plan.Emit(new DatabaseStarted(database.Name), $"{name} may run again: its nodes start PostgreSQL, and report how much they have");
+            var reason = $"{name} may run again: its nodes start {database.Server}, and report how much they have";
+            if (!isWanted) plan.Emit(new DatabaseStarted(database.Name), reason);
             return true;
         }
         if (!isWanted) return false;
         // What starts after the primary may need commits to stop, so the list still follows the standbys.
         if (plan.State.Slots[slot].Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked) return view.Serving(database) is null;
-        plan.Emit(new DatabaseStopped(database.Name), $"an operator wants {name} stopped: its nodes stop PostgreSQL");
+        plan.Emit(
+            new DatabaseStopped(database.Name), $"an operator wants {name} stopped: its nodes stop {database.Server}");
         return true;
     }
 

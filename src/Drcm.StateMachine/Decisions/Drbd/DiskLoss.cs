@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
@@ -27,7 +26,8 @@ public static class DiskLoss
     }
 
     /// <summary>The command for <see cref="Heir"/>, as a clause; null: there is none.</summary>
-    internal static string? Advice(ClusterState state, SlotTopology slot) => Heir(state, slot) is { } heir && FilesystemDefinition.DrbdIn(slot.Identity) is { } disk
+    internal static string? Advice(ClusterState state, SlotTopology slot) =>
+        Heir(state, slot) is { } heir && FilesystemDefinition.DiskIn(slot.Identity) is { } disk
         ? $"{StaleCopies.AcceptLoss(disk, heir.Value)}, if the newest copy is lost for good: the writes that {heir} lacks are lost"
         : null;
 
@@ -35,10 +35,12 @@ public static class DiskLoss
     internal static void Run(Plan plan, AcceptLoss command)
     {
         var (state, disk, node) = (plan.State, command.Disk, command.Node);
-        var slot = state.Definition is null ? null : Topology.Of(state.Definition).Disks.FirstOrDefault(s => FilesystemDefinition.DrbdIn(s.Identity) == disk);
+        var slot = state.Definition is null ? null
+            : Topology.Of(state.Definition).Disks.FirstOrDefault(s => FilesystemDefinition.DiskIn(s.Identity) == disk);
         if (slot is null)
         {
-            plan.Refuse(RefusalCode.NotFound, $"no file system is on {DrbdSource.NameOf(disk)}; drcm status lists the disks");
+            plan.Refuse(
+                RefusalCode.NotFound, $"no file system is on {DiskSource.NameOf(disk)}; drcm status lists the disks");
             return;
         }
         var (known, nodes, isMarked) = (DiskRecords.Of(state, slot.Identity)!, NodesOf(state, slot), IsMarked(state, disk, node));
@@ -54,7 +56,9 @@ public static class DiskLoss
         else
         {
             // Without an entry about the copy, the log has only the node's report of the mark.
-            ClusterEvent accepted = known.Outdated.TryGetValue(node, out var at) ? new DiskCurrent(disk, node, at) : new NodeFit(node, DrbdSource.NameOf(disk));
+            ClusterEvent accepted = known.Outdated.TryGetValue(node, out var at)
+                ? new DiskCurrent(disk, node, at)
+                : new NodeFit(node, DiskSource.NameOf(disk));
             plan.EmitTold(accepted, $"{node} may take over with its copy of {disk}: {ReplicatedDisks.LossAccepted}");
             if (fault is not null && !isMarked) plan.Note($"{node} cannot use that copy yet: {fault}");
         }
@@ -68,5 +72,5 @@ public static class DiskLoss
     private static bool IsUp(ClusterState state, NodeId node) => state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up;
 
     private static string? FaultOf(ClusterState state, string disk, NodeId node) =>
-        state.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(DrbdSource.NameOf(disk))?.Why;
+        state.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(DiskSource.NameOf(disk))?.Why;
 }

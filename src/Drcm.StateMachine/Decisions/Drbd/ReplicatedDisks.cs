@@ -1,7 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model.Fencing;
-using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Replicas;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -31,21 +31,22 @@ internal static class ReplicatedDisks
     }
 
     /// <summary>What a node knows about each DRBD resource.</summary>
-    public static ImmutableArray<DiskOutlook> Look(ClusterState state, LeaderView view)
+    public static ImmutableArray<DiskOutlook> Outlooks(ClusterState state, LeaderView view)
     {
         if (state.Definition is not { } definition) return [];
         var stale = new StaleCopies(state, view);
-        if (stale.AreNone) return [];
         return
         [
             .. from slot in Topology.Of(definition).Disks
-               let disk = ((FilesystemDefinition)slot.Resource).Drbd
+               let disk = ((FilesystemDefinition)slot.Resource).ReplicatedDisk
                let held = state.Slots.GetValueOrDefault(slot.Id)
                let owner = held?.Owner
-               select new DiskOutlook(disk, slot.Id, owner, [.. slot.Candidates.Select(c => CopyOn(definition.Nodes[c].Id, disk, owner, slot))])
+               let copies = slot.Candidates.Select(c => CopyOn(definition.Nodes[c].Id, disk, owner, slot))
+               let outlook = new DiskOutlook(disk, slot.Id, owner, [.. copies])
                {
                    MountedSince = held is { Phase: SlotPhase.Started } ? held.Since : null, Heir = DiskLoss.Heir(state, slot),
-               },
+               }
+               select outlook with { SplitBrain = SplitBrainText.Of(outlook) },
         ];
 
         DiskCopy CopyOn(NodeId node, string disk, NodeId? owner, SlotTopology slot)
@@ -150,7 +151,8 @@ internal static class ReplicatedDisks
             $"{owner} is down, and {next} may use its copy of {disk}: the copy on {owner} is outdated from now on, and {slot.Id} may start elsewhere");
         foreach (var user in StorageCut.UsersOf(plan.State.Definition!, [slot.Id.Resource]))
         {
-            foreach (var stuck in Copies.Of(plan.State, user).Where(s => s.Phase == SlotPhase.Unknown && s.Owner == owner).ToArray())
+            var unknown = plan.State.SlotsOf(user).Where(s => s.Phase == SlotPhase.Unknown && s.Owner == owner);
+            foreach (var stuck in unknown.ToArray())
                 plan.Emit(new SlotCutOff(stuck.Id, stuck.Token, "DRBD"), $"{owner} cannot write to {disk} any more: {stuck.Id}, which uses it, may start elsewhere");
         }
     }

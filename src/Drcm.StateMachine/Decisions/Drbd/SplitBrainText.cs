@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Replicas;
 
 namespace Drcm.StateMachine.Decisions.Drbd;
 

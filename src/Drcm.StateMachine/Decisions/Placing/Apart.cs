@@ -12,7 +12,7 @@ public static class Apart
         var all = topology.Apart.GetValueOrDefault(slot, []);
         foreach (var other in all)
         {
-            if (Copies.Of(state, other).Any(c => c.IsPlacedOn(node))) return topology.NameOf(other, all);
+            if (state.SlotsOf(other).Any(c => c.IsPlacedOn(node))) return topology.NameOf(other, all);
         }
         return null;
     }
@@ -24,7 +24,7 @@ public static class Apart
 
     /// <summary>A resource that the slot avoids has no node yet, so the slot gets its node after that resource.</summary>
     internal static bool IsEarly(ClusterState state, SlotId slot) => Topology.Of(state.Definition!).Apart.GetValueOrDefault(slot, [])
-        .Any(other => Copies.Of(state, other).Any(c => c.Phase == SlotPhase.Free));
+        .Any(other => state.SlotsOf(other).Any(c => c.Phase == SlotPhase.Free));
 
     /// <summary>The first node without the avoided resources; otherwise the first one. Null: the list is empty.</summary>
     internal static NodeId? First(ClusterState state, SlotId slot, IEnumerable<NodeId> nodes)

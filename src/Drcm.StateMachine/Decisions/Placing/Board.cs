@@ -16,7 +16,6 @@ internal sealed class Board
     private readonly WorkingLinks _links;
     private readonly BadChecks _checks;
     private readonly Leftovers _left;
-    private readonly StaleCopies _stale;
     private readonly LeaderView _view;
 
     public Board(ClusterState state, LeaderView view)
@@ -25,8 +24,8 @@ internal sealed class Board
         _links = new WorkingLinks(state, view);
         _left = new Leftovers(state, view);
         _checks = new BadChecks(state, view);
-        Primaries = new Primaries(state, view);
-        (_view, _stale) = (view, new StaleCopies(state, view));
+        Replicas = ReplicaRules.Of(state, view);
+        _view = view;
         _topology = Topology.Of(state.Definition!);
         var nodes = _topology.Definition.Nodes;
         _fitness = new Fitness[nodes.Length];
@@ -49,14 +48,14 @@ internal sealed class Board
         (_state, _topology, _fitness, _isReachable) = (state, former._topology, former._fitness, former._isReachable);
         (_isWaitingForFirstStart, Outsiders) = (former._isWaitingForFirstStart, former.Outsiders);
         (_links, _left, _checks, _view) = (former._links, former._left, former._checks, former._view);
-        Primaries = new Primaries(state, _view);
-        _stale = new StaleCopies(state, _view);
+        Replicas = ReplicaRules.Of(state, _view);
     }
 
     /// <summary>What runs without drcm.</summary>
     public Outsiders Outsiders { get; }
 
-    public Primaries Primaries { get; }
+    /// <summary>What replicated data demand.</summary>
+    public ReplicaRules Replicas { get; }
 
     public Board At(ClusterState state) => new(this, state);
 
@@ -69,7 +68,8 @@ internal sealed class Board
     }
 
     /// <summary>A slot at rest is settled unless something is wrong with its home node.</summary>
-    private IEnumerable<SlotState> Doubtful() => !_links.AreWhole || !_left.AreNone || !_checks.AreNone || _stale.HasOutdated
+    private IEnumerable<SlotState> Doubtful() =>
+        !_links.AreWhole || !_left.AreNone || !_checks.AreNone || Replicas.MayHaveLostCopy
         ? _state.Slots.Values
         : _state.NotAtRest.Concat(Enumerable.Range(0, _fitness.Length).Where(n => _fitness[n] != Fitness.Fit)
             .SelectMany(n => _topology.AtHomeOn(Id(n))).Select(s => _state.Slots.GetValueOrDefault(s.Id))
@@ -77,7 +77,8 @@ internal sealed class Board
 
     private bool IsSettled(SlotTopology topology, SlotState slot) =>
         slot.IsPlaced && slot.Owner == slot.Id.Home && slot.MoveTarget is null && !topology.UsesOthers
-        && !Primaries.IsMoving(topology.Unit) && slot.HeldIdentity == topology.Identity && Of(topology.Candidates[0], topology, slot) == Fitness.Fit;
+        && !Replicas.IsMoving(topology.Unit) && slot.HeldIdentity == topology.Identity
+        && Of(topology.Candidates[0], topology, slot) == Fitness.Fit;
 
     /// <summary>The slot in the definition; null if it is not there.</summary>
     public SlotTopology? SlotOf(SlotId id) => _topology.SlotOf(id);
@@ -100,11 +101,11 @@ internal sealed class Board
     {
         var fitness = WithoutLinks(node, topology, slot);
         if (fitness != Fitness.Fit) return fitness;
-        if (!Primaries.AreNone && Primaries.On(Id(node), topology, slot) is not null) return Fitness.NotPrimary;
+        if (Replicas.WhyNotWriter(Id(node), topology, slot) is not null) return Fitness.NotPrimary;
         if (!_topology.Follows.IsEmpty && LackOf(node, topology, slot) is not null) return Fitness.LacksUsed;
         if (!_links.AreWhole && FaultOf(node, topology) is { } fault && HasBetter(node, topology, slot, fault)) return Fitness.Unlinked;
         if (!_left.AreNone && _left.Has(Id(node), topology.Id) && HasCleaner(node, topology)) return Fitness.Unstopped;
-        if (_stale.HasLostDisk(Id(node), slot) && topology.Candidates.Any(other => other != node && CanServeAll(other, topology, out _))) return Fitness.Stale;
+        if (Replicas.WhyLost(Id(node), topology, slot) is not null && HasOther(node, topology)) return Fitness.Stale;
         return !_checks.AreNone && HasWorseChecks(node, topology) ? Fitness.WorseChecks : Fitness.Fit;
     }
 
@@ -116,8 +117,13 @@ internal sealed class Board
         var link = fitness == Fitness.Unlinked && topology.Resource is IpAddressDefinition ip ? (ip.Link, FaultOf(node, topology)!.Value) : default((string, LinkFault)?);
         return new Obstacle(fitness, Id(node), slot, fitness == Fitness.LacksUsed ? LackOf(node, topology, slot) : null, link)
         {
-            Copy = fitness == Fitness.Stale ? _stale.On(Id(node), topology) : null,
-            Database = fitness == Fitness.NotPrimary ? Primaries.On(Id(node), topology, slot) : null,
+            Data = fitness switch
+            {
+                Fitness.Stale when slot.IsPlacedOn(Id(node)) => Replicas.WhyLost(Id(node), topology, slot),
+                Fitness.Stale => Replicas.WhyStale(Id(node), topology, slot),
+                Fitness.NotPrimary => Replicas.WhyNotWriter(Id(node), topology, slot),
+                _ => null,
+            },
             Checks = fitness == Fitness.WorseChecks ? ChecksOf(node, topology) : [],
         };
     }
@@ -156,10 +162,13 @@ internal sealed class Board
         return null;
     }
 
-    private IEnumerable<SlotState> Serving(ResourceId resource) => Copies.Of(_state, resource).Where(s => !s.IsRetired);
+    private IEnumerable<SlotState> Serving(ResourceId resource) => _state.SlotsOf(resource).Where(s => !s.IsRetired);
 
     private bool IsServing(int node, SlotState copy, bool orWill) => _topology.Slots.TryGetValue(copy.Id, out var topology)
         && CandidateOf(topology, Id(node)) >= 0 && (copy.IsPlacedOn(Id(node)) || (orWill && copy.Phase == SlotPhase.Free)) && WithoutLinks(node, topology, copy) == Fitness.Fit;
+
+    private bool HasOther(int node, SlotTopology topology) =>
+        topology.Candidates.Any(other => other != node && CanServeAll(other, topology, out _));
 
     /// <summary>Whether another node can take everything that runs together with the slot, and has stopped all of it.</summary>
     private bool HasCleaner(int node, SlotTopology topology) => topology.Candidates.Any(other =>
@@ -213,7 +222,7 @@ internal sealed class Board
         foreach (var member in topology.Unit.Members)
         {
             if (CandidateOf(member, Id(node)) != node || !_state.Slots.TryGetValue(member.Id, out var slot) || WithoutLinks(node, member, slot) != Fitness.Fit || LackOf(node, member, slot) is not null) return false;
-            if (!Primaries.AreNone && Primaries.On(Id(node), member, slot) is not null) return false;
+            if (Replicas.WhyNotWriter(Id(node), member, slot) is not null) return false;
             if (FaultOf(node, member) is { } fault && !(worst >= fault)) worst = fault;
         }
         return true;
@@ -225,9 +234,10 @@ internal sealed class Board
         if (Maintenance.Bars(_state, Id(node), slot)) return Fitness.Maintained;
         if (slot.Phase == SlotPhase.Unknown && slot.Owner == Id(node) && !slot.IsOccupied) return Fitness.Unstopped;
         if (!slot.IsPlacedOn(Id(node)) && Outsiders.Original(topology) is not null) return Fitness.LeftToOriginal;
-        if (!_stale.AreNone && !slot.IsPlacedOn(Id(node)) && _stale.On(Id(node), topology) is not null) return Fitness.Stale;
+        if (Replicas.WhyStale(Id(node), topology, slot) is not null) return Fitness.Stale;
         // A takeover chooses by the rows, whatever has failed there before. Anywhere else, the slot would be of no use.
-        if (slot.Failures.IsEmpty || topology.IsOnlyReported || Primaries.IsAhead(Id(node), topology, slot)) return Fitness.Fit;
+        if (slot.Failures.IsEmpty || topology.IsOnlyReported || Replicas.IsAhead(Id(node), topology, slot))
+            return Fitness.Fit;
         return slot.Failures.GetValueOrDefault(Id(node)) >= Math.Max(1, topology.Resource.MigrationThreshold)
             ? Fitness.Failing
             : Fitness.Fit;

@@ -14,14 +14,14 @@ internal static class Companions
     {
         foreach (var used in slot.Uses)
         {
-            if (!Copies.Of(state, used).Any(c => c.IsPlacedOn(node))) return used;
+            if (!state.SlotsOf(used).Any(c => c.IsPlacedOn(node))) return used;
         }
         return null;
     }
 
     /// <summary>Whether the node is stopping the resource.</summary>
     public static bool IsLeaving(ClusterState state, ResourceId resource, NodeId node) =>
-        Copies.Of(state, resource).Any(c => c.Phase == SlotPhase.Revoked && c.Owner == node);
+        state.SlotsOf(resource).Any(c => c.Phase == SlotPhase.Revoked && c.Owner == node);
 
     /// <summary>A member of the slot's group that another node still has, or may have. The group waits until that node has released it. Null: there is none.</summary>
     public static SlotState? Left(ClusterState state, SlotTopology slot, NodeId node)

@@ -8,10 +8,10 @@ namespace Drcm.StateMachine.Decisions.Placing;
 /// <param name="Cause">Why they do; null: they stay.</param>
 /// <param name="Policy">The setting that keeps them where they are; null: it does not.</param>
 /// <param name="Apart">The resource at home that they avoid; null: there is none.</param>
-/// <param name="Copy">The row of <c>[CM_REPLICATION]</c> whose complete copy is missing at home; null: none is.</param>
+/// <param name="Awaited">What has to be true of replicated data first, as a clause; null: nothing.</param>
 /// <param name="Check">A check that is bad at home, so that nothing is gained there; null: there is none.</param>
 internal sealed record FailbackVerdict(
-    Cause? Cause, FailbackPolicy? Policy = null, string? Apart = null, string? Copy = null, string? Check = null)
+    Cause? Cause, FailbackPolicy? Policy = null, string? Apart = null, string? Awaited = null, string? Check = null)
 {
     /// <summary>The home node died again and again, and has not been up for long enough.</summary>
     public bool IsHomeUnstable { get; init; }
@@ -19,8 +19,8 @@ internal sealed record FailbackVerdict(
     /// <summary>The check that has failed again and again at home, and has not been good for long enough; null: there is none.</summary>
     public string? Unsteady { get; init; }
 
-    /// <summary>The database whose WAL archive has to catch up first; null: there is none.</summary>
-    public string? Archive { get; init; }
+    /// <summary>What <c>drcm why</c> says of the home node; null: it follows from the other parts.</summary>
+    public string? Explanation { get; init; }
 
     public static FailbackVerdict Of(ClusterState state, LeaderView view, Board board, Running running)
     {
@@ -40,10 +40,7 @@ internal sealed record FailbackVerdict(
             if (!IsDue(view, slot)) return new FailbackVerdict(null, Policy: slot.Resource.Failback);
         }
         if (Placing.Apart.AtHome(state, state.Slots[running.Slots[0].Id]) is { } other) return new FailbackVerdict(null, Apart: other);
-        var copies = running.Slots.Select(s => AwaitedCopy(state, state.Slots[s.Id]));
-        if (copies.FirstOrDefault(c => c is not null) is { } copy) return new FailbackVerdict(null, Copy: copy);
-        if (board.Primaries.WithArchiveBehind(running.Unit, home) is { } behind) return new FailbackVerdict(Cause: null) { Archive = behind.FullName };
-        if (board.Primaries.IsArchiveUnknown(running.Unit, home)) return new FailbackVerdict(Cause: null);
+        if (board.Replicas.HoldsFailback(running) is { } held) return held;
         var policy = running.Slots[0].Resource.Failback;
         var name = running.Names is [var one] ? one : running.Slots[0].Id.ToString();
         return new FailbackVerdict(policy.Kind == FailbackKind.Delayed
@@ -60,27 +57,8 @@ internal sealed record FailbackVerdict(
         : Check is not null ? $" until {Check} is good on {running.Home}"
         : Unsteady is not null ? $" until {Unsteady} has stayed good on {running.Home}"
         : IsHomeUnstable ? $" until {running.Home}, which {Deaths.Often}, {Deaths.Quiet}"
-        : Copy is not null ? $" until {running.Home} has a complete copy of {Copy}"
-        : Archive is not null ? $" until the WAL archive of {Archive} has caught up"
+        : Awaited is not null ? $" until {Awaited}"
         : "";
-
-    /// <summary>A node that returns with an old copy of its data must not serve it: changes made on the other node
-    /// would be lost or would conflict. So all slots that one node runs for another fail back together, after the home
-    /// node has received every change.</summary>
-    /// <returns>Row of <c>[CM_REPLICATION]</c> whose complete copy the slot's home node has not received since it came
-    /// up; null: it has all copies.</returns>
-    private static string? AwaitedCopy(ClusterState state, SlotState slot)
-    {
-        if (!state.Nodes.TryGetValue(slot.Id.Home, out var home)) return null;
-        foreach (var row in state.Definition!.Replications)
-        {
-            if (state.Slots.TryGetValue(new SlotId(row.Follows, home.Id), out var followed)
-                && followed.Owner == slot.Owner
-                && followed.HomeCopies.GetValueOrDefault(row.Name) <= home.Epoch)
-                return row.Name;
-        }
-        return null;
-    }
 
     private static bool IsDue(LeaderView view, SlotTopology slot) => slot.Resource.Failback switch
     {

@@ -53,6 +53,6 @@ internal enum Fitness
     /// <summary>Clients cannot reach the address there, and another node has a better link.</summary>
     Unlinked,
 
-    /// <summary>The node's copy of a DRBD resource may lack acknowledged writes.</summary>
+    /// <summary>The node's copy of replicated data may lack acknowledged writes.</summary>
     Stale,
 }

@@ -13,13 +13,8 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
     /// <summary>For <see cref="Fitness.WorseChecks"/>: the checks that are not good on the node.</summary>
     public ImmutableArray<BadCheck> Checks { get; init; } = [];
 
-    /// <summary>For <see cref="Fitness.NotPrimary"/>.</summary>
-    public MissingPrimary? Database { get; init; }
-
-    /// <summary>For <see cref="Fitness.Stale"/>: what is wrong with the copy, as a clause.</summary>
-    public string? Copy { get; init; }
-
-    private const string Forgotten = "are forgotten: ten minutes after the last one, or drcm resource clear";
+    /// <summary>For <see cref="Fitness.NotPrimary"/> and <see cref="Fitness.Stale"/>.</summary>
+    public ReplicaObstacle? Data { get; init; }
 
     public string Rule => Code switch
     {
@@ -62,8 +57,7 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
         Fitness.LacksUsed => $"{Node} does not run {Lack!.Id.Resource}",
         Fitness.Unlinked => LinkFaults.Of(Node, Link!.Value.Name, Link.Value.Fault),
         Fitness.WorseChecks => string.Join(", ", Checks.Select(c => c.On(Node))),
-        Fitness.NotPrimary => Database!.Why ?? $"{Node} does not have the primary of {Database.Database}",
-        Fitness.Stale => Copy!,
+        Fitness.NotPrimary or Fitness.Stale => Data!.Clause,
         Fitness.LeftToOriginal => $"{Node} leaves {what} to a node that still runs the DataReel Cluster Manager",
         _ => $"{Node} can take it",
     };
@@ -77,8 +71,7 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
         Fitness.LacksUsed when Lack!.Failures.GetValueOrDefault(Node) is > 0 and var count =>
             new(CauseCode.Failures, Node, Of: Lack.Id.Resource.ToString(), Amount: count),
         Fitness.Unlinked => new(CauseCode.Link, Node, Of: Link!.Value.Name, Amount: (long)Link.Value.Fault),
-        Fitness.NotPrimary => new(CauseCode.Primary, Node, Of: Database!.Database.ToString()),
-        Fitness.Stale when Slot.IsPlacedOn(Node) && FilesystemDefinition.DrbdIn(Slot.HeldIdentity) is { } disk => new(CauseCode.Check, Node, Of: DrbdSource.NameOf(disk)),
+        Fitness.NotPrimary or Fitness.Stale => Data!.Cause,
         Fitness.WorseChecks => new(CauseCode.Check, Node, Of: Words.List([.. Checks.Select(c => c.Name)])),
         _ => null,
     };
@@ -92,18 +85,17 @@ internal sealed record Obstacle(Fitness Code, NodeId Node, SlotState Slot, SlotS
         Fitness.Troubled => $"the trouble of {Node} ends",
         Fitness.Maintained => $"drcm maintenance off {ShellWords.Quoted(Node)}",
         Fitness.Leaving => $"the daemon of {Node} is started again",
-        Fitness.Failing => $"the failures of {Node} {Forgotten} {ShellWords.Quoted(Slot.Id)}",
+        Fitness.Failing => Sentences.Forgotten(Node, ShellWords.Quoted(Slot.Id)),
         Fitness.Inactive => $"{Node} becomes active (node_is_active = 1, drcm config apply)",
         Fitness.Unstopped => $"{Node} stops it; once you have seen it stopped there: "
             + $"drcm resource clear {ShellWords.Quoted(Slot.Id)} --stopped --on {ShellWords.Quoted(Node)}",
         Fitness.Original => $"{Node} is upgraded to drcm; or the DataReel Cluster Manager is stopped there, "
             + $"then drcm node confirm-down {ShellWords.Quoted(Node)}",
-        Fitness.LacksUsed when Lack!.Failures.ContainsKey(Node) => $"the failures of {Node} {Forgotten} {ShellWords.Quoted(Lack.Id)}",
+        Fitness.LacksUsed when Lack!.Failures.ContainsKey(Node) =>
+            Sentences.Forgotten(Node, ShellWords.Quoted(Lack.Id)),
         Fitness.LacksUsed => $"{Node} runs {Lack!.Id.Resource}",
         Fitness.Unlinked => $"{Link!.Value.Name} of {Node} works again, for 10 s",
-        Fitness.NotPrimary when Database!.Why is null => $"{Node} becomes the primary of {Database.Database}",
-        Fitness.NotPrimary when Database.HasFailed => $"the failures of {Node} {Forgotten} {Database.Database}",
-        Fitness.Stale => $"DRBD has copied all writes to {Node}",
+        Fitness.NotPrimary or Fitness.Stale => Data!.Remedy,
         Fitness.WorseChecks => $"{Words.List([.. Checks.Select(c => c.Name)])} {(Checks.Length == 1 ? "is" : "are")} good on {Node}",
         _ => null,
     };

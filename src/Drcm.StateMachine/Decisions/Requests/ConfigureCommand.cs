@@ -48,8 +48,7 @@ internal static class ConfigureCommand
         var isMoving = !editedOn.IsDefaultOrEmpty && !NodePlaces.AreSame(current, definition);
         return (isMoving ? WhyNotMove(current, definition, editedOn) : DefinitionChanges.WhyNotWhileRunning(current, definition, state.Level))
             ?? MaintenanceCommands.WhyNotUnlisted(state, Topology.Of(definition))
-            ?? WhyNotEndDatabase(state, current, definition)
-            ?? WhyNotOrphanDatabase(state, Topology.Of(definition))
+            ?? WhyNotForData(state, definition)
             ?? WhyNotUnmount(state, Topology.Of(current), Topology.Of(definition))
             ?? Originals.WhyNotUnlisted(state, definition);
     }
@@ -57,20 +56,8 @@ internal static class ConfigureCommand
     private static bool IsInForce(ClusterState state, Configure command) => state.Definition is not null
         && state.DefinitionText == command.Definition && state.ConfigurationFile == command.File;
 
-    /// <summary>A database ends when its row gets another cluster or another nickname, and no rollback brings it back. That is mostly a typing
-    /// error.</summary>
-    private static string? WhyNotEndDatabase(ClusterState state, ClusterDefinition current, ClusterDefinition to) =>
-        (from row in current.Resources.OfType<PostgresDefinition>()
-         where state.Databases.ContainsKey(row.Id.Nickname) && !to.Resources.Any(r => r.Id == row.Id && r.Identity == row.Identity)
-         from next in to.Resources.OfType<PostgresDefinition>()
-         where next.Id == row.Id || next.Identity == row.Identity
-         select $"the row '{next.Id.Nickname}, {next.Cluster}' would stop {row.Id}, which runs as '{row.Id.Nickname}, {row.Cluster}' on {state.Databases[row.Id.Nickname].Last.Node}; "
-             + "correct it, or first apply a file without that row, then add the new one and run drcm postgres init").FirstOrDefault();
-
-    /// <summary>A row that no node lists would stop all servers, and their copies would count for nothing afterwards.</summary>
-    private static string? WhyNotOrphanDatabase(ClusterState state, Topology to) => state.Databases.Values
-        .Where(d => new ResourceId(ResourceKind.Postgres, d.Name) is var id && to.Resources.ContainsKey(id) && !to.SlotsOf(id).Any())
-        .Select(d => $"no node is the home of {d.FullName}, which runs on {d.Last.Node}; correct the keys of its [CM_NODE], or remove its row to end it").FirstOrDefault();
+    private static string? WhyNotForData(ClusterState state, ClusterDefinition next) =>
+        Replication.All.Select(kind => kind.WhyNotConfigure(state, next)).FirstOrDefault(why => why is not null);
 
     /// <summary>A file system is not unmounted below a resource that stays, unless the file says that this resource does without it.</summary>
     private static string? WhyNotUnmount(ClusterState state, Topology from, Topology to)

@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
@@ -32,16 +31,20 @@ internal static class MoveCommand
         else if (IsRequested(requested, target, command.End?.Until))
             plan.Refuse(RefusalCode.Unchanged, $"the move of {name} to {target} is requested already");
         else if (Refused(command, state, all, requested, target, name) is { } refusal) plan.Refuse(refusal);
-        else if (RisksOf(state, command, slot) is var risks && risks.Refused(command.AcceptsGap) is { } risky) plan.Refuse(risky);
+        else if (RisksOf(state, command, slot) is var risks && MoveRisks.Refused(risks, command) is { } risky)
+            plan.Refuse(risky);
         else
         {
             Request(plan, all[0], requested, target, command.End?.Until, name);
-            risks.Warn(plan);
+            MoveRisks.Warn(risks, plan);
         }
     }
 
-    private static MoveRisks RisksOf(ClusterState state, RequestMove command, SlotState slot) => MoveRisks.Of(
-        state, new Board(state, LeaderView.Blind with { Reports = command.Reports }), Topology.Of(state.Definition!).Slots[slot.Id].Unit, command.Target);
+    private static MoveRisks[] RisksOf(ClusterState state, RequestMove command, SlotState slot)
+    {
+        var replicas = ReplicaRules.Of(state, LeaderView.Blind with { Reports = command.Reports });
+        return [.. replicas.RisksOfMove(Topology.Of(state.Definition!).Slots[slot.Id].Unit, command.Target)];
+    }
 
     private static bool IsRequested(ImmutableArray<SlotState> requested, NodeId target, DateTimeOffset? until) =>
         !requested.IsEmpty && requested.All(r => r.MoveTarget == target && r.MoveNote?.Until == until);

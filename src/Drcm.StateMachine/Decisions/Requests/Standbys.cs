@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
@@ -15,16 +14,17 @@ internal static class Standbys
         if (Find(plan, command.Node) is not { } node) return;
         var until = command.End?.Until;
         var view = LeaderView.Blind with { Reports = command.Reports };
-        var risks = MoveRisks.OfStandby(plan.State, view, node.Id);
+        var placement = Placement.Of(plan.State, view);
+        var risks = placement.Board.Replicas.RisksOfStandby(placement, node.Id).ToArray();
         if (node.Standby == StandbyKind.Operator && node.StandbyNote?.Until == until)
             plan.Refuse(RefusalCode.Unchanged, $"{node.Id} stands by already");
-        else if (risks.Select(r => r.Refused(command.AcceptsGap)).FirstOrDefault(r => r is not null) is { } risky) plan.Refuse(risky);
+        else if (MoveRisks.Refused(risks, command) is { } risky) plan.Refuse(risky);
         else
         {
             plan.EmitTold(new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
                 $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
                 + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id)));
-            foreach (var risk in risks) risk.Warn(plan);
+            MoveRisks.Warn(risks, plan);
             foreach (var clause in WorseChecks(plan.State, view, node.Id)) plan.Note($"warning: {clause}");
         }
     }

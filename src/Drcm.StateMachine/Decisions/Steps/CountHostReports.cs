@@ -32,7 +32,7 @@ internal static class CountHostReports
 
     private static void FoundForeign(Plan plan, Topology topology, NodeId node, ResourceId resource, string triggers)
     {
-        foreach (var slot in Copies.Of(plan.State, resource))
+        foreach (var slot in plan.State.SlotsOf(resource))
         {
             if (slot.Foreign.ContainsKey(node) || slot.Owner == node || !topology.Slots.TryGetValue(slot.Id, out var known) || !known.Lists(topology.Definition, node)) continue;
             var remedy = Outsider.Service(known.Resource, node, triggers).Remedy;
@@ -94,7 +94,8 @@ internal static class CountHostReports
         }
     }
 
-    private static bool HasChangingReason(string what) => DatabaseRemarks.IsOfDatabase(what) || DrbdSource.ResourceOf(what) is not null
+    private static bool HasChangingReason(string what) =>
+        DatabaseRemarks.IsOfDatabase(what) || DiskSource.ResourceOf(what) is not null
         || CheckDefinition.NicknameIn(what) is not null || HostFault.Of(what) is { Kind: HostFaultKind.Unsteady };
 
     /// <summary>A daemon that has just started reports the gap in a WAL archive only after some seconds.</summary>
@@ -122,7 +123,7 @@ internal static class CountHostReports
     /// <summary>Records the trouble at the slot of the address, which has one home node.</summary>
     private static void Disturbed(Plan plan, NodeId node, AddressReport report)
     {
-        foreach (var slot in Copies.Of(plan.State, new ResourceId(ResourceKind.Ip, report.Address)))
+        foreach (var slot in plan.State.SlotsOf(new ResourceId(ResourceKind.Ip, report.Address)))
         {
             if (slot.Disturbances.GetValueOrDefault(node)?.Trouble == report.Trouble) continue;
             plan.Emit(new AddressDisturbed(slot.Id, node, report.Trouble, Words.Clip(report.Detail)), $"{node}: {report.Detail}");

@@ -51,9 +51,11 @@ internal static class CountResourceReports
         }
     }
 
-    /// <summary>Nodes stop PostgreSQL as soon as its row is gone. A monitor may notice that before the slot is revoked.</summary>
+    /// <summary>Nodes stop a database as soon as its row is gone. A monitor may notice that before the slot is
+    /// revoked.</summary>
     private static bool IsEndedByConfiguration(ClusterState state, SlotState slot) =>
-        slot is { IsRetired: true, Id.Resource.Kind: ResourceKind.Postgres } && !Topology.Of(state.Definition!).SlotsOf(slot.Id.Resource).Any();
+        slot.IsRetired && slot.Id.Resource.Kind.IsDatabase()
+        && !Topology.Of(state.Definition!).SlotsOf(slot.Id.Resource).Any();
 
     /// <summary>A repair ends when the resources that were stopped for it have started too, or have failed
     /// themselves.</summary>

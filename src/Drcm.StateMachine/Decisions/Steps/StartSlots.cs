@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Decisions.Requests;
 using Drcm.StateMachine.Events;
@@ -35,15 +34,15 @@ internal static class StartSlots
             }
             if (pass.Board.SlotOf(slot.Id) is not { } topology) continue;
             if (plan.IsFull) return;
-            // Handovers.Gather has said what it waits for.
-            if (pass.Board.Primaries.IsToFollow(topology)) continue;
+            if (pass.Board.Replicas.IsToFollow(topology)) continue;
             if (Stops.By(plan.State, slot.Id) is { } stopped)
             {
                 if (stopped.Stop!.RestartOn is null) plan.Refuse(StopCommands.WhyStopped(slot.Id, stopped.Id), slot.Id);
             }
             else if (WhyHeld(plan, pass, topology, slot) is { } why) plan.Refuse(why, slot.Id);
             else if (HolderOf(plan.State, topology) is { } holder && holder != slot.Id) plan.Refuse($"{slot.Id} waits: {holder} holds the same thing ({topology.IdentityAt(plan.State.Level)})", slot.Id, holder);
-            else if (pass.Board.Primaries.OfFormerHome(topology) is { } former) plan.Refuse($"{slot.Id} waits until {former.Owner} stops {former.Id}", slot.Id);
+            else if (pass.Board.Replicas.OfFormerHome(topology) is { } former)
+                plan.Refuse($"{slot.Id} waits until {former.Owner} stops {former.Id}", slot.Id);
             else if (pass.Early is not null && Apart.IsEarly(plan.State, slot.Id)) pass.Early.Add(slot.Id);
             else Start(plan, pass, topology, slot);
         }
@@ -61,8 +60,8 @@ internal static class StartSlots
         else if (Companions.Left(plan.State, topology, node) is { } left) plan.Refuse($"{slot.Id} waits: {left.Id}, of the same group, is not free on {left.Owner} yet", slot.Id);
         else if (pass.Board.Outsiders.Against(topology, node) is { } outsider && outsider.Node != node) Occupy(plan, slot, outsider);
         else if (slot.IsOccupied && slot.Owner != node) plan.Refuse(WhyStuck(plan.State, slot), slot.Id);
-        else if (pass.Board.Primaries.WhyLeave(topology) is { } cause && Handovers.Order(plan, pass.Board, topology.Unit, cause with { Target = node }, $"{slot.Id}")) return;
-        else plan.Emit(new SlotAssigned(slot.Id, node), placed.Why);
+        else if (!pass.Board.Replicas.HandsOverBeforeStart(plan, topology, node))
+            plan.Emit(new SlotAssigned(slot.Id, node), placed.Why);
     }
 
     /// <summary>A file system that another node has mounted without drcm goes to no other node, even after that node has become unreachable: its slot is

@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
@@ -17,10 +16,11 @@ internal static class StopSlots
         {
             if (Maintenance.Covers(plan.State, slot.Id)) continue;
             if (plan.IsFull) return;
+            var cause = new Cause(CauseCode.Retired, slot.Owner!.Value);
             // The resource has another home node now.
-            if (HeirOf(plan.State, slot) is { Unit.Databases.IsEmpty: false } heir
-                && Handovers.ComesFirst(plan, new Placement(plan.State, view, plan.BoardOf(view)), heir, slot, new Cause(CauseCode.Retired, slot.Owner!.Value))) continue;
-            if (!StopFormerUsers(plan, slot)) plan.Revoke(slot, new Cause(CauseCode.Retired, slot.Owner!.Value));
+            if (HeirOf(plan.State, slot) is { } heir && HandsOver(plan, view, plan.BoardOf(view), heir, slot, cause))
+                continue;
+            if (!StopFormerUsers(plan, slot)) plan.Revoke(slot, cause);
         }
         var board = plan.BoardOf(view);
         var before = plan.State.Slots;
@@ -29,9 +29,13 @@ internal static class StopSlots
             if (!before.TryGetValue(topology.Id, out var slot) || slot is { IsRetired: true } or { IsPlaced: false } || Maintenance.Covers(plan.State, slot.Id)) continue;
             if (plan.IsFull) return;
             if (Why(plan.State, view, board, topology, slot, slot.Owner!.Value) is { } why
-                && !Handovers.ComesFirst(plan, new Placement(plan.State, view, board), topology, slot, why)) plan.Revoke(slot, why);
+                && !HandsOver(plan, view, board, topology, slot, why)) plan.Revoke(slot, why);
         }
     }
+
+    private static bool HandsOver(
+        Plan plan, LeaderView view, Board board, SlotTopology topology, SlotState slot, Cause cause) =>
+        board.Replicas.HandsOverBeforeStop(plan, new Placement(plan.State, view, board), topology, slot, cause);
 
     private static SlotTopology? HeirOf(ClusterState state, SlotState retired)
     {
@@ -52,15 +56,6 @@ internal static class StopSlots
         return isUsed;
     }
 
-    /// <summary>The withdrawn database that the slot is, or waits for; null: there is none. What runs may have served clients before the database
-    /// began, so it stays.</summary>
-    private static ResourceId? Withdrawn(ClusterState state, SlotTopology topology, SlotState slot)
-    {
-        if (topology.Unit.Databases is not [var first, ..]) return null;
-        ResourceId? needed = slot.Id.Resource.Kind == ResourceKind.Postgres ? slot.Id.Resource : slot.Phase == SlotPhase.Assigned ? first : null;
-        return needed is { } database && !state.Databases.ContainsKey(database.Nickname) ? database : null;
-    }
-
     private static Cause? Why(
         ClusterState state, LeaderView view, Board board, SlotTopology topology, SlotState slot, NodeId owner)
     {
@@ -72,10 +67,7 @@ internal static class StopSlots
         if (Companions.Missing(state, topology, owner) is { } filesystem) return new(CauseCode.FileSystem, owner, Of: filesystem.ToString(), Amount: Companions.IsLeaving(state, filesystem, owner) ? 0 : 1);
         // A new configuration may combine running slots into a group. Then the first members stay where they are, and the later ones follow them.
         if (Assignment.Elsewhere(state, topology, owner) is { } other && topology.Group!.IsBefore(other.Id.Resource, slot.Id.Resource)) return new(CauseCode.Group, owner, other.Owner, topology.Group.Name);
-        if (Withdrawn(state, topology, slot) is { } withdrawn) return new(CauseCode.Primary, owner, Of: withdrawn.ToString());
-        // The primary is on a node that takes no slots. It is handed over when they are free.
-        if (board.Primaries.WhyLeave(topology) is { } leaving && leaving.Owner != owner)
-            return new(CauseCode.Primary, owner, Of: topology.Unit.Databases[0].ToString());
+        if (board.Replicas.WhyStop(topology, slot) is { } ofData) return ofData;
         return board.Of(candidate, topology, slot) switch
         {
             Fitness.Inactive => new(CauseCode.Inactive, owner),

@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 
@@ -15,6 +14,6 @@ internal static class TellOfRecovery
         plan.Emit(
             new ClusterRecovered(recovery.Generation.Owner, [.. lost], Words.Clip(recovery.By)),
             $"{recovery.Generation.Owner} continues without {Words.List([.. lost])} in generation {recovery.Generation}, confirmed by {recovery.By}: their spools are refused from here on");
-        ReplicatedDatabases.AfterRecovery(plan, lost);
+        foreach (var kind in Replication.All) kind.AfterRecovery(plan, lost);
     }
 }

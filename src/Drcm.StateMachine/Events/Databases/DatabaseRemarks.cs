@@ -27,12 +27,18 @@ public static class DatabaseRemarks
     /// <summary>A clause; null: the name is that of something else.</summary>
     public static string? Title(string node, string what) => what.Split(':', 2) switch
     {
-        [OfArchive, var database] => $"backups of postgres:{database} are at risk",
-        [OfSettings, var database] => $"{node} would not serve postgres:{database} as its primary does",
-        [OfPromotion, var database] => $"{node} has failed to become the primary of postgres:{database}",
+        [OfArchive, var database] => $"backups of {IdOf(database)} are at risk",
+        [OfSettings, var database] => $"{node} would not serve {IdOf(database)} as its primary does",
+        [OfPromotion, var database] => $"{node} has failed to become the primary of {IdOf(database)}",
         _ => null,
     };
 
     /// <summary>Whether the name is that of a database, or of a remark about it.</summary>
-    public static bool IsOfDatabase(string what) => what.Split(':', 2)[0] is "postgres" or OfArchive or OfSettings or OfPromotion;
+    public static bool IsOfDatabase(string what) => what.Split(':', 2)[0] switch
+    {
+        OfArchive or OfSettings or OfPromotion => true,
+        var word => ResourceKinds.TryParse(word, out var kind) && kind.IsDatabase(),
+    };
+
+    private static ResourceId IdOf(string database) => ResourceKinds.Database(database);
 }

@@ -56,8 +56,13 @@ public sealed record DatabaseState(string Name)
     /// <summary>The last primary.</summary>
     public Promotion Last => Promotions[^1];
 
+    internal ResourceId Id => ResourceKinds.Database(Name);
+
     /// <summary>The name of its resource, for sentences.</summary>
-    public string FullName => new ResourceId(ResourceKind.Postgres, Name).ToString();
+    public string FullName => Id.ToString();
+
+    /// <summary>The name of its server, for sentences.</summary>
+    internal string Server => Id.Kind.Server()!;
 
     /// <summary>A takeover has begun and has no promotion yet.</summary>
     public bool AwaitsPrimary => TakeoverAt != LogIndex.None;

@@ -128,7 +128,7 @@ internal static class DatabaseRecords
 
     /// <summary>Planned moves may go to the node again.</summary>
     public static ClusterState Forgive(ClusterState state, ResourceId resource, NodeId node) =>
-        resource.Kind == ResourceKind.Postgres && Of(state, resource.Nickname) is { } database && database.Failed.ContainsKey(node)
+        resource.Kind.IsDatabase() && Of(state, resource.Nickname) is { } database && database.Failed.ContainsKey(node)
             ? Put(state, database with { Failed = database.Failed.Remove(node) })
             : state;
 
@@ -142,7 +142,7 @@ internal static class DatabaseRecords
     }
 
     private static string? IdentityIn(Topology topology, string name) =>
-        topology.Resources.GetValueOrDefault(new ResourceId(ResourceKind.Postgres, name))?.Identity;
+        topology.Resources.GetValueOrDefault(ResourceKinds.Database(name))?.Identity;
 
     /// <summary>A node that is down has not failed: another attempt may succeed when it is back.</summary>
     private static DatabaseState Failed(ClusterState state, EventContext context, DatabaseState database, NodeId node) =>

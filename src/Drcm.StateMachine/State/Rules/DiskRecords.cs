@@ -8,9 +8,10 @@ internal static class DiskRecords
 {
     /// <summary>The record of the disk that an exclusive file system is on; null: it is on no DRBD resource.</summary>
     /// <param name="identity">As <see cref="SlotState.HeldIdentity"/>.</param>
-    public static DiskState? Of(ClusterState state, string identity) => FilesystemDefinition.DrbdIn(identity) is { } name
-        ? state.Disks.GetValueOrDefault(name) ?? new DiskState(name)
-        : null;
+    public static DiskState? Of(ClusterState state, string identity) =>
+        FilesystemDefinition.DiskIn(identity) is { } name
+            ? state.Disks.GetValueOrDefault(name) ?? new DiskState(name)
+            : null;
 
     public static Outcome Apply(ClusterState state, DiskGuarded e)
     {
@@ -77,7 +78,8 @@ internal static class DiskRecords
         disk = new DiskState(name);
         if (!state.Slots.TryGetValue(id, out var slot)) return $"{id} is not a slot of this cluster";
         if (slot.Token != token || slot.Owner is null) return $"token {token} of {id} is not the current one, {slot.Token}";
-        if (Of(state, slot.HeldIdentity) is not { } held || held.Name != name) return $"{id} is not on drbd:{name}";
+        if (Of(state, slot.HeldIdentity) is not { } held || held.Name != name)
+            return $"{id} is not on {DiskSource.NameOf(name)}";
         disk = held;
         return null;
     }

@@ -13,7 +13,7 @@ public static class Stops
         foreach (var before in topology.AllBefore(id.Resource))
         {
             var isMember = topology.Groups.GetValueOrDefault(id.Resource) is { } group && group.Members.Contains(before);
-            var copies = Copies.Of(state, before).Where(c => !isMember || c.Id.Home == id.Home).ToArray();
+            var copies = state.SlotsOf(before).Where(c => !isMember || c.Id.Home == id.Home).ToArray();
             if (copies.Length > 0 && copies.All(IsInForce)) return copies[^1];
         }
         return null;

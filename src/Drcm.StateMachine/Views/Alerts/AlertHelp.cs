@@ -21,4 +21,10 @@ internal sealed record IncidentNames(string Subject)
 
     /// <summary>The resource of a slot as a word of a command, without its home node.</summary>
     public string Resource => SlotId.TryParse(Subject, out var slot) ? ShellWords.Quoted(slot.Resource.ToString()) : Quoted;
+
+    /// <summary>The command that shows all databases of the slot's kind.</summary>
+    public string KindStatus =>
+        SlotId.TryParse(Subject, out var slot) && slot.Resource.Kind.IsDatabase()
+            ? slot.Resource.Kind.Command("status")
+            : "drcm status";
 }

@@ -73,7 +73,7 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
             e => new($"what runs on {e.Subject} has a backup again, or runs elsewhere")),
         IncidentKind.NoStandby => new(Warning, Takeover,
             n => new("Bring the standbys that the reason names back before the primary fails as well. They catch up by "
-                + "themselves.", ["drcm postgres status", $"drcm events tail --resource {n.Resource} --since 1h"]),
+                + "themselves.", [n.KindStatus, $"drcm events tail --resource {n.Resource} --since 1h"]),
             e => e.Of("has a standby again that can take over")),
         IncidentKind.SplitBrain => new(Critical, 5,
             n => new("Decide which copy has the data that you need, and save the other one first if you need any of it. "

@@ -76,8 +76,8 @@ internal sealed class SlotVerdicts(ClusterState state, WhyFacts facts, Board boa
         { Policy.Kind: FailbackKind.Manual } => ("failback", $"{home} could take it; failback is manual: an operator brings it home"),
         { Policy: { } policy } => ("failback", $"{home} could take it; it fails back when {home} has been up for {Words.Seconds(policy.Delay)}"),
         { Apart: { } other } => ("apart", $"{home} could take it; it stays apart from {other}, which is there"),
-        { Copy: { } row } => ("failback", $"{home} can take it home again when it has a complete copy of {row}: drcm sync status on {slot.Owner}"),
-        { Archive: { } database } => ("failback", $"{home} could take it; failback waits until the WAL archive of {database} has caught up"),
+        { Explanation: { } sentence } => ("failback", sentence),
+        { Awaited: { } awaited } => ("failback", $"{home} could take it; failback waits until {awaited}"),
         _ => ("failback", WhyNotYet(candidate, $"{home} can take it home again, and it fails back at once")),
     };
 

@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
@@ -28,7 +27,7 @@ internal sealed class WhatWouldMove(
             SlotPhase.Free or SlotPhase.Unknown => Anybody(),
             _ => Away(),
         }) yield return change;
-        if (DiskLoss.Advice(state, topology) is { } advice) yield return advice;
+        if (board.Replicas.AdviceOnLoss(topology) is { } advice) yield return advice;
     }
 
     /// <summary>What would prove that the owner does not run the slot.</summary>
@@ -44,7 +43,7 @@ internal sealed class WhatWouldMove(
         }
         yield return $"{owner} comes back and reports it stopped, or is rebooted";
         // A fenced owner would leave no copy that may be used.
-        if (DiskLoss.Heir(state, topology) is not null) yield break;
+        if (board.Replicas.AdviceOnLoss(topology) is not null) yield break;
         yield return $"{owner} is fenced: by its fence agent, or drcm node confirm-down {ShellWords.Quoted(owner)} once it is switched off";
     }
 
@@ -102,9 +101,7 @@ internal sealed class WhatWouldMove(
         { Check: { } check } => $"{check} is good on {home}",
         { Unsteady: { } check } => $"{check} has stayed good on {home}",
         { Apart: { } other } => $"{other} leaves {home}",
-        { Copy: { } row } => $"{home} has a complete copy of {row}",
-        { Archive: { } database } => $"the WAL archive of {database} has caught up",
-        _ => null,
+        _ => failback.Awaited,
     };
 
     /// <summary>A node that gets the slot only if no other one can run it, because it has not stopped its former copy.</summary>
@@ -140,7 +137,7 @@ internal sealed class WhatWouldMove(
     {
         if (node == wanted) return "; it goes there, where an operator wants it";
         // The primary of a database stays where it is.
-        if (node != slot.Id.Home || topology.Unit.Members.Any(m => m.Id.Resource.Kind == ResourceKind.Postgres)) return "";
+        if (node != slot.Id.Home || !topology.Unit.Databases.IsEmpty) return "";
         if (wanted is { } target) return $"; it does not fail back: an operator wants it on {target}";
         return failback switch
         {
@@ -149,7 +146,7 @@ internal sealed class WhatWouldMove(
             { Policy.Kind: FailbackKind.Manual } => "; it stays all the same until an operator moves it (failback = manual)",
             { Policy: { } policy } => $"; it fails back {Words.Seconds(policy.Delay)} later",
             { Apart: { } other } => $"; it stays apart from {other}, which is there",
-            { Copy: { } row } => $"; it fails back when {node} has a complete copy of {row}",
+            { Awaited: { } awaited } => $"; it fails back when {awaited}",
             _ => "; it fails back at once",
         };
     }

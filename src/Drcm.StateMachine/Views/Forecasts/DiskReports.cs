@@ -18,7 +18,7 @@ internal static class DiskReports
 
     /// <summary>After an accepted loss, the node lifts DRBD's own mark.</summary>
     public static NodeReport WithoutMark(NodeReport report, string disk) =>
-        report with { Unfit = report.Unfit.Remove(new UnfitReport(DrbdSource.NameOf(disk), DiskReport.Marked(disk))) };
+        report with { Unfit = report.Unfit.Remove(new UnfitReport(DiskSource.NameOf(disk), DiskReport.Marked(disk))) };
 
     private static IEnumerable<ReportDisk> Of(ClusterState state, SlotState slot, ClusterState first)
     {

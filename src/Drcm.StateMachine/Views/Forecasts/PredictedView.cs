@@ -31,7 +31,8 @@ public static class PredictedView
     {
         var first = ClusterState.Empty with
         {
-            Disks = definition.Resources.OfType<FilesystemDefinition>().Select(f => f.Drbd).OfType<string>().Distinct()
+            Disks = definition.Resources.OfType<FilesystemDefinition>().Select(f => f.ReplicatedDisk)
+                .OfType<string>().Distinct()
                 .ToImmutableSortedDictionary(d => d, d => new DiskState(d) { GuardedFor = new LogIndex(1) }, StringComparer.Ordinal),
         };
         // The definition as the leader will store it. A large one is then read and related only once.

@@ -8,6 +8,7 @@ using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
 

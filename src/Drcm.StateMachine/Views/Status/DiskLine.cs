@@ -1,4 +1,4 @@
-using Drcm.StateMachine.Decisions.Drbd;
+using Drcm.StateMachine.Replicas;
 
 namespace Drcm.StateMachine.Views.Status;
 

@@ -16,7 +16,8 @@ public static class RecoveryText
         yield return string.Create(
             CultureInfo.InvariantCulture, $"The log of {plan.Node} ends at index {plan.Applied}{(plan.NewestAt is { } at ? $", written at {TimeText.Short(at, now)}" : "")}.");
         yield return $"Lost: everything that the cluster decided after that without {string.Join(" and ", plan.Remaining)}, and files that only the missing hosts have.";
-        foreach (var database in plan.Starts.Where(s => s.StartsWith("postgres:", StringComparison.Ordinal)).Select(s => s.Split('@')[0]))
+        var starts = plan.Starts.Select(slot => slot.Split('@')[0]);
+        foreach (var database in starts.Where(name => ResourceId.TryParse(name, out var id) && id.Kind.IsDatabase()))
             yield return $"Lost: rows of {database} that only the missing hosts have, also acknowledged ones. The newest remaining copy continues.";
     }
 

@@ -1,4 +1,5 @@
 using Drcm.Chaos.Databases;
+using Drcm.Cli.Replicas.Postgres;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;

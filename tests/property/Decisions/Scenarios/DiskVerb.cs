@@ -16,7 +16,8 @@ internal static class DiskVerb
     {
         Size = 200_000, OutOfSync = int.Parse(words[5], CultureInfo.InvariantCulture), ChangedAt = run.Cluster.Now,
         IsPrimary = words is [_, _, _, _, _, _, var role] ? role == "Primary"
-            : run.Cluster.State.Slots.Values.Any(s => s.Owner == run.Node(words[2]) && FilesystemDefinition.DrbdIn(s.HeldIdentity) == words[0]),
+            : run.Cluster.State.Slots.Values.Any(
+                s => s.Owner == run.Node(words[2]) && FilesystemDefinition.DiskIn(s.HeldIdentity) == words[0]),
     };
 
     /// <summary><c>look r0 on n1 Primary UpToDate Connected Diskless [frozen]</c>: n1 finds its role, its copy, the connection and the other copy like this, and tells the
@@ -36,8 +37,8 @@ internal static class DiskVerb
         if (watch.MayThaw) run.Write($"{node} lets its frozen writes continue");
         if (watch.Seen is { } known) host.Disks[disk] = known.ToReport(disk, run.Cluster.Now);
         else host.Disks.Remove(disk);
-        if (watch.Fault is { } fault) host.Unfit[DrbdSource.NameOf(disk)] = fault;
-        else host.Unfit.Remove(DrbdSource.NameOf(disk));
+        if (watch.Fault is { } fault) host.Unfit[DiskSource.NameOf(disk)] = fault;
+        else host.Unfit.Remove(DiskSource.NameOf(disk));
     }
 
     /// <summary><c>disks</c>: their table in <c>drcm status</c>, and what status and alerts say about them.</summary>

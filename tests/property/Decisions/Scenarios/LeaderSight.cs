@@ -33,8 +33,8 @@ internal static class LeaderSight
         {
             Reported = CurrentReports.OfSlots(state, view.Reports),
             Outsiders = new Outsiders(state, view),
-            Databases = ReplicatedDatabases.Look(state, view),
-            Disks = ReplicatedDisks.Look(state, view),
+            Databases = ReplicatedDatabases.Outlooks(state, view),
+            Disks = ReplicatedDisks.Outlooks(state, view),
         };
     }
 

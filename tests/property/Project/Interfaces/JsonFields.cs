@@ -20,6 +20,7 @@ using Drcm.Node.Service.Rotation;
 using Drcm.Node.Service.Support;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Property.Tests.Project.Interfaces;

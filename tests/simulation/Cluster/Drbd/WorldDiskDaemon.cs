@@ -18,7 +18,7 @@ internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
 
-    private static readonly string Name = DrbdSource.NameOf(DiskCluster.Disk);
+    private static readonly string Name = DiskSource.NameOf(DiskCluster.Disk);
 
     private DiskWatch _watch = new(volume.Host.Id, DiskCluster.Disk);
     private long _life;

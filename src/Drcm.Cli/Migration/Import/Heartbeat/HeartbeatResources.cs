@@ -68,11 +68,13 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
                 FileSystem(home, parts);
                 break;
             case "drbddisk" when _drbd.Length > 0:
-                cluster.Carry($"{resource} on {home}, as {DrbdSource.NameOf(_drbd)}: drcm makes its host primary");
-                cluster.Leave($"{DrbdSource.NameOf(_drbd)}: start DRBD at boot (systemctl enable drbd), and let its fence-peer handler ask drcm; drcm config check on each host has the lines (docs/drbd.md)");
+                cluster.Carry($"{resource} on {home}, as {DiskSource.NameOf(_drbd)}: drcm makes its host primary");
+                cluster.Leave($"{DiskSource.NameOf(_drbd)}: start DRBD at boot (systemctl enable drbd), and let "
+                    + "its fence-peer handler ask drcm; drcm config check on each host has the lines (docs/drbd.md)");
                 break;
             case "drbddisk" when parts.Length > 1:
-                cluster.Leave($"{resource} on {home}: write {DrbdSource.NameOf(parts[1])} as the source of its file system, and drcm makes its host primary (docs/drbd.md)");
+                cluster.Leave($"{resource} on {home}: write {DiskSource.NameOf(parts[1])} as the source of its "
+                    + "file system, and drcm makes its host primary (docs/drbd.md)");
                 break;
             case "drbdupper" or "LinuxSCSI" or "LVM" or "Raid1" or "ServeRAID" or "ICP":
                 cluster.Leave($"{resource} on {home}: no script comes for it; write one that takes SOURCE TARGET mount|unmount|watch, for a row of [CM_FILESYSTEMS] with exclusive=yes");
@@ -120,7 +122,7 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
         var (source, target, type, options) = (Device(parts[1]), parts[2], parts.Length > 3 ? parts[3] : "",
             parts.Length > 4 ? parts[4] : "");
         var isDrbd = _drbd.Length > 0 && source.StartsWith(Devices, StringComparison.Ordinal);
-        if (isDrbd) source = DrbdSource.NameOf(_drbd);
+        if (isDrbd) source = DiskSource.NameOf(_drbd);
         var isRemote = type is "nfs" or "nfs4" or "cifs" or "smbfs" || source.Contains(":/", StringComparison.Ordinal) || source.StartsWith("//", StringComparison.Ordinal);
         var isCifs = type is "cifs" or "smbfs" || source.StartsWith("//", StringComparison.Ordinal);
         var script = isCifs ? $"{Scripts}/cifs.sh" : isRemote || type.Length == 0 ? $"{Scripts}/nfs.sh" : $"{Scripts}/nfs.sh --type {type}";

@@ -54,7 +54,9 @@ internal sealed class PacemakerDisks
         var filesystems = _configuration.All("primitive").Where(p => PacemakerResources.KindOf(p) == ResourceKind.Filesystem).ToArray();
         var named = filesystems.Where(f => PacemakerResources.Look(f, Device) is var device && (device == ByName + name || device == $"{ByName}{name}/0")).ToArray();
         if (named.Length == 0) named = [.. filesystems.Where(f => IsNumbered(PacemakerResources.Look(f, Device)) && IsWith(f, clone, drbd))];
-        return named is [{ } filesystem] ? new Disk(clone, drbd, filesystem, UnitOf(filesystem), DrbdSource.NameOf(name)) : null;
+        return named is [{ } filesystem]
+            ? new Disk(clone, drbd, filesystem, UnitOf(filesystem), DiskSource.NameOf(name))
+            : null;
     }
 
     private static bool IsNumbered(string device) => device.StartsWith(Devices, StringComparison.Ordinal) && !device.StartsWith(ByName, StringComparison.Ordinal);

@@ -104,7 +104,7 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
     /// <summary>The agent does not know the sources of DRBD resources.</summary>
     private static string Mounter(CibElement primitive)
     {
-        if (DrbdSource.ResourceOf(Look(primitive, "device")) is null) return Agent(primitive);
+        if (DiskSource.ResourceOf(Look(primitive, "device")) is null) return Agent(primitive);
         var (type, options) = (Take(primitive, "fstype"), Take(primitive, "options"));
         return $"{Scripts}/nfs.sh --type {(type.Length > 0 ? type : "auto")}{(options.Length > 0 ? $" --options {ShellWords.Quoted(options)}" : "")}";
     }

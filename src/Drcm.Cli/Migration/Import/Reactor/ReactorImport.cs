@@ -67,7 +67,7 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
             _left.Add($"{name}: it starts nothing, so it is left out with {string.Join(", ", settings.Keys)}");
             return;
         }
-        var source = DrbdSource.NameOf(name);
+        var source = DiskSource.NameOf(name);
         if (settings.GetValueOrDefault("runner", []) is ["shell"])
         {
             _left.Add($"{name}: runner = shell: write its scripts into [CM_APPLICATIONS], and {source} into [CM_FILESYSTEMS]: {string.Join("; ", start)}");

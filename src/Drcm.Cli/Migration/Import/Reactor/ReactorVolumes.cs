@@ -20,13 +20,13 @@ internal sealed class ReactorVolumes(string name, DrbdFile? shown, List<string> 
     {
         if (IsFound || !IsFirst(item, device)) return device ?? Assume(item, $"{_byName}/1");
         IsFound = true;
-        return DrbdSource.NameOf(name);
+        return DiskSource.NameOf(name);
     }
 
     /// <param name="before">What starts before the file system with the source.</param>
     public void Explain(IReadOnlyList<string> before)
     {
-        var source = DrbdSource.NameOf(name);
+        var source = DiskSource.NameOf(name);
         if (!IsFound)
         {
             left.Add($"{name}: nothing makes the host primary, because drcm does that only when it mounts the first volume as {source}. Put such a file system first into the group, "

@@ -1,7 +1,9 @@
+using Drcm.Node.Replicas.Databases;
+
 namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>PostgreSQL refused something, or does not answer. The message says what to do, if drcm knows it.</summary>
-internal sealed class DatabaseException(string message, Exception? inner = null) : Exception(message, inner)
+internal sealed class DatabaseException(string message, Exception? inner = null) : ReplicaException(message, inner)
 {
     /// <summary>Each attempt costs the primary a checkpoint and WAL for its archive.</summary>
     public bool IsCostly { get; init; }

@@ -23,9 +23,10 @@ internal static class DrbdCheck
     {
         foreach (var filesystem in definition.Resources.OfType<FilesystemDefinition>())
         {
-            if (filesystem.Drbd is not { } name || (here is not null && !ReleaseRules.MayRun(here, filesystem.Id))) continue;
+            if (filesystem.ReplicatedDisk is not { } name) continue;
+            if (here is not null && !ReleaseRules.MayRun(here, filesystem.Id)) continue;
             var at = sources.Of(filesystem.Id, "source");
-            var shown = host.ShowDrbd(name);
+            var shown = DrbdFile.Shown(host, name);
             var file = DrbdFile.Read(shown);
             if (file is null && DrbdFile.FaultIn(shown) is { } fault)
             {
@@ -91,7 +92,7 @@ internal static class DrbdCheck
 
     private static IEnumerable<(string What, string Remedy)> InForce(DrbdFile file, IHostFacts host)
     {
-        if (file.IsGuarded && DrbdKernelOptions.Guard(file, host.ShowDrbdInKernel(file.Name)) == false)
+        if (file.IsGuarded && DrbdKernelOptions.Guard(file, host.Show("drbdsetup", "show", file.Name)) == false)
             yield return ($"DRBD runs {file.Name} with other options than its file has: a takeover may lose writes, and waits for fencing", $"drbdadm adjust {file.Name}");
         if (file.AsksDrcm && ScriptWords.First(file.FencePeer) is ['/', ..] program && host.Look(program) is null)
             yield return ($"the handler of {file.Name} does not exist, so this host cannot take over: {program}", "write the path of drcm into fence-peer");
@@ -102,7 +103,12 @@ internal static class DrbdCheck
         var script = ScriptWords.First(filesystem.Script);
         if (filesystem.Agent is not null || host.Read(script)?.Contains(Prefix, StringComparison.Ordinal) == false)
             yield return ($"{script} does not know {filesystem.Source}, so it cannot mount {filesystem.Id}", "write /etc/drcm/resources/nfs.sh --type TYPE, of this release");
-        if (host.Look("/run/systemd/system") is not null && host.Look($"{AtBoot}/drbd.service") is null && host.Look($"{AtBoot}/drbd@{filesystem.Drbd}.target") is null)
-            yield return ($"this host does not start DRBD at boot, so {filesystem.Drbd} has no second copy after a reboot", $"systemctl enable drbd, or drbd@{filesystem.Drbd}.target");
+        var (disk, target) = (filesystem.ReplicatedDisk, $"drbd@{filesystem.ReplicatedDisk}.target");
+        var isEnabled = (host.Look($"{AtBoot}/drbd.service") ?? host.Look($"{AtBoot}/{target}")) is not null;
+        if (host.Look("/run/systemd/system") is not null && !isEnabled)
+        {
+            yield return ($"this host does not start DRBD at boot, so {disk} has no second copy after a reboot",
+                $"systemctl enable drbd, or {target}");
+        }
     }
 }

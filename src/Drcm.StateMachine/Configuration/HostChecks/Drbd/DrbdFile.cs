@@ -50,6 +50,9 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     /// <summary>Value of an option by its section and name, for example <c>net protocol</c>; null: the resource does not set it.</summary>
     public string? Option(string name) => _options.GetValueOrDefault(name);
 
+    /// <summary>The resource as <c>drbdadm</c> prints it, followed by its errors; empty without that program.</summary>
+    public static string Shown(IHostFacts host, string resource) => host.Show("drbdadm", "-d", "dump-xml", resource);
+
     /// <param name="output">May have warnings before the XML.</param>
     /// <returns>Null: it is no resource.</returns>
     public static DrbdFile? Read(string output)

@@ -22,7 +22,8 @@ public static class StorageCut
     /// fencing.</summary>
     public static ImmutableSortedSet<ResourceId> Replicated(ClusterDefinition definition)
     {
-        var mounts = definition.Resources.OfType<FilesystemDefinition>().Where(f => f is { IsExclusive: true, Drbd: not null }).Select(f => f.Id).ToArray();
+        var mounts = definition.Resources.OfType<FilesystemDefinition>()
+            .Where(f => f is { IsExclusive: true, ReplicatedDisk: not null }).Select(f => f.Id).ToArray();
         return [.. mounts, .. UsersOf(definition, mounts)];
     }
 

@@ -55,19 +55,19 @@ internal static class OptionKeys
             + "on-failure: starts it again after an error. always: starts it again.",
             "application:shop, restart=on-failure", level: FeatureLevel.Third, leftOut: "no", hasKey: HasRestart),
         Key("sync", SyncWords, SyncMode.Available,
-            r => r is PostgresDefinition postgres ? postgres.Sync : SyncMode.Available,
-            (r, value) => r is PostgresDefinition postgres ? postgres with { Sync = value } : r,
+            r => r is DatabaseDefinition database ? database.Sync : SyncMode.Available,
+            (r, value) => r is DatabaseDefinition database ? database with { Sync = value } : r,
             "What commits of a PostgreSQL do when too few standbys are left. available: they continue with those, or on the primary alone. "
             + "always: they wait.",
             "postgres:shop, sync=always", level: FeatureLevel.Third, leftOut: "available", hasKey: (options, r) => IsOfDatabase(options, "sync", r)),
         Key("sync_copies", KeyTypes.Number("standbys", 1, SyncCopiesMax), 1,
-            r => r is PostgresDefinition postgres ? postgres.SyncCopies : 1,
-            (r, value) => r is PostgresDefinition postgres ? postgres with { SyncCopies = value } : r,
+            r => r is DatabaseDefinition database ? database.SyncCopies : 1,
+            (r, value) => r is DatabaseDefinition database ? database with { SyncCopies = value } : r,
             "How many standbys of a PostgreSQL have to store a commit before it is acknowledged.",
             "postgres:shop, sync_copies=1", level: FeatureLevel.Third, leftOut: "1", hasKey: (options, r) => IsOfDatabase(options, "sync_copies", r)),
-        Key("hang_timeout", KeyTypes.Seconds, PostgresDefinition.HangDefault,
-            r => r is PostgresDefinition postgres ? postgres.HangTimeout : PostgresDefinition.HangDefault,
-            (r, value) => r is PostgresDefinition postgres ? postgres with { HangTimeout = value } : r,
+        Key("hang_timeout", KeyTypes.Seconds, DatabaseDefinition.HangDefault,
+            r => r is DatabaseDefinition database ? database.HangTimeout : DatabaseDefinition.HangDefault,
+            (r, value) => r is DatabaseDefinition database ? database with { HangTimeout = value } : r,
             "A PostgreSQL primary that gives no answer for this long is replaced. Commits no longer wait for a standby that confirms nothing for this long.",
             "postgres:shop, hang_timeout=7", level: FeatureLevel.Fourth, leftOut: "7", hasKey: (options, r) => IsOfDatabase(options, "hang_timeout", r)),
     ];
@@ -151,8 +151,8 @@ internal static class OptionKeys
                 "remove it; its script is called with watch, and a failed check starts it again");
     }
 
-    private static bool IsOfDatabase(KeyValues options, string key, ResourceDefinition resource) => resource is PostgresDefinition
-        || WithoutEffect(
+    private static bool IsOfDatabase(KeyValues options, string key, ResourceDefinition resource) =>
+        resource is DatabaseDefinition || WithoutEffect(
             options, key, $"{key} is for [CM_POSTGRES], and {resource.Id} is not there", "remove it; it has no effect");
 
     private static bool WithoutEffect(KeyValues options, string key, string what, string remedy)

@@ -80,6 +80,9 @@ public sealed class KindLayout
     /// <summary><c>drcm demo</c> has a script that plays resources of this kind. It leaves out the others.</summary>
     public bool CanBePlayed { get; init; } = true;
 
+    /// <summary>For a <see cref="DatabaseDefinition"/>: the name of its server in sentences. Otherwise null.</summary>
+    public string? Server { get; init; }
+
     public static KindLayout Of(ResourceKind kind) => All[(int)kind];
 
     /// <summary>Reads a row, in which the last value may be missing; null if it is no row of this kind.</summary>

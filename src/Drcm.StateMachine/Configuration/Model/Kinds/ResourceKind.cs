@@ -52,6 +52,18 @@ public static class ResourceKinds
     /// <inheritdoc cref="KindLayout.IsAlwaysExclusive"/>
     public static bool IsAlwaysExclusive(this ResourceKind kind) => KindLayout.Of(kind).IsAlwaysExclusive;
 
+    /// <summary>True if rows of this kind are <see cref="DatabaseDefinition"/>s.</summary>
+    public static bool IsDatabase(this ResourceKind kind) => KindLayout.Of(kind).Server is not null;
+
+    /// <inheritdoc cref="KindLayout.Server"/>
+    public static string? Server(this ResourceKind kind) => KindLayout.Of(kind).Server;
+
+    /// <summary>A command of the kind, as an operator types it.</summary>
+    public static string Command(this ResourceKind kind, string words) => $"drcm {kind.Word()} {words}";
+
+    /// <summary>The resource of a database that the log, a report or a check names without its kind.</summary>
+    public static ResourceId Database(string nickname) => new(ResourceKind.Postgres, nickname);
+
     /// <inheritdoc cref="KindLayout.CanBeSeen"/>
     public static bool CanBeSeen(this ResourceKind kind) => KindLayout.Of(kind).CanBeSeen;
 }

@@ -66,7 +66,7 @@ internal static class AcceptedLoss
         var stray = view.Copies.FirstOrDefault(c => c != best && c.Report.IsStray && WhyUnfit(view, c.Node) is null);
         return (stray is null ? "" : $"; {stray.Node} has left the history, and may have them, so look there first")
             + $"; if {lost} is lost for good, {best.Node} can continue without them: "
-            + $"drcm postgres accept-loss {ShellWords.Quoted(database.Name)} {best.Node}";
+            + database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {best.Node}");
     }
 
     /// <summary>The copy that loses the fewest rows; null: none can continue.</summary>

@@ -23,12 +23,14 @@ internal static class BeginTakeover
         if (view.WithoutCopy.Contains(last.Node)) return $"{last.Node}, the primary of {database.FullName}, does not find its data";
         if (view.Of(last.Node) is not { } report || report.Entry < last.At) return null;
         if (report.IsUnable && HasSuccessor(database, view, report))
-            return report.IsHung ? $"PostgreSQL on {last.Node}, the primary of {database.FullName}, hangs" : $"{last.Node} cannot be the primary of {database.FullName} at present";
+            return report.IsHung
+                ? $"{database.Server} on {last.Node}, the primary of {database.FullName}, hangs"
+                : $"{last.Node} cannot be the primary of {database.FullName} at present";
         if (report.Copy != last.Copy) return $"{last.Node} has other data of {database.FullName} than when it was promoted";
         if (report.Used != last.At || report.Role is not (CopyRole.Down or CopyRole.Standby)) return null;
         return database.Move is { } move
             ? $"{last.Node} has stopped {database.FullName}, so that {move.Node} takes over"
-            : $"PostgreSQL on {last.Node}, the primary of {database.FullName}, has stopped";
+            : $"{database.Server} on {last.Node}, the primary of {database.FullName}, has stopped";
     }
 
     /// <summary>A primary that is short of room still serves, and has more WAL than it has reported. So it is stopped

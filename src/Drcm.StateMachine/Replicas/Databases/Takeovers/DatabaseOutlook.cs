@@ -63,7 +63,7 @@ public sealed record DatabaseOutlook(
         if (node == State.Last.Node) return "is the last primary";
         if (View.Of(node) is not { } report) return "has not reported its copy yet";
         if (report.Copied is { } part) return $"still copies the data ({part} %)";
-        if (report.Role == CopyRole.Down) return "does not run PostgreSQL";
+        if (report.Role == CopyRole.Down) return $"does not run {Slot.Resource.Kind.Server()}";
         if (report.IsStray) return "has left the history of the database, and is replaced";
         if (report.IsHung) return "does not answer";
         if (IsStalled(report) && report.Receipt != WalReceipt.Lost) return $"confirms no WAL of {State.Last.Node}";

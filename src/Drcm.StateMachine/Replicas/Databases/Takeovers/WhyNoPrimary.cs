@@ -10,7 +10,12 @@ internal static class WhyNoPrimary
     {
         var why = database.AwaitsPrimary ? "its former primary has stopped" : BeginTakeover.WhyReplaced(database, view);
         var (name, last) = (database.FullName, database.Last.Node);
-        if (why is null) return view.Serving(database) is { IsHung: true } ? $"PostgreSQL on {last}, the primary of {name}, hangs, and no standby can take over" : null;
+        if (why is null)
+        {
+            return view.Serving(database) is { IsHung: true }
+                ? $"{database.Server} on {last}, the primary of {name}, hangs, and no standby can take over"
+                : null;
+        }
         if (view.IsMaintained && !database.AwaitsPrimary) return $"{name} has no primary and is in maintenance: {why}";
         var remedy = AcceptedLoss.Remedy(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))

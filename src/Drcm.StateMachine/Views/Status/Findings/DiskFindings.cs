@@ -1,5 +1,5 @@
 using Drcm.StateMachine.Configuration.Model;
-using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Replicas.Drbd;
 using Drcm.StateMachine.Views.Alerts;
 
@@ -65,6 +65,9 @@ internal static class DiskFindings
     /// <summary>The disk on which a file system is; null: it is on none.</summary>
     public static DiskLine? Under(ClusterStatus status, MountLine mount) => status.Disks.FirstOrDefault(d => d.Slot.StartsWith($"{mount.Filesystem}@", StringComparison.Ordinal));
 
+    /// <summary>The command that a host needs after an unmount, because it stays primary.</summary>
+    public static string Demotion(DiskLine line) => $"drbdadm secondary {line.Disk}";
+
     private static Finding SplitBrain(DiskLine line, string advice)
     {
         ImmutableArray<string> nodes = [.. line.Copies.Select(c => c.Node)];
@@ -77,7 +80,7 @@ internal static class DiskFindings
 
     /// <summary>The alert of a report that <see cref="Cover"/> leaves to a finding here.</summary>
     private static IEnumerable<Incident> Covered(ClusterStatus status, DiskLine line, string node) => status.Unfit
-        .Where(u => line.SplitBrain is null && u.Node == node && u.What == DrbdSource.NameOf(line.Disk))
+        .Where(u => line.SplitBrain is null && u.Node == node && u.What == DiskSource.NameOf(line.Disk))
         .Select(UnfitFindings.IncidentOf);
 
     /// <summary>Without a primary, no copy becomes outdated.</summary>
@@ -90,9 +93,11 @@ internal static class DiskFindings
 
     /// <summary>The node is up and finds no fault with its own copy, as after a cut of the replication link.</summary>
     private static bool IsOnlyOutdated(ClusterStatus status, DiskLine line, DiskCopyLine copy) => line.SplitBrain is null && copy is { State: not null, WhyNot: not null, Synchronised: null }
-        && !status.Unfit.Any(u => u.Node == copy.Node && u.What == DrbdSource.NameOf(line.Disk));
+        && !status.Unfit.Any(u => u.Node == copy.Node && u.What == DiskSource.NameOf(line.Disk));
 
     /// <summary>True if the findings above say more about it.</summary>
     public static bool Cover(ClusterStatus status, UnfitLine unfit) => status.Disks.Any(d =>
-        DrbdSource.NameOf(d.Disk) == unfit.What && (d.SplitBrain is not null || d.NeedsAcceptLoss == unfit.Node || d.Copies.Any(c => c.Node == unfit.Node && c.Synchronised is not null)));
+        DiskSource.NameOf(d.Disk) == unfit.What
+            && (d.SplitBrain is not null || d.NeedsAcceptLoss == unfit.Node
+            || d.Copies.Any(c => c.Node == unfit.Node && c.Synchronised is not null)));
 }

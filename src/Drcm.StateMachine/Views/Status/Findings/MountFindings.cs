@@ -17,8 +17,7 @@ internal static class MountFindings
             ImmutableArray<string> subjects = [mount.Node, .. FindingWords.Slots(status, s => IsOf(mount, s))];
             var has = $"{mount.Node} has {mount.Filesystem} mounted {place}";
             var disk = DiskFindings.Under(status, mount);
-            // On DRBD, the host stays primary after the unmount.
-            var release = disk is null ? Remedy(mount) : $"{Remedy(mount)} && drbdadm secondary {disk.Disk}";
+            var release = disk is null ? Remedy(mount) : $"{Remedy(mount)} && {DiskFindings.Demotion(disk)}";
             yield return owner switch
             {
                 null => Unknown(

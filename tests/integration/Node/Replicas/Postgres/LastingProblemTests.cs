@@ -1,4 +1,4 @@
-using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Replicas.Databases;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;

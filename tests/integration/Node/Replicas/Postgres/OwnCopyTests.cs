@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
@@ -137,10 +138,11 @@ public sealed class OwnCopyTests
         await using var database = await TestDatabase.MakeAsync();
         await database.StartPlainAsync();
         var site = SiteOf(database);
+        var moved = site with { Files = site.Files with { Data = database.Beside("moved") } };
         var searches = 0;
         await using var copy = new OwnCopy(
             Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, null, isMaintained: true,
-            (_, _) => Task.FromResult(Interlocked.Increment(ref searches) == 1 ? site : site with { Files = site.Files with { Data = database.Beside("moved") } }), () => { }, _ => { });
+            Finding(() => Interlocked.Increment(ref searches) == 1 ? site : moved), () => { }, _ => { });
         await Wait.UntilAsync(() => copy.Report is not null, Test);
         Directory.Move(site.Files.Data, database.Beside("moved"));
         Directory.CreateSymbolicLink(site.Files.Data, database.Beside("moved"));
@@ -156,10 +158,11 @@ public sealed class OwnCopyTests
     {
         await using var database = await TestDatabase.MakeAsync();
         var site = SiteOf(database);
+        var early = site with { Files = site.Files with { Programs = "/missing" } };
         var searches = 0;
         await using var copy = new OwnCopy(
             Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, null, isMaintained: false,
-            (_, _) => Task.FromResult(Interlocked.Increment(ref searches) == 1 ? site with { Files = site.Files with { Programs = "/missing" } } : site), () => { }, _ => { });
+            Finding(() => Interlocked.Increment(ref searches) == 1 ? early : site), () => { }, _ => { });
         await Wait.UntilAsync(() => copy.Report is not null, Test);
 
         copy.Follow(Begun(site), isMaintained: false);
@@ -174,9 +177,11 @@ public sealed class OwnCopyTests
     private static DatabaseState Begun(CopySite site) =>
         new("shop") { Promotions = [new(new LogIndex(1), Self, site.Memory.Memory.Name, new WalEnd(1, long.MaxValue))], ListAt = new LogIndex(1) };
 
+    private static PostgresServers Finding(Func<CopySite> site) => new((_, _) => Task.FromResult(site()));
+
     private static OwnCopy Run(CopySite site, DatabaseState? state) => new(
         Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, state, isMaintained: false,
-        (_, _) => Task.FromResult(site), () => { }, _ => { });
+        Finding(() => site), () => { }, _ => { });
 
     private static string Files(TestDatabase database) =>
         $"{string.Join(' ', Directory.GetFiles(database.Files.Data).Order(StringComparer.Ordinal))}\n{File.ReadAllText(Path.Combine(database.Files.Data, "postgresql.auto.conf"))}";

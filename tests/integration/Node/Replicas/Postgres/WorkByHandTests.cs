@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
@@ -178,6 +179,7 @@ public sealed class WorkByHandTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         var copies = new OwnCopies(A, new Incarnation(1));
+        copies.Servers[ResourceKind.Postgres] = new PostgresServers((_, _) => throw new InvalidOperationException());
 
         copies.Discard([new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = primary.Files.Data }]);
         await copies.DisposeAsync();

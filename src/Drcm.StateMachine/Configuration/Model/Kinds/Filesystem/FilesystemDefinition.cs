@@ -25,14 +25,16 @@ public sealed record FilesystemDefinition : ScriptedDefinition
     public required string Target { get; init; }
 
     /// <summary>The DRBD resource whose disk it is on, from the source <c>drbd:r0</c>; null: it is on no such disk, or names its device.</summary>
-    public string? Drbd => DrbdSource.ResourceOf(Source);
+    public string? ReplicatedDisk => DiskSource.ResourceOf(Source);
 
     /// <summary>The same for every way to write the disk and the mount point.</summary>
     public override string Identity => $"{IdentityPrefix}{Disk} {WithoutNeedlessSlashes(Target)}";
 
     /// <summary>The DRBD resource in an <see cref="Identity"/>; null: it names none.</summary>
-    public static string? DrbdIn(string identity) =>
-        identity is not null && identity.StartsWith(IdentityPrefix, StringComparison.Ordinal) ? DrbdSource.ResourceOf(identity[IdentityPrefix.Length..].Split(' ')[0]) : null;
+    public static string? DiskIn(string identity) =>
+        identity is not null && identity.StartsWith(IdentityPrefix, StringComparison.Ordinal)
+            ? DiskSource.ResourceOf(identity[IdentityPrefix.Length..].Split(' ')[0])
+            : null;
 
     /// <summary>The source, in the same way for every spelling.</summary>
     internal string Disk => DiskTag.Of(Source)?.Identity ?? WithoutNeedlessSlashes(Source);
@@ -92,6 +94,7 @@ internal static class SharedDisks
 
     /// <summary>True for a block device with a file system for one node.</summary>
     public static bool IsOne(FilesystemDefinition filesystem) =>
-        (filesystem.Source.StartsWith("/dev/", StringComparison.Ordinal) || filesystem.Drbd is not null || DiskTag.Of(filesystem.Source) is not null)
+        (filesystem.Source.StartsWith("/dev/", StringComparison.Ordinal)
+            || filesystem.ReplicatedDisk is not null || DiskTag.Of(filesystem.Source) is not null)
         && !filesystem.Script.Split([' ', '='], StringSplitOptions.RemoveEmptyEntries).Any(w => ClusterTypes.Contains(w, StringComparer.Ordinal));
 }

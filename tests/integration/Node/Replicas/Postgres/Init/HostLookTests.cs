@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Service.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Init;

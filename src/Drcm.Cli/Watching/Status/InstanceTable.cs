@@ -5,7 +5,7 @@ namespace Drcm.Cli.Watching.Status;
 
 /// <summary>The rows of a resource that several nodes run at the same time: one for all of them, then those that do
 /// not run as they should.</summary>
-internal static class CopyTable
+internal static class InstanceTable
 {
     /// <summary>The same for all slots of such a resource, and different for all others.</summary>
     public static string NameOf(SlotLine slot) =>

@@ -1,9 +1,9 @@
 namespace Drcm.StateMachine.State;
 
 /// <summary>The slots of one resource: one for each of its homes.</summary>
-internal static class Copies
+internal static class ResourceSlots
 {
-    public static IEnumerable<SlotState> Of(ClusterState state, ResourceId resource)
+    public static IEnumerable<SlotState> SlotsOf(this ClusterState state, ResourceId resource)
     {
         var topology = Topology.Of(state.Definition!);
         // Slots that have left the configuration may have any home. Without them, a few look-ups are enough.

@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
-namespace Drcm.StateMachine.Decisions.Drbd;
+namespace Drcm.StateMachine.Replicas;
 
 /// <summary>A DRBD resource as a node sees it: for people, metrics and alerts.</summary>
 /// <param name="Slot">The file system on it.</param>
@@ -15,7 +15,7 @@ public sealed record DiskOutlook(string Disk, SlotId Slot, NodeId? Owner, Immuta
     public NodeId? Heir { get; init; }
 
     /// <summary>Both copies were written while they were apart: facts for the choice, and the commands that keep one copy. Null: they were not.</summary>
-    public string? SplitBrain => SplitBrainText.Of(this);
+    public string? SplitBrain { get; init; }
 }
 
 /// <param name="Report">Null: the node is down, or the resource is not up there.</param>

@@ -1,4 +1,4 @@
-namespace Drcm.StateMachine.Views.Protocol;
+namespace Drcm.StateMachine.Views.Protocol.Postgres;
 
 /// <summary>What <c>drcm postgres init</c> would do now, as seen by the node that was asked.</summary>
 /// <param name="Node">The node that answers, and whose data is used.</param>

@@ -3,12 +3,12 @@ using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 
-namespace Drcm.Node.Replicas.Postgres;
+namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>The role of the primary as a resource. The log promotes and ends a primary (docs/internals/postgres.md); the resource only
 /// follows, so that its group is where the primary is.</summary>
 /// <param name="copies">Null: this program drives no databases.</param>
-internal sealed class PrimaryWork(PostgresDefinition row, OwnCopies? copies) : ResourceWork(row)
+internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : ResourceWork(row)
 {
     /// <summary>The part of <c>stop_timeout</c> for the server. The rest is for the answer.</summary>
     private const double StopShare = 0.8;

@@ -1,4 +1,4 @@
-namespace Drcm.Node.Replicas.Postgres;
+namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>During a takeover, connections fail and are tried again. People hear only of what lasts.</summary>
 internal sealed class LastingProblem(TimeProvider time)

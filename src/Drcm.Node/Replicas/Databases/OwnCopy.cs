@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using Drcm.Node.Replicas.Postgres.Access;
-using Drcm.Node.Replicas.Postgres.Data;
-using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
@@ -9,7 +6,7 @@ using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Replicas.Databases;
 
-namespace Drcm.Node.Replicas.Postgres;
+namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>This node's copy of one database: passes the orders of the log to its driver, and looks at the result.</summary>
 internal sealed class OwnCopy : IAsyncDisposable
@@ -24,7 +21,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     private const double LookShare = 0.25;
 
     private readonly NodeId _self;
-    private readonly Func<PostgresDefinition, CancellationToken, Task<CopySite>> _siteOf;
+    private readonly IDatabaseServers _servers;
     private readonly Action _tell;
     private readonly Action<int> _isRunning;
     private readonly SemaphoreSlim _news = new(0);
@@ -41,25 +38,23 @@ internal sealed class OwnCopy : IAsyncDisposable
     private volatile bool _isStopWanted;
     private volatile bool _isAnotherHistory;
     private volatile TaskCompletionSource _looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private CopyDriver? _driver;
+    private ICopyDriver? _driver;
 
-    /// <summary>The driver has the files as they were before the database began.</summary>
-    private bool _isFoundEarly;
     private long _changedAt = Stopwatch.GetTimestamp();
     private int _server;
 
     /// <param name="tell">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
     /// <param name="isRunning">Receives the main process of a server that was not there before.</param>
     public OwnCopy(
-        NodeId self, PostgresDefinition row, DatabaseState? database, bool isMaintained, Func<PostgresDefinition, CancellationToken, Task<CopySite>> siteOf, Action tell,
-        Action<int> isRunning)
+        NodeId self, DatabaseDefinition row, DatabaseState? database, bool isMaintained, IDatabaseServers servers,
+        Action tell, Action<int> isRunning)
     {
-        (_self, Row, _siteOf, _tell, _isRunning) = (self, row, siteOf, tell, isRunning);
+        (_self, Row, _servers, _tell, _isRunning) = (self, row, servers, tell, isRunning);
         (_database, _isMaintained) = (database, isMaintained);
         _running = Task.Run(RunAsync);
     }
 
-    public PostgresDefinition Row { get; }
+    public DatabaseDefinition Row { get; }
 
     /// <summary>Completes when nobody looks after the copy any more; faulted by a mistake in the program.</summary>
     public Task Ended => _running;
@@ -126,18 +121,20 @@ internal sealed class OwnCopy : IAsyncDisposable
     }
 
     /// <summary>Restarts the server of a standby. Returns when it receives WAL again.</summary>
-    /// <exception cref="DatabaseException">The log has no order for the copy, or a problem lasts.</exception>
+    /// <exception cref="ReplicaException">The log has no order for the copy, or a problem lasts.</exception>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        if (_database is null || _driver is not { } driver) throw new DatabaseException($"{Row.Id} has not begun; see drcm postgres status");
-        if (IsStopWanted) throw new DatabaseException(WhyStopped);
+        if (_database is null || _driver is not { } driver)
+            throw new ReplicaException($"{Row.Id} has not begun; see {Row.Id.Kind.Command("status")}");
+        if (IsStopWanted) throw new ReplicaException(WhyStopped);
         var (former, seen) = (driver.Server, Stopwatch.GetTimestamp());
         driver.EndServer();
         while (former == _server || Report is not { Receipt: WalReceipt.Streaming })
         {
-            if (IsStopWanted) throw new DatabaseException(WhyStopped);
+            if (IsStopWanted) throw new ReplicaException(WhyStopped);
             if (driver.Server is not null) seen = Stopwatch.GetTimestamp();
-            else if (Problem.Length > 0 && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience) throw new DatabaseException(Problem);
+            else if (Problem.Length > 0 && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience)
+                throw new ReplicaException(Problem);
             await NextLook.WaitAsync(cancellationToken);
         }
     }
@@ -167,14 +164,14 @@ internal sealed class OwnCopy : IAsyncDisposable
             try
             {
                 _driver = await DriverAsync();
-                // The order comes first: a takeover should not wait for an answer of PostgreSQL.
+                // The order comes first: a takeover should not wait for an answer of the server.
                 if (Report is { } last) Order(_driver, last);
                 var report = await _driver.ReportAsync(_end.Token);
                 Order(_driver, report);
                 problem = _driver.Problem;
                 See(report);
             }
-            catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException)
+            catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
             {
                 problem = e.Message;
             }
@@ -189,11 +186,12 @@ internal sealed class OwnCopy : IAsyncDisposable
         }
     }
 
-    private async Task<CopyDriver> DriverAsync()
+    private async Task<ICopyDriver> DriverAsync()
     {
         var isMaintained = _isMaintained;
         // The administrator may have moved the data, or changed the port before the beginning. Or the log has withdrawn the database.
-        if (_driver is { } idle && !isMaintained && ((idle.IsMaintained && MayHaveMoved(idle)) || (_database is null ? idle.IsBeginning : _isFoundEarly)))
+        if (_driver is { } idle && !isMaintained
+            && ((idle.IsMaintained && idle.MayHaveMoved) || (_database is null ? idle.IsBeginning : idle.IsFoundEarly)))
         {
             _driver = null;
             await idle.DisposeAsync();
@@ -203,21 +201,8 @@ internal sealed class OwnCopy : IAsyncDisposable
             driver.IsMaintained = isMaintained;
             return driver;
         }
-        var site = await _siteOf(Row, _end.Token);
-        _isFoundEarly = _database is null;
-        if (_isFoundEarly)
-        {
-            if (!isMaintained) await new FormerServer(site).PutBackAsync(_end.Token);
-            // What the node remembers is about a former database of that name.
-            site.Memory.BeginAnew();
-        }
-        if (KeptData.Unrecorded(site) is [_, ..] folders)
-            site.Notice($"{site.Database}: drcm has no record of {string.Join(", ", folders)}, and never deletes what it has not recorded");
-        return new CopyDriver(site) { Progressed = LookAgain, IsMaintained = isMaintained };
+        return await _servers.OpenAsync(Row, () => _database is not null, isMaintained, LookAgain, _end.Token);
     }
-
-    /// <summary>A server that runs is also found through a new link.</summary>
-    private static bool MayHaveMoved(CopyDriver driver) => driver.Server is null || FileFacts.RealPath(driver.Files.Data) != driver.Files.Data;
 
     /// <summary>The host shuts down, and would otherwise kill the server, after it has failed to unmount its disk.</summary>
     /// <exception cref="OperationCanceledException">The server is still stopping.</exception>
@@ -225,20 +210,20 @@ internal sealed class OwnCopy : IAsyncDisposable
     {
         await _end.CancelAsync();
         await _running;
-        var files = _driver?.Files;
+        var driver = _driver;
         await DisposeAsync();
-        if (files is not null && Postmaster.Of(files)?.IsOwn(files) == true) await new DatabaseServer(files).StopAsync(cancellationToken);
+        if (driver is not null) await driver.StopServerAsync(cancellationToken);
     }
 
     private string WhyStopped => $"{Row.Id} is stopped by an operator; drcm why {ShellWords.Quoted(Row.Id.ToString())} says how to start it";
 
     private bool HasStopped() => _isStopping && (_database is null || _driver is null or { HasStopped: true });
 
-    private void Order(CopyDriver driver, CopyReport report)
+    private void Order(ICopyDriver driver, CopyReport report)
     {
         if (_isAnotherHistory) driver.Forget();
         _isAnotherHistory = false;
-        if (_database is not { } database || (_isFoundEarly && !_isMaintained)) return;
+        if (_database is not { } database || (driver.IsFoundEarly && !_isMaintained)) return;
         driver.Take(CopyOrders.Of(_isStopping ? null : StopsFirst ? database with { IsStopped = true } : database, _self, report));
     }
 

@@ -1,7 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 
-namespace Drcm.StateMachine.Decisions.Requests;
+namespace Drcm.StateMachine.Decisions.Directories;
 
 internal static class ReportPushCommand
 {

@@ -1,20 +1,29 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
-namespace Drcm.StateMachine.Decisions.Placing;
+namespace Drcm.StateMachine.Decisions.Drbd;
 
 /// <summary>Nodes that may not become primary of a DRBD resource, because acknowledged writes may be missing there.</summary>
-internal sealed class StaleCopies(ClusterState state, LeaderView view)
+internal sealed class StaleCopies(ClusterState state, LeaderView view) : ReplicaRules
 {
-    /// <summary>No file system is on a DRBD resource, so nothing has to be asked for each slot.</summary>
-    public bool AreNone { get; } = Topology.Of(state.Definition!).Disks.IsEmpty;
+    public override bool MayHaveLostCopy => state.Disks.Values.Any(d => !d.Outdated.IsEmpty);
 
-    /// <summary>An owner may have lost its own copy, so slots at rest have to be looked at.</summary>
-    public bool HasOutdated => !AreNone && state.Disks.Values.Any(d => !d.Outdated.IsEmpty);
+    public override ReplicaObstacle? WhyStale(NodeId node, SlotTopology topology, SlotState slot) =>
+        !slot.IsPlacedOn(node) && On(node, topology) is { } why ? new ReplicaObstacle(why, Remedy(node)) : null;
 
     /// <summary>The node has the file system, but its writes reach only the other copy.</summary>
-    public bool HasLostDisk(NodeId node, SlotState slot) => !AreNone && slot.IsPlacedOn(node) && DiskRecords.Of(state, slot.HeldIdentity)?.IsSeenOutdated(node) == true;
+    public override ReplicaObstacle? WhyLost(NodeId node, SlotTopology topology, SlotState slot)
+    {
+        if (!slot.IsPlacedOn(node) || DiskRecords.Of(state, slot.HeldIdentity) is not { } disk) return null;
+        if (!disk.IsSeenOutdated(node)) return null;
+        var cause = new Cause(CauseCode.Check, node, Of: DiskSource.NameOf(disk.Name));
+        return new ReplicaObstacle(On(node, topology) ?? Outdated(disk.Name, node), Remedy(node), cause);
+    }
+
+    public override string? AdviceOnLoss(SlotTopology topology) => DiskLoss.Advice(state, topology);
 
     public static string AcceptLoss(string disk, string node) =>
         $"drcm drbd accept-loss {disk} {ShellWords.Quoted(node)}";
@@ -27,11 +36,14 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view)
     public string? On(NodeId node, SlotTopology topology)
     {
         if (DiskRecords.Of(state, topology.Identity) is not { } disk) return null;
-        if (state.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(DrbdSource.NameOf(disk.Name)) is { } unfit) return $"{unfit.Why} on {node}";
+        var what = DiskSource.NameOf(disk.Name);
+        if (state.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(what) is { } unfit)
+            return $"{unfit.Why} on {node}";
         if (disk.IsInDoubt(node)) return InDoubt(disk.Name, node);
-        if (disk.Outdated.ContainsKey(node)) return $"the copy of {disk.Name} on {node} is outdated";
+        if (disk.Outdated.ContainsKey(node)) return Outdated(disk.Name, node);
         // After the start of a daemon, its first look at DRBD may still be due.
-        if (view.Reports.GetValueOrDefault(node)?.Report.Unfit.Any(u => u.What == DrbdSource.NameOf(disk.Name)) == true) return $"{node} has not looked at its copy of {disk.Name} yet";
+        if (view.Reports.GetValueOrDefault(node)?.Report.Unfit.Any(u => u.What == what) == true)
+            return $"{node} has not looked at its copy of {disk.Name} yet";
         return IsUnwatched(state, disk, view.HasWatched)
             ? $"{node} has not watched the other node all the time, which may have written to {disk.Name} alone"
             : null;
@@ -41,4 +53,8 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view)
     /// if its own log calls the other copy outdated. A disk that has been in doubt follows rule 6 of docs/internals/drbd.md instead.</summary>
     public static bool IsUnwatched(ClusterState state, DiskState disk, bool hasWatched) =>
         state.Pair is { IsSolo: true } && !hasWatched && disk.Outdated.IsEmpty && disk.DoubtAt == LogIndex.None;
+
+    private static string Outdated(string disk, NodeId node) => $"the copy of {disk} on {node} is outdated";
+
+    private static string Remedy(NodeId node) => $"DRBD has copied all writes to {node}";
 }

@@ -2,7 +2,7 @@ namespace Drcm.StateMachine.Configuration.Model;
 
 /// <summary>A source of a file system that names a DRBD resource instead of its device: <c>drbd:r0</c>. Only then does drcm decide which host is primary
 /// (docs/drbd.md).</summary>
-public static class DrbdSource
+public static class DiskSource
 {
     private const string Prefix = "drbd:";
 

@@ -1,6 +1,3 @@
-using Drcm.Node.Replicas.Postgres.Access;
-using Drcm.Node.Replicas.Postgres.Data;
-using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
@@ -8,7 +5,7 @@ using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
-namespace Drcm.Node.Replicas.Postgres;
+namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>This node's copies of replicated databases. Each does what the log orders, and is reported after each change.
 /// Thread-safe.</summary>
@@ -28,8 +25,8 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     /// <summary>Never completes, but is faulted by a mistake in the program.</summary>
     public Task Failed => _failed.Task;
 
-    /// <summary>Finds the files of a row of cm.cfg on this node. Set before the first <see cref="Follow"/>.</summary>
-    public Func<PostgresDefinition, CancellationToken, Task<CopySite>> SiteOf { get; set; } = null!;
+    /// <summary>The servers of each kind of database. Filled before the first <see cref="Follow"/>.</summary>
+    public Dictionary<ResourceKind, IDatabaseServers> Servers { get; } = [];
 
     /// <summary>Receives all copies, and why some cannot do what the log orders.</summary>
     public Action<ImmutableArray<CopyReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
@@ -66,7 +63,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     }
 
     /// <summary>The cluster was recovered without this host: no server of drcm may serve clients here. The data stay. Returns at once.</summary>
-    public void Discard(IEnumerable<PostgresDefinition> rows)
+    public void Discard(IEnumerable<DatabaseDefinition> rows)
     {
         lock (_lock)
         {
@@ -80,18 +77,10 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     }
 
     /// <param name="copy">Null: this daemon has given the server no order, but an earlier one may have.</param>
-    private static async Task EndAsync(PostgresDefinition row, OwnCopy? copy)
+    private async Task EndAsync(DatabaseDefinition row, OwnCopy? copy)
     {
         if (copy is not null) await copy.DisposeAsync();
-        try
-        {
-            var files = await new DatabaseSearch().FindAsync(row.Cluster, CancellationToken.None);
-            if (Postmaster.Of(files)?.IsOwn(files) == true) await new DatabaseServer(files).StopAtOnceAsync();
-        }
-        catch (DatabaseException)
-        {
-            // This host has no such database.
-        }
+        await Servers[row.Id.Kind].EndAsync(row);
     }
 
     /// <summary>The server of the copy has changed: it is looked at now.</summary>
@@ -112,7 +101,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         await Task.WhenAll(copies.Select(c => c.ShutDownAsync(patience.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>PostgreSQL continues to run.</summary>
+    /// <summary>The servers continue to run.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] ending;
@@ -128,7 +117,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     {
         // A node that is no longer listed keeps the primary until another one has it.
         var rows = Topology.Of(definition).InOrder.Where(s => s.Lists(definition, self) || _state.Databases.GetValueOrDefault(s.Id.Resource.Nickname)?.Last.Node == self)
-            .Select(s => s.Resource).OfType<PostgresDefinition>().DistinctBy(r => r.Id).ToDictionary(r => r.Id);
+            .Select(s => s.Resource).OfType<DatabaseDefinition>().DistinctBy(r => r.Id).ToDictionary(r => r.Id);
         foreach (var (id, copy) in _copies.ToArray())
         {
             if (rows.TryGetValue(id, out var row) && row.Cluster == copy.Row.Cluster) continue;
@@ -139,7 +128,9 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         foreach (var row in rows.Values.Where(r => !_copies.ContainsKey(r.Id)))
         {
             var copy = new OwnCopy(
-                self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname), Maintenance.Covers(_state, row.Id, self), SiteOf, Tell, server => Running?.Invoke(row.Id, server));
+                self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname),
+                Maintenance.Covers(_state, row.Id, self), Servers[row.Id.Kind], Tell,
+                server => Running?.Invoke(row.Id, server));
             copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
             _copies.Add(row.Id, copy);
             _ = copy.Ended.ContinueWith(

@@ -1,5 +1,7 @@
 using Drcm.Node.Loop;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Service.Postgres;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine;
@@ -8,16 +10,34 @@ using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Protocol;
 using Microsoft.Extensions.Logging;
 
-namespace Drcm.Node.Startup;
+namespace Drcm.Node.Startup.Postgres;
 
-/// <summary>Connects the copies of replicated databases with the log and with the other nodes.</summary>
-internal static class DatabaseAssembly
+/// <summary>Connects PostgreSQL with the log, the other nodes and the control socket.</summary>
+internal static class PostgresAssembly
 {
     /// <summary>A loop that has ended answers no question.</summary>
     private static readonly TimeSpan LoopPatience = TimeSpan.FromSeconds(1);
 
-    public static CopySites Sites(NodeIdentity identity, KeyRing keys, NodeLoop loop, CommandForwarder commands, ILogger logger) => new(
-        identity.Id, identity.Local.SpoolDir, keys, () => loop.State.Definition ?? identity.Definition, text => logger.LogWarning("{Text}", text))
+    public static void Assemble(ControlAssembly node, OwnCopies copies, KeyRing keys, ILogger logger)
+    {
+        var self = node.Identity.Id;
+        var sites = Sites(node.Identity, keys, node.Loop, node.Commands, logger);
+        copies.Servers[ResourceKind.Postgres] = new PostgresServers(sites.FindAsync);
+        var init = new InitHandler(self, node.Peers, node.Loop, copies, node.Commands);
+        var restart = new RestartHandler(self, copies);
+        node.Routes.Add(
+            ControlProtocol.PostgresPreview,
+            async (call, stop) => new(Postgres: await init.PlanAsync(call.Name, stop)));
+        node.Routes.AddCommand(
+            ControlProtocol.PostgresInit, (call, stop) => init.RunAsync(call.Actor, call.Name, stop));
+        node.Routes.AddCommand(
+            ControlProtocol.PostgresRestart, async (call, stop) => await restart.RunAsync(call.Name, stop));
+    }
+
+    private static CopySites Sites(
+        NodeIdentity identity, KeyRing keys, NodeLoop loop, CommandForwarder commands, ILogger logger) => new(
+        identity.Id, identity.Local.SpoolDir, keys, () => loop.State.Definition ?? identity.Definition,
+        text => logger.LogWarning("{Text}", text))
     {
         IsCopied = name => loop.State.Databases.TryGetValue(name, out var database) && database.Last.Node != identity.Id
             && !Maintenance.Covers(loop.State, new ResourceId(ResourceKind.Postgres, name), identity.Id),

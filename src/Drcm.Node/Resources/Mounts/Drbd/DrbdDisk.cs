@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Configuration.Model;
 
-namespace Drcm.Node.Resources.Mounts;
+namespace Drcm.Node.Resources.Mounts.Drbd;
 
 /// <summary>The disk of a DRBD resource on this host.</summary>
 internal static class DrbdDisk
@@ -10,5 +10,7 @@ internal static class DrbdDisk
     /// <summary>Path of the device; null: the source is no DRBD resource, or this host does not have it.</summary>
     public static string? PathOf(string source) =>
         // The link of udev has the number of the volume if the resource file has it.
-        DrbdSource.ResourceOf(source) is { } resource ? Array.Find([$"{Links}{resource}/0", $"{Links}{resource}"], File.Exists) : null;
+        DiskSource.ResourceOf(source) is { } resource
+            ? Array.Find([$"{Links}{resource}/0", $"{Links}{resource}"], File.Exists)
+            : null;
 }

@@ -1,0 +1,25 @@
+using Drcm.Cli.Shell.Connection;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Postgres;
+
+namespace Drcm.Cli.Replicas.Postgres;
+
+/// <summary>The requests of <c>drcm postgres</c> that the node which is asked carries out itself.</summary>
+internal static class PostgresRequests
+{
+    /// <summary>What <see cref="InitPostgresAsync"/> would do. The daemon asks the other nodes.</summary>
+    public static Task<PostgresPlan> PostgresPlanAsync(
+        this ControlClient client, string name, CancellationToken cancellationToken) =>
+        client.OneAsync(
+            ControlClient.Request(ControlProtocol.PostgresPreview, name), a => a.Postgres, cancellationToken);
+
+    /// <summary>Begins a replicated database with the data of the node.</summary>
+    public static Task<CommandAnswer> InitPostgresAsync(
+        this ControlClient client, string name, CancellationToken cancellationToken) =>
+        client.CommandAsync(ControlClient.Request(ControlProtocol.PostgresInit, name), cancellationToken);
+
+    /// <summary>Restarts the standby of the node.</summary>
+    public static Task<CommandAnswer> RestartPostgresAsync(
+        this ControlClient client, string name, CancellationToken cancellationToken) =>
+        client.CommandAsync(ControlClient.Request(ControlProtocol.PostgresRestart, name), cancellationToken);
+}

@@ -1,0 +1,61 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Databases;
+
+/// <summary>Runs the copy of one database on this node: carries out the newest order, and reports. Orders may come at
+/// any time and as often as wanted; reports are asked for one at a time. The server outlives its driver.</summary>
+internal interface ICopyDriver : IAsyncDisposable
+{
+    /// <summary>The main process of the server; null: it does not run.</summary>
+    int? Server { get; }
+
+    /// <summary><see cref="StopCopy"/> is done, or nothing was ever ordered.</summary>
+    bool HasStopped { get; }
+
+    /// <summary>The last report has got no answer of the server yet.</summary>
+    bool IsAsking { get; }
+
+    /// <summary>The driver has the files as they were before the database began.</summary>
+    bool IsFoundEarly { get; }
+
+    /// <summary>Orders have changed a server that ran without drcm, and it has neither served nor followed
+    /// since.</summary>
+    bool IsBeginning { get; }
+
+    /// <summary>The server and the files are left to the administrator.</summary>
+    bool IsMaintained { get; set; }
+
+    /// <summary>The data may be elsewhere than where they were found.</summary>
+    bool MayHaveMoved { get; }
+
+    /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
+    string Problem { get; }
+
+    /// <summary>What has to be corrected in the settings, also while an order is carried out; empty: nothing.</summary>
+    string Faults { get; }
+
+    /// <summary>Why backups are at risk; empty: nothing is known, or this is no primary.</summary>
+    string ArchiveProblem { get; }
+
+    /// <summary>What clients of the primary would miss here; empty: nothing is known, or this is the primary.</summary>
+    string SettingsProblem { get; }
+
+    /// <summary>Why a promotion has failed lately; empty: none has.</summary>
+    string PromotionProblem { get; }
+
+    /// <summary>Replaces the order before. The same order again changes nothing.</summary>
+    void Take(CopyOrder order);
+
+    /// <exception cref="ReplicaException">The server cannot be asked.</exception>
+    Task<CopyReport> ReportAsync(CancellationToken cancellationToken);
+
+    /// <summary>Has the server end. The present order starts it again.</summary>
+    void EndServer();
+
+    /// <summary>The next order counts as a new one, whatever its index is.</summary>
+    void Forget();
+
+    /// <summary>After the driver is disposed of: stops the server in order, if drcm has started it.</summary>
+    /// <exception cref="OperationCanceledException">The server is still stopping.</exception>
+    Task StopServerAsync(CancellationToken cancellationToken);
+}

@@ -1,0 +1,43 @@
+namespace Drcm.StateMachine.Configuration.Model;
+
+/// <summary>The primary of a database that has a copy on each of its nodes. A server runs on all of them; the slot
+/// goes to the node that the log has promoted.</summary>
+public abstract record DatabaseDefinition : ResourceDefinition
+{
+    private protected DatabaseDefinition()
+    {
+    }
+
+    /// <summary>Where the data are on each node, in the words of the kind.</summary>
+    public required string Cluster { get; init; }
+
+    /// <summary>What commits do when too few standbys are left.</summary>
+    public SyncMode Sync { get; init; }
+
+    /// <summary>How many standbys have to flush a commit before it is acknowledged.</summary>
+    public int SyncCopies { get; init; } = 1;
+
+    /// <summary>Time without an answer after which a server counts as hung, and a standby as stalled.</summary>
+    public TimeSpan HangTimeout { get; init; } = HangDefault;
+
+    /// <summary>A primary that hangs is then replaced within 10 s.</summary>
+    internal static TimeSpan HangDefault => TimeSpan.FromSeconds(7);
+
+    /// <summary>Each move ends the sessions of its clients.</summary>
+    internal override FailbackPolicy FailbackBy(FailbackPolicy cluster) => new(FailbackKind.Manual, TimeSpan.Zero);
+
+    /// <summary>drcmd drives the server itself.</summary>
+    public override ScriptLine? ScriptFor(ScriptAction action) => null;
+
+    public override bool IsAnotherThan(ResourceDefinition row) => Identity != row.Identity;
+}
+
+/// <summary><c>sync</c> of a database.</summary>
+public enum SyncMode
+{
+    /// <summary>The primary continues with the standbys that are left, or alone.</summary>
+    Available,
+
+    /// <summary>Commits wait until enough standbys have them.</summary>
+    Always,
+}

@@ -1,0 +1,40 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Decisions.Databases;
+
+/// <summary>The risks of moving the primary of a database. A gap in the WAL archive cannot be repaired, so the operator
+/// has to accept it.</summary>
+internal static class DatabaseRisks
+{
+    /// <param name="target">Null: no node can take the unit yet.</param>
+    public static MoveRisks Of(ClusterState state, Primaries primaries, Unit unit, NodeId? target)
+    {
+        var moving = primaries.ToMove(unit, target).ToArray();
+        ImmutableArray<string> changes = [.. OtherSettings(state, moving, target), .. SlotsLeft(primaries, moving)];
+        if (primaries.WithArchiveBehind(unit, target) is not { } behind) return new MoveRisks(null, changes);
+        var gap = $"a move of {behind.FullName} may leave a gap in its WAL archive, because over half of "
+            + $"wal_keep_size waits for the archive on {behind.Last.Node}";
+        var remedy = $"Make the archive work ({behind.Server}'s log on {behind.Last.Node} has its errors)";
+        return new MoveRisks(
+            new Refusal(RefusalCode.NotYet, $"{gap}. {remedy}, {DatabaseRemarks.AcceptGap}"),
+            [$"{gap}; take a new backup afterwards", .. changes]);
+    }
+
+    /// <summary>A clause for each database that clients would find changed on the target.</summary>
+    private static IEnumerable<string> OtherSettings(ClusterState state, DatabaseState[] moving, NodeId? target) =>
+        from database in moving
+        let what = DatabaseRemarks.Settings(database.Name)
+        let known = target is { } node ? state.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(what) : null
+        where known is not null
+        select UnfitNode.ProblemOf($"{target}", what, known.Why);
+
+    private static IEnumerable<string> SlotsLeft(Primaries primaries, DatabaseState[] moving) =>
+        from database in moving
+        let slots = primaries.ReportOf(database.Last.Node, database.Name)?.SiteSlots
+        where !string.IsNullOrEmpty(slots)
+        select $"replication slots of {database.FullName} stay on {database.Last.Node}: {slots}. "
+            + "Create them on the next primary for their consumers, and drop the old ones, which keep WAL";
+}

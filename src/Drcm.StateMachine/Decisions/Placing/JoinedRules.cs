@@ -1,0 +1,54 @@
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Decisions.Placing;
+
+/// <summary>The rules of a cluster with several kinds of replicated data: the first answer counts.</summary>
+internal sealed class JoinedRules(ReplicaRules[] kinds) : ReplicaRules
+{
+    public override bool MayHaveLostCopy => Array.Exists(kinds, kind => kind.MayHaveLostCopy);
+
+    public override ReplicaObstacle? WhyStale(NodeId node, SlotTopology topology, SlotState slot) =>
+        First(kind => kind.WhyStale(node, topology, slot));
+
+    public override ReplicaObstacle? WhyLost(NodeId node, SlotTopology topology, SlotState slot) =>
+        First(kind => kind.WhyLost(node, topology, slot));
+
+    public override ReplicaObstacle? WhyNotWriter(NodeId node, SlotTopology topology, SlotState slot) =>
+        First(kind => kind.WhyNotWriter(node, topology, slot));
+
+    public override bool IsAhead(NodeId node, SlotTopology topology, SlotState slot) =>
+        Array.Exists(kinds, kind => kind.IsAhead(node, topology, slot));
+
+    public override bool IsMoving(Unit unit) => Array.Exists(kinds, kind => kind.IsMoving(unit));
+
+    public override Cause? WhyStop(SlotTopology topology, SlotState slot) =>
+        First(kind => kind.WhyStop(topology, slot));
+
+    public override bool IsToFollow(SlotTopology topology) => Array.Exists(kinds, kind => kind.IsToFollow(topology));
+
+    public override SlotState? OfFormerHome(SlotTopology topology) => First(kind => kind.OfFormerHome(topology));
+
+    public override FailbackVerdict? HoldsFailback(Running running) => First(kind => kind.HoldsFailback(running));
+
+    public override string? AdviceOnLoss(SlotTopology topology) => First(kind => kind.AdviceOnLoss(topology));
+
+    public override IEnumerable<MoveRisks> RisksOfMove(Unit unit, NodeId? target) =>
+        kinds.SelectMany(kind => kind.RisksOfMove(unit, target));
+
+    public override IEnumerable<MoveRisks> RisksOfStandby(Placement placement, NodeId node) =>
+        kinds.SelectMany(kind => kind.RisksOfStandby(placement, node));
+
+    public override bool HandsOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
+        Array.Exists(kinds, kind => kind.HandsOverBeforeMove(plan, unit, cause, names));
+
+    public override bool HandsOverBeforeStart(Plan plan, SlotTopology topology, NodeId node) =>
+        Array.Exists(kinds, kind => kind.HandsOverBeforeStart(plan, topology, node));
+
+    public override bool HandsOverBeforeStop(
+        Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause) =>
+        Array.Exists(kinds, kind => kind.HandsOverBeforeStop(plan, placement, topology, slot, cause));
+
+    private T? First<T>(Func<ReplicaRules, T?> question)
+        where T : class => kinds.Select(question).FirstOrDefault(answer => answer is not null);
+}

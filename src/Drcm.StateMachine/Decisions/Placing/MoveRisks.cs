@@ -1,0 +1,18 @@
+using Drcm.StateMachine.Commands;
+
+namespace Drcm.StateMachine.Decisions.Placing;
+
+/// <summary>What an operator has to know before a command moves replicated data.</summary>
+/// <param name="Unaccepted">The answer unless the operator accepts a gap in the backups; null: none is risked.</param>
+/// <param name="Warnings">Clauses for the answer of a command that is carried out.</param>
+internal sealed record MoveRisks(Refusal? Unaccepted, ImmutableArray<string> Warnings)
+{
+    /// <summary>Null: the command may go ahead.</summary>
+    public static Refusal? Refused(IEnumerable<MoveRisks> risks, MovingCommand command) =>
+        command.AcceptsGap ? null : risks.Select(risk => risk.Unaccepted).FirstOrDefault(r => r is not null);
+
+    public static void Warn(IEnumerable<MoveRisks> risks, Plan plan)
+    {
+        foreach (var clause in risks.SelectMany(risk => risk.Warnings)) plan.Note($"warning: {clause}");
+    }
+}
