@@ -60,6 +60,8 @@ public sealed class ChangedRowTests
         (typeof(PostgresDefinition), nameof(PostgresDefinition.Cluster), "17/main", "18/main", Counts.AsAnotherResource),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.Sync), SyncMode.Available, SyncMode.Always, Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.SyncCopies), 1, 2, Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.HangTimeout),
+            TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(9), Counts.AtOnce),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.User), "ann", "bob", Counts.AsAnotherResource),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.Group), "ann", "bob", Counts.AsAnotherResource),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.StartProgram), "run --port 80", "run --port 81", Counts.AsAnotherResource),
