@@ -112,15 +112,28 @@ is_remote() { [[ $type =~ ^(nfs.*|cifs|smb3|fuse.*|none)$ ]]; }
 # A disk that one node has for itself. Its users must be stopped while it is not mounted.
 is_own_disk() { [ -n "$drbd" ] || { [ "${DRCM_EXCLUSIVE:-0}" = 1 ] && ! is_remote; }; }
 
+# refuses_files DEVICE_NUMBER: in some kernels, such as 6.1.195, ext4 shows in no table that it has stopped writing.
+# So a file is made and removed, but only in a file system that has counted errors. A full or slow disk is no refusal.
+refuses_files() {
+    local name errors
+    name=$(readlink "/sys/dev/block/$1") || return 1
+    read -r errors 2>/dev/null <"/sys/fs/ext4/${name##*/}/errors_count" && ((errors > 0)) || return 1
+    # shellcheck disable=SC2016 # The inner shell expands it.
+    LC_ALL=C bounded "$answer_seconds" setsid bash -c 'if made=$(mktemp -p "$0" .drcm-XXXXXX 2>&1); then rm -- "$made"
+        elif [[ $made == *"Read-only file system" ]]; then exit 30; fi' "$target"
+    (($? == 30))
+}
+
 # After errors of its disk, ext4 becomes read-only, and leaves the mount as it was. A remount by hand changes both.
 # XFS changes neither, and answers a look at any file with an error.
 has_given_up() {
-    local line point flags
+    local line device point flags
     is_own_disk && is_mounted || return 1
     bounded "$answer_seconds" setsid stat -- "$target" >/dev/null 2>&1 || return 0
-    while read -r _ _ _ _ point flags line; do
+    while read -r _ _ device _ point flags line; do
         printf -v point %b "$point"
-        [[ $point != "$target" || $flags != rw* || ! ,${line##* }, =~ ,(ro|emergency_ro|shutdown), ]] || return 0
+        [[ $point == "$target" && $flags == rw* ]] || continue
+        if [[ ,${line##* }, =~ ,(ro|emergency_ro|shutdown), ]] || refuses_files "$device"; then return 0; fi
     done </proc/self/mountinfo
     return 1
 }
