@@ -1,9 +1,10 @@
 #!/bin/bash
 # drcm-checked: a start counts only when drcmd sees its result. Without this line, the exit code of the script counts.
 # Mounts, unmounts or watches an NFS file system.
-# usage: nfs.sh [--type TYPE] [--options OPTIONS] SOURCE TARGET mount|unmount|remount|watch|status
+# usage: nfs.sh [--type TYPE] [--options OPTIONS] [--kill-users] SOURCE TARGET mount|unmount|remount|watch|status
 #   --type TYPE, fstype=TYPE           default nfs; none with --options bind makes a bind mount
 #   --options OPTIONS, options=OPTIONS default DRCM_NFS_OPTIONS
+#   --kill-users                       on drbd:RESOURCE: ends processes that keep it from being unmounted; needs fuser
 # SOURCE may be drbd:RESOURCE: DRBD's disk of that name. Its host is primary while it is mounted.
 # A stale mount is mounted again. Another process checks the mount, so this script never hangs, even if that process cannot be killed.
 # Exit: 0 done (status: mounted and answering), 1 failed, 2 usage, 3 not mounted (status only).
@@ -11,6 +12,7 @@ set -u
 
 me=${DRCM_FILESYSTEM_SCRIPT:-nfs.sh}
 type=nfs
+kills_users=0
 options=${DRCM_NFS_OPTIONS:-}
 # A server that does not answer within this many seconds counts as gone.
 answer_seconds=${DRCM_ANSWER_SECONDS:-10}
@@ -25,6 +27,7 @@ fail() { echo "$me: $*" >&2; exit 1; }
 
 usage() {
     echo "usage: $me [--type TYPE] [--options OPTIONS] SOURCE TARGET mount|unmount|remount|watch|status" >&2
+    [[ $me != nfs.sh ]] || echo "       with a SOURCE drbd:RESOURCE, also --kill-users" >&2
     exit 2
 }
 
@@ -226,12 +229,40 @@ unmount_all() {
     for ((round = 0; round < mounts_max; round++)); do
         is_mounted || return 0
         [ "${1:-}" = stale ] || ! bounded "$unmount_seconds" umount -- "$target" || continue
+        ((kills_users == 0)) || kill_users
         bounded "$unmount_seconds" umount -f -- "$target" 2>/dev/null && continue
-        [ "${1:-}" = stale ] || may_detach || fail "$target is in use; see by whom: fuser -vm $target"
+        [ "${1:-}" = stale ] || may_detach || fail "$(why_busy)"
         echo "$me: $target is in use or stale; detaching it" >&2
         bounded "$unmount_seconds" umount -l -- "$target" || fail "$target could not be unmounted; see who uses it: fuser -vm $target"
     done
     ! is_mounted || fail "$target is mounted more than $mounts_max times; unmount it by hand"
+}
+
+# fuser does not show a mount below the target.
+why_busy() {
+    local point below=''
+    while read -r _ _ _ _ point _; do
+        printf -v point %b "$point"
+        [[ $point != "$target"/* ]] || below=$point
+    done </proc/self/mountinfo
+    if [ -n "$below" ]; then
+        echo "$target has another mount in it; unmount that first: umount ${below@Q}"
+    else
+        echo "$target is in use; see by whom: fuser -vm $target"
+    fi
+}
+
+# Only for a disk of DRBD: fuser finds the users of the whole device, which a bind mount shares with the host.
+# A shell ignores TERM.
+kill_users() {
+    local signal round
+    for signal in TERM KILL; do
+        bounded "$answer_seconds" fuser -v -k "-$signal" -M -m "$target" || return 0
+        for ((round = 0; round < 20; round++)); do
+            bounded "$answer_seconds" fuser -s -M -m "$target" || return 0
+            sleep 0.1
+        done
+    done
 }
 
 unmount_it() {
@@ -279,6 +310,7 @@ while [ $# -gt 0 ]; do
             if [ "$1" = --type ]; then type=$2; else options=$2; fi
             shift
             ;;
+        --kill-users) kills_users=1 ;;
         fstype=*) type=${1#*=} ;;
         options=*) options=${1#*=} ;;
         --*) usage ;;
@@ -290,6 +322,7 @@ done
 source=$1
 drbd=''
 case $source in drbd:*) drbd=${source#drbd:} ;; esac
+[ -n "$drbd" ] || ((kills_users == 0)) || usage
 case $2 in /*) resolve "$2" ;; *) target=$2 ;; esac
 [ -n "$target" ] || fail "'$2' cannot be a mount point; correct its row in cm.cfg"
 

@@ -78,6 +78,35 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
     }
 
     [Fact]
+    public async Task Unmount_ShellHasItsDirectoryThere_EndsItOnlyWithKillUsers()
+    {
+        await MustAsync(scripts.First, "mount");
+        await using var shell = await scripts.First.StartAsync(
+            ["sh", "-c", $"trap '' TERM; cd {Target}; echo there; exec sleep infinity"], Test);
+        await Wait.UntilAsync(() => shell.Output.Length > 0, Test);
+        var words = Words("unmount");
+
+        Assert.Equal(1, (await scripts.First.RunAsync(words, Test)).ExitCode);
+        Assert.False(shell.HasExited);
+        string[] killing = [.. words[..^3], "--kill-users", .. words[^3..]];
+        Assert.Equal(0, (await scripts.First.RunAsync(killing, Test)).ExitCode);
+        Assert.Equal("Secondary", _drbd["node1/role"]);
+    }
+
+    [Fact]
+    public async Task Unmount_AnotherMountIsInside_NamesIt()
+    {
+        await MustAsync(scripts.First, "mount");
+        await scripts.ShellAsync($"mkdir {Target}/sub && mount -t tmpfs none {Target}/sub");
+
+        var result = await RunAsync(scripts.First, "unmount");
+
+        Assert.EndsWith($"unmount that first: umount '{Target}/sub'", result.Output.Trim(), StringComparison.Ordinal);
+        await scripts.ShellAsync($"umount {Target}/sub");
+        await MustAsync(scripts.First, "unmount");
+    }
+
+    [Fact]
     public async Task Unmount_DiskStaysOpen_Fails()
     {
         await MustAsync(scripts.First, "mount");
