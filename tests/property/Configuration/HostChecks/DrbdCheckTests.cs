@@ -42,6 +42,8 @@ public sealed class DrbdCheckTests
     [InlineData("", "meta-disk\t\t\tinternal;\n disk {\n fencing         \tresource-and-stonith;\n }", "")]
     [InlineData("", "meta-disk\t\t\tinternal;", "drbdadm adjust r0")]
     [InlineData("protocol        \tA;", "meta-disk\t\t\tinternal;\n disk {\n fencing         \tresource-and-stonith;\n }", "drbdadm adjust r0")]
+    [InlineData("allow-two-primaries\tyes;", "meta-disk\tinternal;\n fencing\tresource-and-stonith;",
+        "drbdadm adjust r0")]
     [InlineData("", "", "")]
     public void Check_OptionsOfTheKernel_CountWhileItHasADisk(string net, string volume, string remedy)
     {

@@ -69,8 +69,11 @@ internal static class DrbdCheck
             if (file.Option($"net {rule}") is { } value && !keeping.Contains(value, StringComparer.Ordinal))
                 yield return ($"{name} has {rule} {value}: after a split brain, DRBD may discard the copy with the acknowledged writes", In($"net {{ {rule} disconnect; }}"));
         }
-        if (file.Option("net allow-two-primaries") is not (null or "no"))
-            yield return ($"{name} allows two primaries, which destroy a file system for one host", In("net { allow-two-primaries no; }"));
+        if (file.AllowsTwoPrimaries)
+        {
+            yield return ($"{name} allows two primaries, which destroy a file system for one host, so a takeover "
+                + "waits for fencing", In("net { allow-two-primaries no; }"));
+        }
         if (file.Option("options quorum") is not (null or "off"))
         {
             if (file.Hosts.Length < 3)

@@ -41,8 +41,11 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     /// <summary>The protocol as a capital. Only with C, the default, has the peer stored a write when it is acknowledged.</summary>
     public string Protocol => (Option("net protocol") ?? "C").ToUpperInvariant();
 
+    /// <summary>DRBD would let a second host write beside an owner that is only believed dead.</summary>
+    public bool AllowsTwoPrimaries => Option("net allow-two-primaries") is not (null or "no");
+
     /// <summary>The peer has every acknowledged write, unless the log calls its copy outdated.</summary>
-    public bool IsGuarded => Protocol == "C" && (AsksDrcm || HasQuorum);
+    public bool IsGuarded => Protocol == "C" && !AllowsTwoPrimaries && (AsksDrcm || HasQuorum);
 
     /// <summary>The command in <c>fence-peer</c>; empty: there is none.</summary>
     public string FencePeer => Option("handlers fence-peer") ?? "";

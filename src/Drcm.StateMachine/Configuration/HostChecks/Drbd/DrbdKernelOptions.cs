@@ -12,7 +12,7 @@ public static class DrbdKernelOptions
         ArgumentNullException.ThrowIfNull(shown);
         var options = shown.Split('\n').Select(l => l.Split([' ', '\t', ';'], StringSplitOptions.RemoveEmptyEntries)).Where(w => w.Length > 1).ToLookup(w => w[0], w => w[1], StringComparer.Ordinal);
         if (!options.Contains("meta-disk")) return null;
-        return options["protocol"].All(p => p == "C")
+        return options["protocol"].All(p => p == "C") && options["allow-two-primaries"].All(a => a == "no")
             && ((file.AsksDrcm && options["fencing"].Contains("resource-and-stonith", StringComparer.Ordinal)) || (file.HasQuorum && options["quorum"].Any(q => q != "off")));
     }
 }
