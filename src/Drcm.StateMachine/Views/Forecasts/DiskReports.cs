@@ -20,6 +20,28 @@ internal static class DiskReports
     public static NodeReport WithoutMark(NodeReport report, string disk) =>
         report with { Unfit = report.Unfit.Remove(new UnfitReport(DiskSource.NameOf(disk), DiskReport.Marked(disk))) };
 
+    /// <summary>A node whose copy is not connected offers it again as soon as no other copy can be used.</summary>
+    public static NodeReport Offering(ClusterState state, NodeReport report)
+    {
+        foreach (var disk in report.Disks.Where(d => d is { IsAlone: true, State: "UpToDate" }))
+        {
+            if (!IsLast(state, disk.Disk, report.Node)) continue;
+            report = report with { Unfit = report.Unfit.RemoveAll(u => u.What == DiskSource.NameOf(disk.Disk)) };
+        }
+        return report;
+    }
+
+    private static bool IsLast(ClusterState state, string disk, NodeId node)
+    {
+        var slot = Topology.Of(state.Definition!).Disks
+            .FirstOrDefault(s => FilesystemDefinition.DiskIn(s.Identity) == disk);
+        if (slot is null) return false;
+        var isPlaced = state.Slots.GetValueOrDefault(slot.Id)?.IsPlaced == true;
+        return slot.Candidates.Select(c => state.Definition!.Nodes[c].Id).Where(other => other != node).All(other =>
+            state.Nodes.GetValueOrDefault(other)?.Status == NodeStatus.Down
+            || (!isPlaced && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(other) == true));
+    }
+
     private static IEnumerable<ReportDisk> Of(ClusterState state, SlotState slot, ClusterState first)
     {
         if (DiskRecords.Of(state, slot.HeldIdentity) is not { GuardedFor.Value: > 0 } disk) yield break;

@@ -342,7 +342,7 @@ public sealed class Forecast
                     Databases = heard.IsFresh ? ForecastNode.CopiesOn(State, heard.Report) : heard.Report.Databases,
                 };
             if (heard.IsFresh) report = report with { Expiries = [.. silent.Select(ExpiryOf)], Clock = _clock + _now };
-            reports[id] = new HeardReport(report, heard.IsFresh);
+            reports[id] = new HeardReport(DiskReports.Offering(State, report), heard.IsFresh);
         }
         return reports.ToImmutable();
     }

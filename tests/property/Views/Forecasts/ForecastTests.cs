@@ -301,6 +301,28 @@ public sealed class ForecastTests
     }
 
     [Fact]
+    public void After_RestartOfADiskWhoseOnlyCurrentCopyIsNotConnected_StartsItAgain()
+    {
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithDrbd).Definition!);
+        var disk = state.Disks.Values.Single();
+        disk = disk with { Outdated = disk.Outdated.SetItem(new NodeId("n2"), state.Version) };
+        state = state with { Disks = state.Disks.SetItem(disk.Name, disk) };
+        var view = PredictedView.Of(state, DateTimeOffset.UnixEpoch);
+        var alone = view.Reports[N1].Report with
+        {
+            Disks = [new DiskReport(disk.Name, "UpToDate", "StandAlone")],
+            Unfit = [new UnfitReport(DiskSource.NameOf(disk.Name), "it is StandAlone")],
+        };
+        view = view with { Reports = view.Reports.SetItem(N1, new HeardReport(alone, IsFresh: true)) };
+        var slot = Topology.Of(state.Definition!).Disks[0].Id;
+
+        var result = new Forecast(state, view, RunTimes.None)
+            .After(new WhatIf.Commanded(new SwitchSlot(slot, SwitchKind.Restart)));
+
+        Assert.Contains("start filesystem:data n1", ForecastBench.Steps(result));
+    }
+
+    [Fact]
     public void After_LossOfTheOnlyNodeWithAllWrites_DrbdDiskWaitsForIt()
     {
         var state = PredictedView.AfterStart(CmConfigReader.Read(WithDrbd).Definition!);
