@@ -47,6 +47,8 @@ has_more() { (($(acknowledged "$1") > $2)); }
 until_writes() { until_true "$patience" "h$1 acknowledges blocks" has_more "$1" $(($(acknowledged "$1") + ${2:-3})); }
 until_said() { until_true "$patience" "status says: $1" prints "$1" ask status; }
 until_event() { until_true "$patience" "the event $1" prints "$1" ask events tail -n 50; }
+# until_logged K EVENT: costs the host much less than drcm does.
+until_logged() { until_true "$patience" "h$1 logs $2" on "$1" grep -qF " $2: " /var/log/drcm/drcm.log; }
 is_apart() { on "$1" drbdsetup events2 --now r0 | grep -E 'connection:(Connecting|StandAlone)'; }
 has_booted_since() { local now; now=$(on "$1" cat /proc/sys/kernel/random/boot_id) && [[ $now != "$2" ]]; }
 
@@ -376,22 +378,24 @@ step_reboot() {
 # h2 is alone after h1, and its log lacks what h1 has decided. DRBD cannot correct that, because it starts late on h1.
 step_two_nodes() {
     local name="two nodes without a witness continue alone one after the other, and DRBD starts late" before daemon_at drbd_at
-    configuration "arbitration_ip = $client" >"$work/two-nodes.cfg"
+    # An emulated host can stand still for 9 s. After half of D, h1 would not have watched h2, and would not write.
+    configuration "arbitration_ip = $client"$'\n'"dead_node_count = 30" >"$work/two-nodes.cfg"
     "$hosts" push 1 "$work/two-nodes.cfg" /root/two-nodes.cfg
     on 1 drcm config apply /root/two-nodes.cfg </dev/null >&2
     has_witness=0
-    until_event 'quorum\.solo_armed'
+    until_logged 2 quorum.solo_armed
+    until_logged 1 timing.settled
     until_true "$patience" "health without the witness" healthy
     on 1 sh -ec 'mkdir -p /etc/systemd/system/drbd.service.d; printf "[Service]\nExecStartPre=/bin/sleep 90\n" >/etc/systemd/system/drbd.service.d/late.conf; sync'
     # A link that is down would keep the frames of h1, and h2 would learn from them that h1 has continued.
     on 2 nft 'add table netdev cut; add chain netdev cut in { type filter hook ingress device eth0 priority 0; policy drop; };
         add chain netdev cut out { type filter hook egress device eth0 priority 0; policy drop; }'
-    until_true "$patience" "h1 continues alone" prints 'quorum\.solo_entered' on 1 drcm events tail -n 50
+    until_logged 1 quorum.solo_entered
     until_writes 1 10
     before=$(acknowledged 2)
     "$hosts" crash 1
     on 2 nft delete table netdev cut
-    until_event 'quorum\.solo_entered'
+    until_logged 2 quorum.solo_entered
     power_on 1
     read -r daemon_at < <(on 1 systemctl show --property=ActiveEnterTimestampMonotonic --value drcm)
     read -r drbd_at < <(on 1 systemctl show --property=ActiveEnterTimestampMonotonic --value drbd)
