@@ -106,7 +106,8 @@ public sealed class ChangedRowTests
     [Fact]
     public void IsAnotherStart_OptionOnlyDecidesWhereItRuns_IsNone()
     {
-        string[] placement = ["MigrationThreshold", "Failback", "Apart", "Foreign", "CatchUp", "Sync", "SyncCopies"];
+        string[] placement =
+            ["MigrationThreshold", "Failback", "Apart", "Foreign", "CatchUp", "Sync", "SyncCopies", "HangTimeout"];
         foreach (var (type, name, before, after, _) in Decided)
         {
             foreach (var sample in Samples.Where(type.IsInstanceOfType))
