@@ -18,7 +18,7 @@ Summary:        High-availability cluster manager
 License:        Apache-2.0
 # OpenSSL is found when it is needed.
 Requires:       openssl-libs, iproute
-Recommends:     libnftables.so.1()(64bit), cronie
+Recommends:     libnftables.so.1()(64bit), cronie, psmisc
 # If both are installed together, the policy of SELinux has to be there first.
 OrderWithRequires: selinux-policy-targeted, policycoreutils
 # The DataReel Cluster Manager, whose place this takes.

@@ -6,7 +6,8 @@
 # The trial ends after the first step that fails, because the copies may be in a split brain then.
 set -euo pipefail
 # In the order in which they run. Each begins and ends with a healthy cluster, and the disk on h1. The last one removes the witness.
-steps=(move power-cut cable cut-off full-disk read-only split-brain typing-error accept-loss secondary-disk primary-disk reboot two-nodes)
+steps=(move shell power-cut cable cut-off full-disk read-only split-brain typing-error accept-loss
+    secondary-disk primary-disk reboot two-nodes)
 usage="drbd.sh [--steps NAME,...] PACKAGE.deb [MODULES]; the steps are: ${steps[*]}"
 chosen=("${steps[@]}")
 if [[ ${1-} == --steps ]]; then
@@ -66,7 +67,7 @@ keep_alive_interval_ms = 1000
 http_port = 0
 ${1-}
 [CM_FILESYSTEMS]
-data, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh --type ext4 --options _netdev
+data, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh --type ext4 --options _netdev$kill_users
 [CM_SERVICES]
 blocks, blocks, /etc/drcm/resources/service.sh
 [CM_GROUPS]
@@ -229,6 +230,15 @@ step_move() {
     until_writes 2
     ask resource move group:data --wait >&2
     row "planned move, and back"
+}
+
+# A shell ignores TERM.
+step_shell() {
+    on 1 systemd-run --quiet --working-directory=/srv/data sh -c 'trap "" TERM; exec sleep infinity'
+    ask resource move group:data h2 --wait >&2 || fail "a shell keeps the disk from moving"
+    until_writes 2
+    ask resource move group:data --wait >&2
+    row "planned move while a shell has its directory on the disk"
 }
 
 step_power_cut() {
@@ -412,6 +422,8 @@ step_two_nodes() {
 client=$("$hosts" client ip -o -4 addr show dev eth0 | awk '{ sub("/.*", "", $4); print $4 }')
 dpkg-deb -R "$package" "$work/package"
 dpkg-deb --root-owner-group -Znone --build "$work/package" "$work/plain.deb" >/dev/null
+# Release fc604ebd does not have that option.
+kill_users=$(grep -rqs -e --kill-users "$work/package/etc" && echo ' --kill-users' || true)
 mkdir "$work/etc"
 configuration >"$work/etc/cm.cfg"
 "$work/package/usr/lib/drcm/drcm" auth init --config "$work/etc/cm.cfg" >/dev/null

@@ -35,7 +35,8 @@ public sealed class DrbdInitTests
         Assert.Equal((0, ""), (result.Exit, result.Errors));
         Assert.Equal(["n1 Create", "n2 Create", "n1 Begin", "n2 Progress"], _steps.Skip(2).Distinct().OrderBy(s => s.Split(' ')[1] switch { "Create" => 0, "Begin" => 1, _ => 2 }).ThenBy(s => s));
         Assert.Contains("r0 is the same on n1 and n2.\nTo use it, write into cm.cfg, and run drcm config apply:\n", result.Output, StringComparison.Ordinal);
-        Assert.Contains("data, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh --type ext4\n", result.Output, StringComparison.Ordinal);
+        const string row = "data, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh --type ext4 --kill-users\n";
+        Assert.Contains(row, result.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -10,6 +10,8 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     /// <summary>How often a node is asked that gives no answer, before the command fails.</summary>
     private const int QuestionsMax = 12;
 
+    private const string Script = "/etc/drcm/resources/nfs.sh";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly string _run = Guid.NewGuid().ToString("N");
@@ -59,8 +61,9 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     private static string Row(DrbdSetup setup) => $"""
         To use it, write into cm.cfg, and run drcm config apply:
           [CM_FILESYSTEMS]
-          data, {DiskSource.NameOf(setup.Name)}, /srv/data, /etc/drcm/resources/nfs.sh --type {setup.Type}
+          data, {DiskSource.NameOf(setup.Name)}, /srv/data, {Script} --type {setup.Type} {DiskSource.KillUsers}
         with node_filesystems = data for {setup.Hosts[0].Node}, and node_backup_filesystems = {setup.Hosts[0].Node}:data for {setup.Hosts[1].Node}.
+        {DiskSource.KillUsers} ends other processes on the disk when it has to move, such as a shell.
         """;
 
     /// <summary>A host undoes only what nobody has written to yet.</summary>

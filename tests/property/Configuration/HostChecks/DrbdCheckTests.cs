@@ -71,6 +71,19 @@ public sealed class DrbdCheckTests
     }
 
     [Theory]
+    [InlineData("drbd: --kill-users", "/usr/bin/fuser", "")]
+    [InlineData("drbd: --kill-users", "/usr/bin/other", "install the package psmisc")]
+    [InlineData("drbd:", "/usr/bin/fuser", "use the nfs.sh of this release")]
+    public void Check_KillUsers_NeedsFuserAndAScriptThatKnowsIt(string script, string program, string remedy)
+    {
+        var found = Check(
+            Resource(Asks, ["n1", "n2"]), out _, h => h.WithText("/nfs.sh", script).WithText(program, ""),
+            options: "--kill-users");
+
+        Assert.Equal(remedy, string.Join('|', found.Select(f => f.Remedy)));
+    }
+
+    [Theory]
     [InlineData("drbd.service")]
     [InlineData("drbd@r0.target")]
     public void Check_EitherUnitStartsAtBoot_FindsNothing(string unit) => Assert.Empty(Check(
@@ -109,7 +122,7 @@ public sealed class DrbdCheckTests
 
     private static Diagnostic[] Check(
         string resource, out CmConfigFile file, Func<FakeHost, FakeHost>? prepare = null, bool hasWitness = true,
-        string backups = "n1:data")
+        string backups = "n1:data", string options = "")
     {
         const string witness = """
 
@@ -122,7 +135,7 @@ public sealed class DrbdCheckTests
         file = CmConfigReader.Read($"""
             [CM_SERVER]
             [CM_FILESYSTEMS]
-            data, drbd:r0, /srv/data, /nfs.sh --type ext4
+            data, drbd:r0, /srv/data, /nfs.sh --type ext4 {options}
             [CM_NODE]
             nodename = n1
             hostname = n1

@@ -41,5 +41,5 @@
 # The module apt does not install what a file recommends.
 - name: Install what the package recommends
   ansible.builtin.apt:
-    name: [libnftables1, cron]
+    name: [libnftables1, cron, psmisc]
   when: _drcm_is_deb and not _drcm_program.stat.exists and _drcm_stays

@@ -127,6 +127,7 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
         var isCifs = type is "cifs" or "smbfs" || source.StartsWith("//", StringComparison.Ordinal);
         var script = isCifs ? $"{Scripts}/cifs.sh" : isRemote || type.Length == 0 ? $"{Scripts}/nfs.sh" : $"{Scripts}/nfs.sh --type {type}";
         if (options.Length > 0) script += $" --options {options}";
+        if (isDrbd) script += $" {DiskSource.KillUsers}";
         var name = cluster.FreeName(ResourceKind.Filesystem, target.Trim('/').Replace('/', '_'));
         cluster.Resources.Add(new ImportedResource(ResourceKind.Filesystem, name, [source, target, script], home,
             Others(home)) { Options = isRemote ? [] : ["exclusive=yes"] });

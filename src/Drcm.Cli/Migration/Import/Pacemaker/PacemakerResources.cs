@@ -106,7 +106,11 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
     {
         if (DiskSource.ResourceOf(Look(primitive, "device")) is null) return Agent(primitive);
         var (type, options) = (Take(primitive, "fstype"), Take(primitive, "options"));
-        return $"{Scripts}/nfs.sh --type {(type.Length > 0 ? type : "auto")}{(options.Length > 0 ? $" --options {ShellWords.Quoted(options)}" : "")}";
+        // The agent ends the users of a file system, unless it is told not to.
+        var killsUsers = Take(primitive, "force_unmount").ToUpperInvariant() is not ("FALSE" or "NO" or "OFF" or "0");
+        return $"{Scripts}/nfs.sh --type {(type.Length > 0 ? type : "auto")}"
+            + (options.Length > 0 ? $" --options {ShellWords.Quoted(options)}" : "")
+            + (killsUsers ? $" {DiskSource.KillUsers}" : "");
     }
 
     private static string Agent(CibElement primitive)

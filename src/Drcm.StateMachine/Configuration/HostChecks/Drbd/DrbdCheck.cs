@@ -9,6 +9,8 @@ internal static class DrbdCheck
 
     private const string Prefix = "drbd:";
 
+    private static readonly string[] Fusers = ["/usr/bin/fuser", "/usr/sbin/fuser", "/bin/fuser"];
+
     /// <summary>Rules for a split brain, with the values that keep what each host has written.</summary>
     private static readonly (string Rule, string[] Keeping)[] AfterSplitBrain =
     [
@@ -106,6 +108,7 @@ internal static class DrbdCheck
         var script = ScriptWords.First(filesystem.Script);
         if (filesystem.Agent is not null || host.Read(script)?.Contains(Prefix, StringComparison.Ordinal) == false)
             yield return ($"{script} does not know {filesystem.Source}, so it cannot mount {filesystem.Id}", "write /etc/drcm/resources/nfs.sh --type TYPE, of this release");
+        if (WhyUsersStay(filesystem, host) is { } stay) yield return stay;
         var (disk, target) = (filesystem.ReplicatedDisk, $"drbd@{filesystem.ReplicatedDisk}.target");
         var isEnabled = (host.Look($"{AtBoot}/drbd.service") ?? host.Look($"{AtBoot}/{target}")) is not null;
         if (host.Look("/run/systemd/system") is not null && !isEnabled)
@@ -113,5 +116,20 @@ internal static class DrbdCheck
             yield return ($"this host does not start DRBD at boot, so {disk} has no second copy after a reboot",
                 $"systemctl enable drbd, or {target}");
         }
+    }
+
+    private static (string What, string Remedy)? WhyUsersStay(FilesystemDefinition filesystem, IHostFacts host)
+    {
+        if (!filesystem.Script.Contains(DiskSource.KillUsers, StringComparison.Ordinal)) return null;
+        var script = ScriptWords.First(filesystem.Script);
+        if (host.Read(script)?.Contains(DiskSource.KillUsers, StringComparison.Ordinal) == false)
+        {
+            return ($"{script} does not know {DiskSource.KillUsers}, so it cannot mount {filesystem.ReplicatedDisk}",
+                "use the nfs.sh of this release");
+        }
+        return Array.Exists(Fusers, path => host.Look(path) is not null)
+            ? null
+            : ($"this host has no fuser, so {DiskSource.KillUsers} ends no process on {filesystem.ReplicatedDisk}",
+                "install the package psmisc");
     }
 }

@@ -4,6 +4,9 @@ namespace Drcm.StateMachine.Configuration.Model;
 /// (docs/drbd.md).</summary>
 public static class DiskSource
 {
+    /// <summary>The option with which nfs.sh ends other processes on such a disk, so that it can move.</summary>
+    public const string KillUsers = "--kill-users";
+
     private const string Prefix = "drbd:";
 
     /// <summary>The name of the resource; null: the source names none.</summary>
