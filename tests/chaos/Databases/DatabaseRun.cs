@@ -1,5 +1,4 @@
 using Drcm.Chaos.Observation;
-using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;

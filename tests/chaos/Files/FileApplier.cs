@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;

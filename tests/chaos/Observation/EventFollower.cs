@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;

@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Connection;
 using Drcm.StateMachine.Views.Protocol;
 using Xunit;
 

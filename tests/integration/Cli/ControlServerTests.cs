@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Text.Json;
-using Drcm.Cli.Shell.Connection;
 using Drcm.Node;
 using Drcm.Node.Service.Control;
 using Drcm.StateMachine.Views.Protocol;

@@ -1,16 +1,14 @@
-using System.IO.Pipelines;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
+using Drcm.Node.Host.Network;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Cli.Shell.Connection;
 
-/// <summary>Sends requests to a daemon on its control socket. Each request has its own connection.</summary>
+/// <summary>The requests that drcm sends to a daemon.</summary>
 internal sealed class ControlClient(string socketPath)
 {
-    private readonly string _silent = $"the daemon at {socketPath} does not answer";
+    private readonly DaemonSocket _socket = new(socketPath, cause => Unreachable.At(socketPath, cause));
 
     public string SocketPath => socketPath;
 
@@ -73,12 +71,13 @@ internal sealed class ControlClient(string socketPath)
     /// <summary>Sends a request about replicated directories.</summary>
     public IAsyncEnumerable<ControlAnswer> SyncAsync(
         string command, SyncRequest request, CancellationToken cancellationToken) =>
-        AskAsync(Request(command) with { Sync = request }, cancellationToken);
+        _socket.AskAsync(Request(command) with { Sync = request }, cancellationToken);
 
     public async IAsyncEnumerable<EventLine> EventsAsync(
         ControlRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var answer in AskAsync(request, cancellationToken)) yield return answer.Event ?? throw Odd();
+        await foreach (var answer in _socket.AskAsync(request, cancellationToken))
+            yield return answer.Event ?? throw _socket.Unreadable();
     }
 
     /// <summary>Why a resource or node is, or was, in its state. A nickname may match several resources.</summary>
@@ -86,96 +85,15 @@ internal sealed class ControlClient(string socketPath)
         string name, DateTimeOffset? at, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var request = Request(ControlProtocol.Why, name) with { At = at };
-        await foreach (var answer in AskAsync(request, cancellationToken)) yield return answer.Why ?? throw Odd();
+        await foreach (var answer in _socket.AskAsync(request, cancellationToken))
+            yield return answer.Why ?? throw _socket.Unreadable();
     }
 
     public static ControlRequest Request(string command, string? name = null) =>
         new(ControlProtocol.Version, command, Name: name);
 
     /// <summary>Sends a request whose answer is one line, and takes a part of that.</summary>
-    public async Task<T> OneAsync<T>(
+    public Task<T> OneAsync<T>(
         ControlRequest request, Func<ControlAnswer, T?> part, CancellationToken cancellationToken)
-        where T : class
-    {
-        await foreach (var answer in AskAsync(request, cancellationToken)) return part(answer) ?? throw Odd();
-        throw Odd();
-    }
-
-    /// <summary>The lines of the answer, without the last one, which only marks its end.</summary>
-    private async IAsyncEnumerable<ControlAnswer> AskAsync(
-        ControlRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        // Before connecting: the daemon waits only seconds for the request, and a busy host may need them for this.
-        var line = ControlLines.Of(request);
-        using var socket = await ConnectAsync(cancellationToken);
-        await using var stream = new NetworkStream(socket);
-        try
-        {
-            await stream.WriteAsync(line, cancellationToken);
-        }
-        catch (IOException)
-        {
-            // The daemon closed the connection before it read the request. The reason can still be read from the socket.
-        }
-        var reader = PipeReader.Create(stream);
-        while (await NextAsync(reader, ControlProtocol.PatienceFor(request), cancellationToken) is { } answer)
-        {
-            if (answer.Done == true) yield break;
-            if (answer.Error is { } error) throw new ControlException(error, answer.Remedy ?? "", answer.Code ?? ExitCodes.Failed);
-            yield return answer;
-        }
-        throw new ControlException(
-            $"the daemon at {socketPath} closed the connection", "check whether it is still running, then try again", ExitCodes.Unavailable);
-    }
-
-    private async Task<Socket> ConnectAsync(CancellationToken cancellationToken)
-    {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), cancellationToken);
-            return socket;
-        }
-        catch (Exception e) when (e is SocketException or ArgumentException)
-        {
-            socket.Dispose();
-            throw Unreachable.At(socketPath, e);
-        }
-    }
-
-    private async Task<ControlAnswer?> NextAsync(PipeReader reader, TimeSpan? patience, CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (patience is { } bound) limit.CancelAfter(bound);
-        try
-        {
-            while (true)
-            {
-                var read = await reader.ReadAsync(limit.Token);
-                var buffer = read.Buffer;
-                if (ControlLines.Take(ref buffer) is { } answer)
-                {
-                    reader.AdvanceTo(buffer.Start);
-                    return answer;
-                }
-                if (read.IsCompleted) return null;
-                reader.AdvanceTo(buffer.Start, buffer.End);
-            }
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new ControlException(_silent, "see its log, drcm.log in log_dir", ExitCodes.Unavailable);
-        }
-        catch (JsonException)
-        {
-            throw Odd();
-        }
-        catch (IOException)
-        {
-            return null;
-        }
-    }
-
-    private ControlException Odd() => new(
-        $"the daemon at {socketPath} gave an answer that this drcm cannot read", "use drcm and drcmd of the same release", ExitCodes.Failed);
+        where T : class => _socket.OneAsync(request, part, cancellationToken);
 }

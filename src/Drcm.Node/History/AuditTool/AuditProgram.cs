@@ -33,13 +33,17 @@ internal static class AuditProgram
             arguments = GroupMembers.AddTo(arguments, arguments.Config);
             var place = AuditPlace.Find(arguments);
             var (isKept, whyNot) = Look(place);
-            return arguments.Verb.Length == 0 && (isKept || whyNot is null) ? Report(arguments, place, isKept)
+            return arguments.Verb.Length == 0 && (isKept || whyNot is null) ? await ReportAsync(arguments, place, isKept)
                 : whyNot is not null ? await FailAsync(whyNot, Failed)
                 : await MaintainAsync(arguments, place);
         }
         catch (UsageException e)
         {
             return await FailAsync(e.Message, Usage);
+        }
+        catch (ControlException e)
+        {
+            return await FailAsync(e.Text, Failed);
         }
         catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException or AuditDamagedException)
         {
@@ -54,10 +58,10 @@ internal static class AuditProgram
     }
 
     /// <param name="isKept">This account may not read the spool, so the daemon makes the report. Its control socket is also open to the cluster group.</param>
-    private static int Report(AuditArguments arguments, AuditPlace place, bool isKept)
+    private static async Task<int> ReportAsync(AuditArguments arguments, AuditPlace place, bool isKept)
     {
-        using var output = Output();
-        if (isKept) DaemonAsk.Report(place.RunDir, arguments.Question, output);
+        await using var output = Output();
+        if (isKept) await DaemonAsk.ReportAsync(place.RunDir, arguments.Question, output);
         else AuditReports.Print(place.Path, arguments, output);
         return Done;
     }

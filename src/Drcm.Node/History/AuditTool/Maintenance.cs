@@ -11,7 +11,8 @@ internal static class Maintenance
     public static async Task<AuditAnswer> RunAsync(string verb, AuditPlace place)
     {
         using var held = DaemonLocks.TryTakeSpoolToRead(place.SpoolDir);
-        if (held is null) return DaemonAsk.Ask(place.RunDir, verb == "verify" ? ControlProtocol.AuditVerify : ControlProtocol.AuditRebuild);
+        var command = verb == "verify" ? ControlProtocol.AuditVerify : ControlProtocol.AuditRebuild;
+        if (held is null) return await DaemonAsk.AskAsync(place.RunDir, command);
         return verb == "verify" ? await VerifyAsync(place) : Rebuild(place);
     }
 

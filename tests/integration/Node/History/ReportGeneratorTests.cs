@@ -99,12 +99,10 @@ public sealed class ReportGeneratorTests : IDisposable
 
     private ReportGenerator Generator() => new(_file.Path, _config, TimeProvider.System);
 
-    private static Task<string> ReportAsync(ServedSocket served, string[] words) => Task.Run(
-        () =>
-        {
-            using var output = new StringWriter();
-            DaemonAsk.Report(Path.GetDirectoryName(served.Path)!, words, output);
-            return output.ToString();
-        },
-        Ended);
+    private static async Task<string> ReportAsync(ServedSocket served, string[] words)
+    {
+        await using var output = new StringWriter();
+        await DaemonAsk.ReportAsync(Path.GetDirectoryName(served.Path)!, words, output);
+        return output.ToString();
+    }
 }

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Drcm.Cli.Shell.Connection;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;

@@ -2,12 +2,12 @@ using System.CommandLine;
 using Drcm.Cli;
 using Drcm.Cli.Help.Completion;
 using Drcm.Cli.Migration.Original;
-using Drcm.Cli.Shell.Connection;
 using Drcm.Node;
 using Drcm.Node.History.AuditTool;
 using Drcm.Node.History.LogTool;
 using Drcm.Node.Protection.Guarding;
 using Drcm.Node.Spool.Identity;
+using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 

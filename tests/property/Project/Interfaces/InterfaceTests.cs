@@ -1,6 +1,5 @@
 using System.Reflection;
 using Drcm.Cli.Migration.Original;
-using Drcm.Cli.Shell.Connection;
 using Drcm.Node.History.AuditTool;
 using Drcm.Node.History.LogTool;
 using Drcm.Node.Resources.Crontabs;

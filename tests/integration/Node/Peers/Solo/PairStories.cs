@@ -100,7 +100,7 @@ public sealed class PairStories
             Assert.Single(await ClusterOfHosts.EventsAsync(daemon, Test), e => e.Event == "quorum.conflict" && e.Node == "node1");
         }
         using var report = new StringWriter();
-        DaemonAsk.Report(first.Host.RunDirectory, ["--since=1h", "--json"], report);
+        await DaemonAsk.ReportAsync(first.Host.RunDirectory, ["--since=1h", "--json"], report);
         Assert.Contains($"{{\"name\":\"raft-{number}-node1-", report.ToString(), StringComparison.Ordinal);
         Assert.Contains(Directory.GetFiles(first.Host.SpoolDirectory), f => Path.GetFileName(f).StartsWith($"audit.db.raft-{number}-node1-", StringComparison.Ordinal));
         Assert.Equal(0, observer.DoubleSamples);

@@ -1,9 +1,9 @@
 using Drcm.StateMachine.Commands;
 
-namespace Drcm.Cli.Shell.Connection;
+namespace Drcm.StateMachine.Views.Protocol;
 
 /// <summary>The daemon could not be asked, or refused the request. Users see <see cref="Exception.Message"/> and <see cref="Remedy"/>.</summary>
-internal sealed class ControlException(string message, string remedy, int code) : Exception(message)
+public sealed class ControlException(string message, string remedy, int code) : Exception(message)
 {
     public string Remedy { get; } = remedy;
 
@@ -31,7 +31,7 @@ internal sealed class ControlException(string message, string remedy, int code) 
 }
 
 /// <summary>Exit codes of drcm. Only <c>status --check</c> uses the codes of Nagios plugins instead.</summary>
-internal static class ExitCodes
+public static class ExitCodes
 {
     public const int Success = 0;
 
