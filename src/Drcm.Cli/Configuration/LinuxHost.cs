@@ -45,7 +45,7 @@ internal sealed partial class LinuxHost : IHostFacts
     public bool HasInterface(string name) => InterfaceIndex(name) != 0;
 
     /// <summary>Looks once at each path, because many rows may name the same script.</summary>
-    public HostPath? Look(string path) => _paths.GetOrAdd(path, Find);
+    public HostPath? Stat(string path) => _paths.GetOrAdd(path, Find);
 
     private static HostPath? Find(string path)
     {

@@ -27,7 +27,7 @@ internal sealed class DemoCluster : IDisposable
     public IReadOnlyList<(string Node, bool IsOn)> Switches => [.. Hosts.Select(host => (host.Node.Value, host.IsOn))];
 
     /// <summary>The cluster as one daemon sees it: the first in the order of the file that answers; null: none does.</summary>
-    public async Task<ClusterStatus?> LookAsync(CancellationToken cancellationToken)
+    public async Task<ClusterStatus?> FirstStatusAsync(CancellationToken cancellationToken)
     {
         foreach (var host in Hosts.Where(host => host.IsOn))
         {
@@ -51,7 +51,7 @@ internal sealed class DemoCluster : IDisposable
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
-            var status = await LookAsync(cancellationToken);
+            var status = await FirstStatusAsync(cancellationToken);
             if (status is not null && condition(status)) return status;
             await ThrowIfADaemonEndedAsync(cancellationToken);
             if (Stopwatch.GetElapsedTime(started) > timeout) throw Late(timeout, waitingFor(status));

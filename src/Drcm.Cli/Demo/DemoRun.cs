@@ -101,7 +101,8 @@ internal static class DemoRun
         {
             while (true)
             {
-                if (await cluster.LookAsync(cancellationToken) is { } status) screen.Show(status, cluster.Switches);
+                if (await cluster.FirstStatusAsync(cancellationToken) is { } status)
+                    screen.Show(status, cluster.Switches);
                 await Task.Delay(ShowInterval, cancellationToken);
             }
         }

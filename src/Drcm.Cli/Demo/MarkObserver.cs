@@ -22,7 +22,10 @@ internal sealed class MarkObserver : IDisposable
         _directory = directory;
         _nodes = [.. plan.Definition.Nodes.Select(node => node.Id)];
         _exclusive = [.. plan.Definition.Resources.Where(resource => resource.IsExclusive).Select(resource => DemoDirectory.Mark(resource.Id.Kind.Word(), resource.Id.Nickname))];
-        _thread = new Thread(Look) { IsBackground = true, Name = "observer", Priority = ThreadPriority.AboveNormal };
+        _thread = new Thread(WatchMarks)
+        {
+            IsBackground = true, Name = "observer", Priority = ThreadPriority.AboveNormal
+        };
         _thread.Start();
     }
 
@@ -44,7 +47,7 @@ internal sealed class MarkObserver : IDisposable
         _thread.Join();
     }
 
-    private void Look()
+    private void WatchMarks()
     {
         while (!_ends)
         {

@@ -33,7 +33,7 @@ public sealed partial class ClusterLog
             var looking = _looking.Next;
             if (Current is FollowedLog following)
             {
-                await following.LookAsync(_stop.Token);
+                await following.RefreshPositionAsync(_stop.Token);
             }
 
             switch (Current)

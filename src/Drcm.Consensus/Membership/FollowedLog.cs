@@ -146,7 +146,7 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     }
 
     /// <summary>Asks a voter for the current position if no reader has done so for a while. Makes one attempt.</summary>
-    public async Task LookAsync(CancellationToken cancellationToken)
+    public async Task RefreshPositionAsync(CancellationToken cancellationToken)
     {
         if (Source() is not { } source || Stopwatch.GetElapsedTime(Volatile.Read(ref _answeredAt)) < LookAfter || _restraint.Left > TimeSpan.Zero)
         {

@@ -261,7 +261,8 @@ internal sealed partial class NodeLoop : INodeEffects
             ? _parts.Crontabs.After(request, result, await AskAsync((core, _) => core.State.Crontabs.GetValueOrDefault(request.Slot)))
             : null;
         // As for crontabs: a mount that remains is reported no later than the result of the unmount.
-        if (request.Resource is FilesystemDefinition { IsExclusive: true } && request.Kind is ActionKind.Start or ActionKind.Stop) _parts.Mounts.Look();
+        if (request.Resource is FilesystemDefinition { IsExclusive: true }
+            && request.Kind is ActionKind.Start or ActionKind.Stop) _parts.Mounts.Refresh();
         _done.Add(result, news);
     }
 

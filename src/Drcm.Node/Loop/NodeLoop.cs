@@ -244,7 +244,7 @@ internal sealed partial class NodeLoop : IDisposable
         var turnEnds = _parts.Clock.Now + TurnMax;
         _queue.TakeTurn(Step, () => _parts.Clock.Now < turnEnds);
         if (_core.NextWake <= _parts.Clock.Now) Tick();
-        Pauses.Look();
+        Pauses.Sample();
     }
 
     private void Tick()

@@ -26,10 +26,10 @@ internal static class ReadinessAssembly
         var monitor = new ReadinessMonitor(
             async cancellationToken =>
             {
-                ofHost = await host.LookAsync(cancellationToken) ?? ofHost;
+                ofHost = await host.CheckAsync(cancellationToken) ?? ofHost;
                 // With a wrong hostname, the former file stays on purpose.
                 var ofFile = host.OfHostname(loop.State.Definition) is [_, ..] wrong ? wrong : UnappliedEdit.Of(loop.State, identity.ConfigFile, writer.Problem);
-                return [.. ofFile, .. ofHost, .. await peers.LookAsync(cancellationToken)];
+                return [.. ofFile, .. ofHost, .. await peers.CheckAsync(cancellationToken)];
             },
             what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true)
         {

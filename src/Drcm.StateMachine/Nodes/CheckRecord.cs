@@ -5,9 +5,9 @@ namespace Drcm.StateMachine.Nodes;
 /// <summary>Result of one look at what a check is about.</summary>
 /// <param name="Why">Why it is bad, as a clause; null: it is good.</param>
 /// <param name="IsEnd">True if a unit or process has ended: that needs no confirmation by further looks.</param>
-public readonly record struct Look(ShownText? Why, bool IsEnd = false)
+public readonly record struct CheckResult(ShownText? Why, bool IsEnd = false)
 {
-    public static Look Good => default;
+    public static CheckResult Good => default;
 }
 
 /// <summary>Whether one check is good on this node: a single bad look does not make it bad, nor a single good one good again.</summary>
@@ -47,14 +47,16 @@ public sealed class CheckRecord(CheckDefinition check)
     public bool IsSettled { get; private set; }
 
     /// <returns>True if <see cref="Report"/> or <see cref="Unsteady"/> has changed.</returns>
-    public bool Take(Look look, TimeSpan now)
+    public bool Take(CheckResult result, TimeSpan now)
     {
         var before = (Report, Unsteady);
-        var why = look.Why is { } said ? Words.Clip(said.Length > 0 ? said.ToString() : "no reason is known", UnfitReport.WhyCharsMax) : null;
+        var why = result.Why is { } said
+            ? Words.Clip(said.Length > 0 ? said.ToString() : "no reason is known", UnfitReport.WhyCharsMax)
+            : null;
         var isUnknown = Report is { Why: "" };
         var wasContradicted = _against > 0;
         _against = !isUnknown && why is null == Report is null ? 0 : _against + 1;
-        var needed = look.IsEnd ? 1 : why is not null ? Check.Fall : isUnknown ? 1 : Check.Rise;
+        var needed = result.IsEnd ? 1 : why is not null ? Check.Fall : isUnknown ? 1 : Check.Rise;
         IsWavering = !isUnknown && _against < needed && (_against > 0 || wasContradicted);
         if (_against >= needed) Turn(why, now);
         else if (why is not null && Report is { Why: not "" } known && known.Why != why
@@ -62,7 +64,7 @@ public sealed class CheckRecord(CheckDefinition check)
             Tell(why, now, Doubled(_reason.Pause, ReasonPauseMax));
         if (Report is null && now >= _trustedAt) Unsteady = null;
         // What has ended may run again already.
-        IsSettled = why == Report?.Why && !look.IsEnd && !IsWavering && (Report is not null || Unsteady is null);
+        IsSettled = why == Report?.Why && !result.IsEnd && !IsWavering && (Report is not null || Unsteady is null);
         return before != (Report, Unsteady);
     }
 

@@ -78,7 +78,7 @@ public partial class NodeCore
     public void Tick(TimeSpan now) => Take(now, () =>
     {
         _pair.Tick(now);
-        _originals.Look(now, State);
+        _originals.AskSilentNodes(now, State);
         _host.Links.Step(now);
         _reconciler.Notices.Step(now);
         _lease.Tick(now, _leaseOutputs);

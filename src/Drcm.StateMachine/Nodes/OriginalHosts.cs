@@ -26,7 +26,7 @@ internal sealed class OriginalHosts(LeaseView view, INodeEffects effects)
 
     /// <summary>Asks every node that is not up and sends nothing to this one. Keep-alives of the old program reach this node too, but at times two minutes apart.
     /// In a large cluster, only voters ask.</summary>
-    public void Look(TimeSpan now, ClusterState state)
+    public void AskSilentNodes(TimeSpan now, ClusterState state)
     {
         if (now - _askedAt < AskInterval) return;
         _askedAt = now;

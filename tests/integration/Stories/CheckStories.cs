@@ -62,7 +62,7 @@ public sealed class CheckStories
         // The only port that the kernel can give to a client is the one that is asked.
         var set = await network.Hosts[0].RunAsync(["sh", "-c", "echo 46000 46000 >/proc/sys/net/ipv4/ip_local_port_range"], Test);
         Assert.Equal(0, set.ExitCode);
-        var look = await network.Hosts[0].Within(() => probe.LookAsync(Test).AsTask());
+        var look = await network.Hosts[0].Within(() => probe.CheckAsync(Test).AsTask());
         Assert.Equal("127.0.0.1:46000: nobody listens", look.Why);
     }
 

@@ -25,7 +25,7 @@ internal sealed class FakeHost : IHostFacts
 
     public bool HasInterface(string name) => Interfaces.Contains(name);
 
-    public HostPath? Look(string path) => _paths.GetValueOrDefault(path);
+    public HostPath? Stat(string path) => _paths.GetValueOrDefault(path);
 
     public string? Read(string path) => _texts.GetValueOrDefault(path);
 

@@ -7,7 +7,7 @@ namespace Drcm.Property.Tests.Nodes;
 /// <summary>How many looks decide whether a check is good.</summary>
 public sealed class CheckRecordTests
 {
-    private static readonly Look Bad = new("it does not answer");
+    private static readonly CheckResult Bad = new("it does not answer");
 
     private readonly CheckRecord _record = new(Row(fall: 3, rise: 2));
     private TimeSpan _now;
@@ -16,7 +16,7 @@ public sealed class CheckRecordTests
     public void Take_FirstLook_DecidesAloneOnlyIfItIsGood()
     {
         Assert.Equal("", _record.Report?.Why);
-        Assert.True(Take(Look.Good));
+        Assert.True(Take(CheckResult.Good));
         Assert.Null(_record.Report);
 
         var sick = new CheckRecord(Row(fall: 3, rise: 2));
@@ -27,10 +27,10 @@ public sealed class CheckRecordTests
     [Fact]
     public void Take_BadLooksInARow_CountFromTheThird()
     {
-        Take(Look.Good);
+        Take(CheckResult.Good);
         Assert.False(Take(Bad));
         Assert.False(Take(Bad));
-        Assert.False(Take(Look.Good));
+        Assert.False(Take(CheckResult.Good));
         Assert.False(Take(Bad));
         Assert.False(Take(Bad));
         Assert.True(Take(Bad));
@@ -40,12 +40,12 @@ public sealed class CheckRecordTests
     [Fact]
     public void Take_EndOfAProcess_CountsAtOnceAndTwoGoodLooksEndIt()
     {
-        Take(Look.Good);
+        Take(CheckResult.Good);
         Assert.True(Take(Bad with { IsEnd = true }));
-        Assert.False(Take(Look.Good));
+        Assert.False(Take(CheckResult.Good));
         Assert.False(Take(Bad));
-        Assert.False(Take(Look.Good));
-        Assert.True(Take(Look.Good));
+        Assert.False(Take(CheckResult.Good));
+        Assert.True(Take(CheckResult.Good));
         Assert.Null(_record.Report);
     }
 
@@ -54,7 +54,7 @@ public sealed class CheckRecordTests
     {
         Take(Bad with { IsEnd = true });
 
-        int[] told = [.. Enumerable.Range(1, 60).Where(second => Take(new Look($"reason {second}")))];
+        int[] told = [.. Enumerable.Range(1, 60).Where(second => Take(new CheckResult($"reason {second}")))];
 
         Assert.Equal([2, 6, 14, 30], told);
         Assert.Equal(("reason 30", false), (_record.Report?.Why, _record.IsSettled));
@@ -64,10 +64,10 @@ public sealed class CheckRecordTests
     [Fact]
     public void Take_EndThatIsOver_AsksForAnotherLook()
     {
-        Take(Look.Good);
+        Take(CheckResult.Good);
         Assert.True(_record.IsSettled);
 
-        Take(new Look("haproxy has ended, and was started again", IsEnd: true));
+        Take(new CheckResult("haproxy has ended, and was started again", IsEnd: true));
 
         Assert.False(_record.IsSettled);
     }
@@ -75,7 +75,7 @@ public sealed class CheckRecordTests
     [Fact]
     public void Take_FailsAgainSoon_DoublesTheWaitUntilItHasBeenQuiet()
     {
-        Take(Look.Good);
+        Take(CheckResult.Good);
 
         Assert.Equal([0, 10, 20, 40, 80, 160, 300, 300], Enumerable.Range(0, 8).Select(_ => WaitAfterAFailure()));
 
@@ -92,14 +92,14 @@ public sealed class CheckRecordTests
     }
 
     /// <summary>One look in each second.</summary>
-    private bool Take(Look look) => _record.Take(look, _now += TimeSpan.FromSeconds(1));
+    private bool Take(CheckResult look) => _record.Take(look, _now += TimeSpan.FromSeconds(1));
 
     private int WaitAfterAFailure()
     {
         Take(Bad with { IsEnd = true });
-        while (_record.Report is not null) Take(Look.Good);
+        while (_record.Report is not null) Take(CheckResult.Good);
         var good = _now;
-        while (!_record.IsSettled) Take(Look.Good);
+        while (!_record.IsSettled) Take(CheckResult.Good);
         Assert.Null(_record.Unsteady);
         return (int)(_now - good).TotalSeconds;
     }

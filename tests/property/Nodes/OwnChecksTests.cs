@@ -36,8 +36,8 @@ public sealed class OwnChecksTests
         var definition = Read("three-checks");
         var made = Topology.Of(definition).ChecksOn(Self);
         var record = new CheckRecord(made.Single(c => c.Nickname == "ready"));
-        var (checks, bad) = (new OwnChecks(Self, []), new Look("refused"));
-        string? After(Look look, int level = Level)
+        var (checks, bad) = (new OwnChecks(Self, []), new CheckResult("refused"));
+        string? After(CheckResult look, int level = Level)
         {
             _ = record.Take(look, TimeSpan.Zero);
             checks.See(new(record.Report is { } report ? [report] : [])
@@ -47,8 +47,8 @@ public sealed class OwnChecksTests
             return checks.Reports(definition, level).Select(u => u.Why).SingleOrDefault();
         }
 
-        var good = Look.Good;
-        Look[] looks = [good, bad, good, good, bad, bad, bad, good, bad, bad, good, good];
+        var good = CheckResult.Good;
+        CheckResult[] looks = [good, bad, good, good, bad, bad, bad, good, bad, bad, good, good];
         string?[] reported = [null, "", "", null, "", "", "refused", "", "", "refused", "", null];
         Assert.Equal(reported, looks.Select(look => After(look)));
         Assert.Null(After(bad, FeatureLevel.Third));

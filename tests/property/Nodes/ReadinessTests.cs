@@ -67,7 +67,7 @@ public sealed class ReadinessTests
             Changed = found => told.Add(string.Join(' ', found.Select(f => f.What))),
         };
 
-        while (looks.Count > 0) await monitor.LookAsync(isAsked: false, TestContext.Current.CancellationToken);
+        while (looks.Count > 0) await monitor.CheckAsync(isAsked: false, TestContext.Current.CancellationToken);
 
         Assert.Equal(["", "service:web", "service:web", "mtu:n2"], told);
     }

@@ -44,7 +44,7 @@ internal static class RotateCommand
             said = progress.Step;
             if (Stopwatch.GetElapsedTime(started) > timeout) return GiveUp(progress, timeout, asJson);
             await Task.Delay(LookInterval, cancellationToken);
-            progress = await LookAsync(client, progress, cancellationToken);
+            progress = await ProgressAsync(client, progress, cancellationToken);
             leftOut.UnionWith(progress.LeftOut);
         }
         if (progress.Fingerprint != wanted)
@@ -61,7 +61,8 @@ internal static class RotateCommand
     }
 
     /// <summary>While the leadership changes, no leader can answer; the previous progress is shown.</summary>
-    private static async Task<KeyProgress> LookAsync(ControlClient client, KeyProgress before, CancellationToken cancellationToken)
+    private static async Task<KeyProgress> ProgressAsync(
+        ControlClient client, KeyProgress before, CancellationToken cancellationToken)
     {
         try
         {

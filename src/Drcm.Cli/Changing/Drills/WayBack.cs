@@ -66,7 +66,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     private async Task<ImmutableArray<string>?> StepAsync(bool isUrgent)
     {
         if (!_isActivated) await ActivateAsync();
-        var view = await LookAsync();
+        var view = await SettledViewAsync();
         var (open, quiet) = (view.NotBack, _standstill.After(view));
         if (open.IsEmpty || IsLate || IsGivenUp(view, open, quiet))
             return [.. Standing(view), .. open.Select(m => WhyNotBack(view, m)), .. await RestoreWishesAsync(view)];
@@ -114,14 +114,14 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
                 problems.Add($"The move of {slot.Slot} is no longer requested: {string.Join("; ", answer.Lines)}");
         }
         if (!_hasMoved) return problems;
-        view = await LookAsync();
+        view = await SettledViewAsync();
         foreach (var own in plan.Moving.Where(m => view.Now(m)?.MoveTarget == m.Before
             && view.Before(m)?.MoveTarget is null))
             await SendAsync(Move(own.Slot, null));
         return problems;
     }
 
-    private async Task<DrillView> LookAsync()
+    private async Task<DrillView> SettledViewAsync()
     {
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Quiet;)
         {

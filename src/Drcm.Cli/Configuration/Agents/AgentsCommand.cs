@@ -48,7 +48,7 @@ internal static class AgentsCommand
     {
         var host = new LinuxHost();
         var agent = OcfAgent.Of(OcfAgent.IsMeantBy(name) ? name : $"ocf:heartbeat:{name}");
-        if (agent is null || host.Look(agent.Path) is not { IsDirectory: false })
+        if (agent is null || host.Stat(agent.Path) is not { IsDirectory: false })
         {
             var known = Installed(host, provider: null).Select(a => a.ToString()).ToArray();
             throw new ControlException($"there is no OCF agent {agent?.ToString() ?? name}", known.Length == 0 ? Remedy : Nearest.Remedy(agent?.ToString() ?? name, known), ExitCodes.Failed);
@@ -65,6 +65,7 @@ internal static class AgentsCommand
         where provider is null || folder == provider
         from type in host.Names($"{OcfAgent.Directory}/{folder}")
         let agent = OcfAgent.Of($"ocf:{folder}:{type}")
-        where agent is not null && host.Look(agent.Path) is { IsDirectory: false } file && (file.Mode & UnixFileMode.UserExecute) != UnixFileMode.None
+        where agent is not null && host.Stat(agent.Path) is { IsDirectory: false } file
+            && (file.Mode & UnixFileMode.UserExecute) != UnixFileMode.None
         select agent;
 }

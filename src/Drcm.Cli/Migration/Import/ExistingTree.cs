@@ -24,9 +24,11 @@ internal sealed class ExistingTree(string directory, string text, CmConfigFile f
             yield return $"{kind.Key.Word()}: {string.Join(", ", kind.Select(r => r.Id.Nickname))}";
         var own = OwnScripts(definition).ToList();
         if (own.Count > 0) yield return $"scripts of your own, called with the same arguments: {string.Join(", ", own)}";
-        if (host.Look(AuthKeyRules.KeyPathOf($"{directory}/cm.cfg")) is not null) yield return "the auth key, on every node the same";
+        if (host.Stat(AuthKeyRules.KeyPathOf($"{directory}/cm.cfg")) is not null)
+            yield return "the auth key, on every node the same";
         foreach (var part in (string[])["crontabs", "my_cluster_conf"])
-            if (host.Look($"{directory}/{part}") is { IsDirectory: true }) yield return $"{directory}/{part}, untouched";
+            if (host.Stat($"{directory}/{part}") is { IsDirectory: true })
+                yield return $"{directory}/{part}, untouched";
     }
 
     public IEnumerable<string> Changes()

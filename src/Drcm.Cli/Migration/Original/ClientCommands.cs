@@ -8,7 +8,7 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
     /// <summary>The original's exit code for an unknown node.</summary>
     private const int NoSuchNode = 255;
 
-    private readonly ClusterLook _look = new(arguments, errors);
+    private readonly ClusterQuestions _look = new(arguments, errors);
 
     /// <param name="words">A command; in the console followed by its options.</param>
     /// <exception cref="ControlException">No daemon can be asked; the message gives the reason.</exception>

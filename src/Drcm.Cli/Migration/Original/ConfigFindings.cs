@@ -53,9 +53,12 @@ internal static class ConfigFindings
         var rows = file.Rows(kind).Where(r => r.Fault is null).ToList();
         foreach (var row in rows)
         {
-            if (kind.Kind == ResourceKind.Cron && host.Look(row.Values[1]) is null) yield return $"ERROR - Missing or cannot read crontab template: {row.Values[1]}";
-            if (kind.Kind == ResourceKind.Cron && host.Look(row.Values[2]) is null) yield return $"ERROR - Missing or cannot read crontab DIR: {row.Values[2]}";
-            if (row.Script.Length > 0 && host.Look(row.Script) is null) yield return $"ERROR - Missing or cannot read {kind.ScriptWord}: {row.Script}";
+            if (kind.Kind == ResourceKind.Cron && host.Stat(row.Values[1]) is null)
+                yield return $"ERROR - Missing or cannot read crontab template: {row.Values[1]}";
+            if (kind.Kind == ResourceKind.Cron && host.Stat(row.Values[2]) is null)
+                yield return $"ERROR - Missing or cannot read crontab DIR: {row.Values[2]}";
+            if (row.Script.Length > 0 && host.Stat(row.Script) is null)
+                yield return $"ERROR - Missing or cannot read {kind.ScriptWord}: {row.Script}";
         }
         if (kind.Kind != ResourceKind.Application) yield break;
         foreach (var row in rows)

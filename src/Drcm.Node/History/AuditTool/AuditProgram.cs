@@ -32,8 +32,9 @@ internal static class AuditProgram
             }
             arguments = GroupMembers.AddTo(arguments, arguments.Config);
             var place = AuditPlace.Find(arguments);
-            var (isKept, whyNot) = Look(place);
-            return arguments.Verb.Length == 0 && (isKept || whyNot is null) ? await ReportAsync(arguments, place, isKept)
+            var (isKept, whyNot) = TryOpen(place);
+            return arguments.Verb.Length == 0 && (isKept || whyNot is null)
+                ? await ReportAsync(arguments, place, isKept)
                 : whyNot is not null ? await FailAsync(whyNot, Failed)
                 : await MaintainAsync(arguments, place);
         }
@@ -80,7 +81,7 @@ internal static class AuditProgram
     }
 
     /// <returns>IsKept: this account may not read the file, and cannot see whether it exists. WhyNot: why the file cannot be read; null: it can.</returns>
-    private static (bool IsKept, string? WhyNot) Look(AuditPlace place)
+    private static (bool IsKept, string? WhyNot) TryOpen(AuditPlace place)
     {
         try
         {

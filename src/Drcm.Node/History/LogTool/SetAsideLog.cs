@@ -12,7 +12,8 @@ internal sealed record SetAsideLog(string Name, long FirstIndex, long LastIndex,
     /// <summary>The newest first.</summary>
     /// <exception cref="IOException">The spool cannot be read.</exception>
     public static IEnumerable<SetAsideLog> In(string spoolDir) =>
-        LogGenerations.SetAside(spoolDir, LogGenerations.Present(spoolDir)).Select(name => Look(new StoredLog(spoolDir, name), name));
+        LogGenerations.SetAside(spoolDir, LogGenerations.Present(spoolDir))
+            .Select(name => Inspect(new StoredLog(spoolDir, name), name));
 
     /// <summary>For people.</summary>
     public override string ToString()
@@ -28,7 +29,7 @@ internal sealed record SetAsideLog(string Name, long FirstIndex, long LastIndex,
         return $"Set aside: {Name}, {entries}, {verdict} (drcm log inspect --log {Name})";
     }
 
-    private static SetAsideLog Look(StoredLog log, string name)
+    private static SetAsideLog Inspect(StoredLog log, string name)
     {
         var report = log.Verify();
         return new SetAsideLog(name, report.FirstIndex, report.LastIndex, report.IsSound ? CountUncommitted(log, report) : null);

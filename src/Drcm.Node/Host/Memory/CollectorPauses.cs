@@ -9,7 +9,7 @@ internal sealed class CollectorPauses
 
     public TimeSpan Longest => new(Volatile.Read(ref _longestTicks));
 
-    public void Look()
+    public void Sample()
     {
         (var before, _total) = (_total, GC.GetTotalPauseDuration());
         if (_total - before > Longest) Volatile.Write(ref _longestTicks, (_total - before).Ticks);

@@ -35,11 +35,11 @@ internal sealed class SpareMemory(OwnMemory memory)
         while (true)
         {
             await CommonPause.EndAsync(LookInterval, cancellationToken);
-            memory.Look();
+            memory.CollectIfIdle();
         }
     }
 
-    internal void Look()
+    internal void CollectIfIdle()
     {
         (var before, _allocated) = (_allocated, memory.AllocatedBytes);
         var isCollectionDue = _allocated - before < YoungBytesMax && _allocated - _collected > YoungBytesMax;

@@ -18,7 +18,8 @@ internal sealed class RouterPath(Func<ImmutableArray<RouterWay>> ways) : IDispos
         {
             foreach (var endPoint in peer)
             {
-                if (endPoint.AddressFamily == AddressFamily.InterNetwork && RouteLook.Of(endPoint.Address) is { IsOnLink: true } route && route.Link == way.Link)
+                if (endPoint.AddressFamily == AddressFamily.InterNetwork
+                    && FoundRoute.Of(endPoint.Address) is { IsOnLink: true } route && route.Link == way.Link)
                     Send(way, RouterFrame.Of(way, endPoint, SourcePort(endPoint.Port), datagram));
             }
         }

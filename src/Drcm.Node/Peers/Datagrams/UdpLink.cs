@@ -107,7 +107,7 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
         [
             .. endPoints.Select(e => e.Address).Select(other =>
                 {
-                    var source = RouteLook.Of(other)?.Source;
+                    var source = FoundRoute.Of(other)?.Source;
                     return new NetworkPath(own.FirstOrDefault(o => o.Equals(source)) ?? own.FirstOrDefault(o => o.AddressFamily == other.AddressFamily) ?? own[0], other);
                 })
                 .Select(path => (path, Paths.HeardAgo(path))),

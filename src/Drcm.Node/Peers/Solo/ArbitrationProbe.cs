@@ -60,7 +60,7 @@ internal sealed class ArbitrationProbe : IDisposable
     private SampleAnswer Ask(IPAddress[] arbitrators, SampleQuestion question, CancellationToken cancellationToken)
     {
         IPAddress[] all = [.. arbitrators.Union(question.Peer)];
-        var routes = all.ToDictionary(a => a, RouteLook.Of);
+        var routes = all.ToDictionary(a => a, FoundRoute.Of);
         var sum = new SampleSum(question, arbitrators, routes);
         var echoes = all.Select(a => a.AddressFamily).Distinct().Select(EchoSocket.Open).OfType<EchoSocket>().ToArray();
         try
@@ -94,7 +94,8 @@ internal sealed class ArbitrationProbe : IDisposable
 
     /// <summary>Also asks for the other node on the segments on which the arbitrators are reached, even if no keep-alives use them. Otherwise two nodes whose
     /// keep-alives use only a direct cable would declare each other dead when that cable is unplugged.</summary>
-    private void AskOnTheWay(IPAddress[] arbitrators, Dictionary<IPAddress, RouteLook?> routes, SampleQuestion question)
+    private void AskOnTheWay(
+        IPAddress[] arbitrators, Dictionary<IPAddress, FoundRoute?> routes, SampleQuestion question)
     {
         IPAddress[] peer = [.. question.Peer.Where(IsV4)], held = [.. question.Held.Where(IsV4)];
         foreach (var arbitrator in arbitrators)
@@ -102,7 +103,7 @@ internal sealed class ArbitrationProbe : IDisposable
             var (router, way) = (arbitrator, routes[arbitrator]);
             if (way is { IsOnLink: false, Gateway: { } gateway })
             {
-                (router, way) = (gateway, RouteLook.Of(gateway));
+                (router, way) = (gateway, FoundRoute.Of(gateway));
                 if (way is { } toGateway && IsV4(gateway)) _neighbours.Ask(gateway, toGateway);
             }
             if (way is not { IsOnLink: true } segment || !IsV4(router)) continue;

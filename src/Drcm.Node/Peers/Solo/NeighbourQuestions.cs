@@ -46,12 +46,12 @@ internal sealed class NeighbourQuestions : IDisposable
     /// <summary>For IPv6, only the other node is asked. Does nothing if the address is beyond a router, its link is not Ethernet, or this process lacks
     /// permission.</summary>
     /// <returns>True: the question was sent.</returns>
-    public bool Ask(IPAddress address, RouteLook route) => route.IsOnLink && Ask(address, route, router: null);
+    public bool Ask(IPAddress address, FoundRoute route) => route.IsOnLink && Ask(address, route, router: null);
 
     /// <summary>Asks on the segment of a router for an address that this host's routing table has, or may have, on another segment. This works because a host answers on each of
     /// its interfaces for all of its addresses (arp_ignore = 0). An answer of the router itself does not count, because it may answer for all addresses that it forwards to (proxy
     /// ARP).</summary>
-    public void AskBeside(IPAddress router, RouteLook route, IPAddress address) => Ask(address, route, router);
+    public void AskBeside(IPAddress router, FoundRoute route, IPAddress address) => Ask(address, route, router);
 
     /// <summary>Reads all frames that have arrived. Calls <paramref name="answered"/> for each address that answered its own question, with the link on which the answer
     /// came.</summary>
@@ -88,7 +88,7 @@ internal sealed class NeighbourQuestions : IDisposable
         _sockets.Clear();
     }
 
-    private bool Ask(IPAddress address, RouteLook route, IPAddress? router)
+    private bool Ask(IPAddress address, FoundRoute route, IPAddress? router)
     {
         var isV6 = address.AddressFamily == AddressFamily.InterNetworkV6;
         var place = (route.Link, isV6 ? PacketProtocol.IpV6 : PacketProtocol.Arp);

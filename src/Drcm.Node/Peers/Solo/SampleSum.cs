@@ -5,7 +5,8 @@ namespace Drcm.Node.Peers.Solo;
 
 /// <summary>Combines the answers to one sample.</summary>
 /// <param name="routes">Routes to the arbitrators and to the peer's own addresses; null: there is no route.</param>
-internal sealed class SampleSum(SampleQuestion question, IPAddress[] arbitrators, Dictionary<IPAddress, RouteLook?> routes)
+internal sealed class SampleSum(
+    SampleQuestion question, IPAddress[] arbitrators, Dictionary<IPAddress, FoundRoute?> routes)
 {
     private readonly HashSet<uint> _peerOn = [];
     private readonly uint[] _ways = [.. arbitrators.Select(a => routes[a]?.Link ?? 0).Distinct()];

@@ -36,7 +36,7 @@ internal sealed unsafe class GuardLink : IDisposable
         _self = self;
         _entries = new ReleaseEntries(self, groups, interfaces);
         _interfaces = interfaces;
-        Look(adopted);
+        RecordInterfaces(adopted);
         _running = adopted;
         _memory = StartupException.Unless(
             () => new GuardMemory(runDir, bootId), "cannot share memory with the guard", $"give {runDir} to the account that runs drcmd, and see that it is not full");
@@ -119,7 +119,7 @@ internal sealed unsafe class GuardLink : IDisposable
     /// <summary>Lists a resource for the guard before its start begins.</summary>
     public void Write(RunTable running)
     {
-        Look(running);
+        RecordInterfaces(running);
         lock (_lock) _running = running;
         WriteTable();
     }
@@ -162,7 +162,8 @@ internal sealed unsafe class GuardLink : IDisposable
         Volatile.Write(ref _memory.Header->HasLeft, 0);
     }
 
-    private void Look(RunTable running) => _interfaces.Look(running.Entries.Select(e => e.Definition).OfType<IpAddressDefinition>());
+    private void RecordInterfaces(RunTable running) =>
+        _interfaces.Record(running.Entries.Select(e => e.Definition).OfType<IpAddressDefinition>());
 
     private void WriteTable()
     {

@@ -80,7 +80,7 @@ internal sealed unsafe class StopScripts : IDisposable
     {
         ref var run = ref _runs[place];
         if (run.Phase == Phase.NotRun || (run.Phase == Phase.Failed && now - run.Since >= Pause)) Start(ref run, ref entry, now, log);
-        else if (run.Phase == Phase.Running) Look(ref run, ref entry, now, log);
+        else if (run.Phase == Phase.Running) Reap(ref run, ref entry, now, log);
         hasSucceeded = run.Phase == Phase.Succeeded;
         return run.Phase is Phase.Succeeded or Phase.Failed;
     }
@@ -118,7 +118,7 @@ internal sealed unsafe class StopScripts : IDisposable
         if (error != 0) log.Begin("cannot start the stop script of "u8).Add(entry.Resource).Add(": error "u8).Add(error).End();
     }
 
-    private static void Look(ref Run run, ref GuardTable.Entry entry, TimeSpan now, GuardLog log)
+    private static void Reap(ref Run run, ref GuardTable.Entry entry, TimeSpan now, GuardLog log)
     {
         int status;
         if (RawPosix.WaitPid(run.Id, &status, WaitNoHang) == 0)

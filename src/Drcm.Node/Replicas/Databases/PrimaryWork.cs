@@ -13,14 +13,15 @@ internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : R
     /// <summary>The part of <c>stop_timeout</c> for the server. The rest is for the answer.</summary>
     private const double StopShare = 0.8;
 
-    public override ProbeResult Look() => copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsHandingOver: true })
+    public override ProbeResult Probe() =>
+        copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsHandingOver: true })
         ? new ProbeResult(ProbeState.Active, "")
         : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
 
-    public override async Task<ProbeResult> LookAsync()
+    public override async Task<ProbeResult> ProbeAsync()
     {
         if (copies?.Of(row.Id) is { Report: null } copy) await copy.NextLook;
-        return Look();
+        return Probe();
     }
 
     /// <summary>A start waits for the promotion. A stop waits only for a server that an operator stops: an old primary acknowledges

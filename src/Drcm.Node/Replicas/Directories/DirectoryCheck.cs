@@ -29,5 +29,7 @@ internal static class DirectoryCheck
         return Directory.Exists(row.Directory) ? null : $"the directory {row.Directory} does not exist; create or mount it";
     }
 
-    private static bool IsMounted(string directory) => FilesystemProbe.Look(new FilesystemDefinition { Id = default, Source = "", Target = directory, Script = "" }).State != ProbeState.Absent;
+    private static bool IsMounted(string directory) =>
+        FilesystemProbe.Of(new FilesystemDefinition { Id = default, Source = "", Target = directory, Script = "" })
+            .State != ProbeState.Absent;
 }

@@ -80,7 +80,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                 var ended = due.FindAll(t => t.IsCompleted);
                 due.RemoveAll(ended.Contains);
                 await Task.WhenAll(ended);
-                foreach (var row in state.Definition?.Replications ?? []) Look(state, row, due, cancellationToken);
+                foreach (var row in state.Definition?.Replications ?? []) Advance(state, row, due, cancellationToken);
                 await LookAtListsAsync(state, cancellationToken);
             }
         }
@@ -99,7 +99,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     }
 
     /// <summary>Records what this node owns, starts pushes that are due, and ends those that this node may no longer run.</summary>
-    private void Look(ClusterState state, ReplicationDefinition row, List<Task> due, CancellationToken cancellationToken)
+    private void Advance(
+        ClusterState state, ReplicationDefinition row, List<Task> due, CancellationToken cancellationToken)
     {
         var side = ActiveSide.OfResource(state, row.Follows);
         if (side.Node == _self && !TryNote(new CopyName(row.Name, IsList: false), side.Token)) return;

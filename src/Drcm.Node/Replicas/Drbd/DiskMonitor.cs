@@ -64,7 +64,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var (isDue, next) = (due.IsCompleted, events.NextAsync());
-            await LookAsync(isDue, cancellationToken);
+            await ReadDisksAsync(isDue, cancellationToken);
             await events.FollowAsync(_told.Reports.IsDefault ? [] : [.. _told.Reports.Select(r => r.Disk)], mayRetry: isDue);
             if (isDue) due = CommonPause.EndAsync(Interval, cancellationToken);
             await Task.WhenAny(due, next);
@@ -72,7 +72,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     }
 
     /// <param name="isDue">False: an event has caused this look.</param>
-    private async Task LookAsync(bool isDue, CancellationToken cancellationToken)
+    private async Task ReadDisksAsync(bool isDue, CancellationToken cancellationToken)
     {
         if (State().Definition is not { } definition) return;
         if (isDue) _dueLooks++;

@@ -131,8 +131,8 @@ internal sealed class CopyDriver : ICopyDriver
         var progress = _state.Progress;
         var copy = _site.Memory.Memory.Name;
         var server = _server.Running is { } running && running.IsOwn(_site.Files) ? running : null;
-        var answer = await _watch.LookAsync(server, progress, cancellationToken);
-        var look = answer?.Look ?? (server is { IsReady: false } ? progress.Closed : null);
+        var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
+        var look = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
         if (look is not null) _site.Memory.Know(copy, look.Known);
         var memory = _site.Memory.Memory;
         if (look is { IsStreaming: true }) _unconnectedAt = 0;
@@ -193,13 +193,13 @@ internal sealed class CopyDriver : ICopyDriver
     /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that serves.</summary>
     private bool HasGivenUp => _hasFailedToBegin && _site.MayGiveUp();
 
-    private long? DelayOf(CopyProgress progress, CopyLook standby) =>
+    private long? DelayOf(CopyProgress progress, ServerFacts standby) =>
         _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, standby), standby.Replayed) is { } delay
             ? (long)delay.TotalMilliseconds / DelayStepMs * DelayStepMs
             : null;
 
     /// <summary>A WAL receiver that hangs keeps the last end that it has seen, so the primary's own report counts, too.</summary>
-    private long? PrimaryEndOf(CopyProgress progress, CopyLook standby) =>
+    private long? PrimaryEndOf(CopyProgress progress, ServerFacts standby) =>
         standby.PrimaryEnd is not { } seen || (progress.Followed is not null && !standby.IsStreaming) ? null
         : _care.Primary?.End is { } heard && heard.Timeline == standby.End.Timeline ? Math.Max(seen, heard.Position)
         : seen;
@@ -208,7 +208,7 @@ internal sealed class CopyDriver : ICopyDriver
     private bool IsUndone(CopyOrder order) => order is StayStopped ? !_hold.IsOn && _server.Running is not null
         : order is Follow or FallSilent && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_site.Files));
 
-    private static CopyRole RoleOf(CopyProgress progress, CopyLook? look) => look switch
+    private static CopyRole RoleOf(CopyProgress progress, ServerFacts? look) => look switch
     {
         _ when progress.IsPromoting => CopyRole.Promoting,
         _ when progress.IsHandedOver => CopyRole.Down,
@@ -217,7 +217,7 @@ internal sealed class CopyDriver : ICopyDriver
         _ => CopyRole.Standby,
     };
 
-    private WalReceipt ReceiptOf(CopyProgress progress, CopyLook? look) => look switch
+    private WalReceipt ReceiptOf(CopyProgress progress, ServerFacts? look) => look switch
     {
         { IsStreaming: true } => WalReceipt.Streaming,
         _ when progress.IsReturning => WalReceipt.Lost,

@@ -87,7 +87,7 @@ internal sealed class CopyWork
         if (order is Follow follow)
         {
             await _standby.StreamAsync(follow, cancellationToken);
-            await _replay.LookAsync(await _local.GetAsync(cancellationToken), cancellationToken);
+            await _replay.CheckAsync(await _local.GetAsync(cancellationToken), cancellationToken);
         }
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
         string[] faults =

@@ -55,7 +55,7 @@ internal sealed partial class ActionExecutor(
 
     private ResourceProbe PatientProbe => new(async (call, cancellationToken) => await _patientTurns.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken));
 
-    private readonly SiteScripts _site = new(r => workOf(r).Look());
+    private readonly SiteScripts _site = new(r => workOf(r).Probe());
 
     /// <summary>Null: nothing is replicated.</summary>
     public IReplicatedDirectories? Replicated { get; set; }
@@ -104,7 +104,7 @@ internal sealed partial class ActionExecutor(
                 ActionKind.Start => await StartAsync(request, killed.Token),
                 ActionKind.Stop => await StopAsync(request, killed.Token, cancellationToken),
                 ActionKind.Monitor => await MonitorAsync(request, killed.Token),
-                ActionKind.Look => await LookAsync(request, killed.Token),
+                ActionKind.Look => await ProbeAsync(request, killed.Token),
             };
             if (killed.IsCancellationRequested && request.Kind != ActionKind.Stop)
                 return result with { Outcome = ActionOutcome.Killed };
@@ -184,7 +184,7 @@ internal sealed partial class ActionExecutor(
 
     /// <summary>A resource that drcm can see counts as present unless it is absent. A service counts as running only if its script reports that, because not every script
     /// knows <c>status</c>.</summary>
-    private async Task<ActionResult> LookAsync(ActionRequest request, CancellationToken cancellationToken)
+    private async Task<ActionResult> ProbeAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         if (!request.Resource.Id.Kind.CanBeSeen())
         {
@@ -273,7 +273,7 @@ internal sealed partial class ActionExecutor(
     private Task<ProbeResult> SeeAsync(ActionRequest request, CancellationToken cancellationToken) =>
         request.Resource.Probe == ProbeKind.Script && request.Resource.ScriptFor(ScriptAction.Status) is not null
         ? Probe.AskAsync(request.Resource, Context(request), request.Resource.MonitorTimeout, cancellationToken)
-        : workOf(request.Resource).LookAsync();
+        : workOf(request.Resource).ProbeAsync();
 
     [LoggerMessage(2200, LogLevel.Warning, "{Warning}")]
     private partial void LogNotAnnounced(string warning);

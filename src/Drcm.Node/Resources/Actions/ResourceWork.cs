@@ -10,10 +10,11 @@ namespace Drcm.Node.Resources.Actions;
 internal class ResourceWork(ResourceDefinition resource)
 {
     /// <summary>Checks whether the resource is on this node. Changes nothing, and takes well below 5 ms.</summary>
-    public virtual ProbeResult Look() => new(ProbeState.Unknown, $"{resource.Id} cannot be seen from outside; its script's watch looks after it");
+    public virtual ProbeResult Probe() =>
+        new(ProbeState.Unknown, $"{resource.Id} cannot be seen from outside; its script's watch looks after it");
 
     /// <summary>The same check, for kinds that have to wait for its result.</summary>
-    public virtual Task<ProbeResult> LookAsync() => Task.FromResult(Look());
+    public virtual Task<ProbeResult> ProbeAsync() => Task.FromResult(Probe());
 
     /// <summary>Why the resource may not start; empty: it may.</summary>
     public virtual string WhyNotStart() => "";

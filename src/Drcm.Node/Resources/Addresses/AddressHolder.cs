@@ -120,13 +120,13 @@ internal sealed class AddressHolder
     }
 
     /// <summary>Checks whether the address is on this host.</summary>
-    public async Task<ProbeResult> LookAsync(IpAddressDefinition ip)
+    public async Task<ProbeResult> ProbeAsync(IpAddressDefinition ip)
     {
         try
         {
             return await _turns.TakeAsync<ProbeResult>(turn =>
             {
-                var seen = Look(turn, ip);
+                var seen = ProbeIn(turn, ip);
                 return () => seen;
             });
         }
@@ -137,13 +137,13 @@ internal sealed class AddressHolder
     }
 
     /// <summary>An address whose interface was renamed still works there. If another interface has the name now, the address has to move to that one.</summary>
-    private static ProbeResult Look(AddressTurn turn, IpAddressDefinition ip)
+    private static ProbeResult ProbeIn(AddressTurn turn, IpAddressDefinition ip)
     {
         InterfaceAddress[] places = [.. turn.Of(ip)];
         InterfaceAddress[] named = Array.FindAll(places, a => turn.IsNamed(ip, a));
         return named.Length == 0 && places.Length > 0 && ip.Devices.Any(d => turn.Link(d) is not null)
             ? new ProbeResult(ProbeState.Unknown, $"{ip.Address} is on {places[0].Interface}, which was renamed, and not on {ip.BareInterface}")
-            : IpAddressProbe.Look(ip, named.Length > 0 ? named : places);
+            : IpAddressProbe.Of(ip, named.Length > 0 ? named : places);
     }
 
     /// <summary>The row for the stop of a custom script, with the present name of an interface that was renamed.</summary>

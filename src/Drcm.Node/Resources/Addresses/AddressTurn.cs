@@ -46,7 +46,7 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
     public List<HostRoute> CarryOut(LostRoutes routes)
     {
         if (_changes.Count == 0) return [];
-        var before = _changes.Exists(c => c.Change.IsRemoval) ? LostRoutes.Look() : [];
+        var before = _changes.Exists(c => c.Change.IsRemoval) ? LostRoutes.Present() : [];
         var results = route.Change([.. _changes.Select(c => c.Change)]);
         for (var i = 0; i < results.Length; i++) _changes[i].Done(results[i]);
         return routes.Restore(before);

@@ -10,7 +10,7 @@ namespace Drcm.Node.Resources.Addresses;
 /// <param name="takeRemoval">Returns the interface from which somebody has removed the address since the last call.</param>
 internal sealed class AddressWork(IpAddressDefinition ip, AddressHolder holder, AddressAnnouncer announcer, Func<IpAddressDefinition, string?> takeRemoval) : ResourceWork(ip)
 {
-    public override Task<ProbeResult> LookAsync() => holder.LookAsync(ip);
+    public override Task<ProbeResult> ProbeAsync() => holder.ProbeAsync(ip);
 
     public override void Prepare()
     {

@@ -130,7 +130,7 @@ internal sealed class FloatingAddresses : IDisposable
             _stopBudget = definition.Timing.StopBudget;
             _holder.Probe.Follow(definition.Timing.KeepAliveInterval);
             _listed = new Rows(definition.Resources.OfType<IpAddressDefinition>().Where(ip => mine.Contains(ip.Id)));
-            _interfaces.Look(_listed.All.Select(ip => ip.Row));
+            _interfaces.Record(_listed.All.Select(ip => ip.Row));
             _monitor.ListAgain();
             Arrange();
         }
@@ -231,7 +231,7 @@ internal sealed class FloatingAddresses : IDisposable
         var reports = ImmutableArray.CreateBuilder<AddressReport>();
         lock (_lock)
         {
-            _interfaces.Look(_listed.All.Select(ip => ip.Row));
+            _interfaces.Record(_listed.All.Select(ip => ip.Row));
             var own = new Dictionary<IPAddress, string>();
             // If its row was changed, a held address may still be on its former interface.
             foreach (var address in all.Where(a => !a.Address.IsIPv6LinkLocal && !_held.Of(a.Address).Any(ip => _holder.IsOf(ip, a))))

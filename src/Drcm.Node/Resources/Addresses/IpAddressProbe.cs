@@ -8,7 +8,7 @@ namespace Drcm.Node.Resources.Addresses;
 internal static class IpAddressProbe
 {
     /// <param name="places">The interfaces of the row that have the address.</param>
-    internal static ProbeResult Look(IpAddressDefinition resource, IEnumerable<InterfaceAddress> places)
+    internal static ProbeResult Of(IpAddressDefinition resource, IEnumerable<InterfaceAddress> places)
     {
         if (!IPAddress.TryParse(resource.Address, out var address))
             return new ProbeResult(ProbeState.Unknown, $"{resource.Address} is not an IP address");

@@ -33,7 +33,7 @@ internal sealed partial class LinkMonitor : IDisposable
         (_self, _logger, _needs) = (self, logger, Needs.Of(self, definition));
         _thread = new Thread(Run) { IsBackground = true, Name = "link monitor" };
         // If this check fails, and the next one as well, that one reports the problem.
-        First = _told = BestEffort.Read(() => Look(_needs, mayAsk: false), []);
+        First = _told = BestEffort.Read(() => ReadLinks(_needs, mayAsk: false), []);
     }
 
     /// <summary>The links at the creation of this object.</summary>
@@ -74,13 +74,13 @@ internal sealed partial class LinkMonitor : IDisposable
 
     private void Tell()
     {
-        var seen = Look(_needs, mayAsk: true);
+        var seen = ReadLinks(_needs, mayAsk: true);
         if (seen.AsSpan().SequenceEqual(_told.AsSpan())) return;
         _told = seen;
         Changed?.Invoke(seen);
     }
 
-    private ImmutableArray<SeenLink> Look(Needs needs, bool mayAsk)
+    private ImmutableArray<SeenLink> ReadLinks(Needs needs, bool mayAsk)
     {
         if (needs.Links.IsEmpty) return [];
         using var route = new RouteSocket();

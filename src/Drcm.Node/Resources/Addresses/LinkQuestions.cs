@@ -24,7 +24,9 @@ internal sealed class LinkQuestions : IDisposable
         {
             foreach (var (link, neighbour) in questions)
             {
-                if ((round == 0 || silent.Contains(link)) && _neighbours.Ask(neighbour, new RouteLook(link, null, IsOnLink: true, null)) && round == 0) silent.Add(link);
+                if ((round == 0 || silent.Contains(link))
+                    && _neighbours.Ask(neighbour, new FoundRoute(link, null, IsOnLink: true, null))
+                    && round == 0) silent.Add(link);
             }
             var until = MonotonicClock.Now + Interval;
             for (var rest = Interval; rest > TimeSpan.Zero && silent.Count > 0; rest = until - MonotonicClock.Now)

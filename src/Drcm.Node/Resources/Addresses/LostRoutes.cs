@@ -14,7 +14,7 @@ internal sealed class LostRoutes
 
     /// <summary>Call before addresses are removed.</summary>
     /// <returns>The routes of the host; empty if they cannot be read.</returns>
-    public static HashSet<HostRoute> Look()
+    public static HashSet<HostRoute> Present()
     {
         try
         {
@@ -35,7 +35,7 @@ internal sealed class LostRoutes
     {
         var gone = new List<HostRoute>();
         if (before.Count == 0 && _lost.Count == 0) return gone;
-        var now = Look();
+        var now = Present();
         foreach (var route in before.Where(r => !now.Contains(r) && _lost.Count < CountMax))
         {
             if (_lost.TryAdd(route, false)) gone.Add(route);

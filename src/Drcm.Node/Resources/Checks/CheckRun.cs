@@ -48,7 +48,7 @@ internal sealed class CheckRun : IDisposable
             while (true)
             {
                 var began = Environment.TickCount64;
-                var look = await LookAsync();
+                var look = await CheckOnceAsync();
                 _end.Token.ThrowIfCancellationRequested();
                 var wasWavering = _record.IsWavering;
                 if (_record.Take(look, MonotonicClock.Now) || _record.IsWavering != wasWavering) _changed();
@@ -63,18 +63,18 @@ internal sealed class CheckRun : IDisposable
         }
     }
 
-    private async Task<Look> LookAsync()
+    private async Task<CheckResult> CheckOnceAsync()
     {
         var patience = _record.Check.Interval > PatienceMin ? _record.Check.Interval : PatienceMin;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
         limit.CancelAfter(patience);
         try
         {
-            return await _probe.LookAsync(limit.Token);
+            return await _probe.CheckAsync(limit.Token);
         }
         catch (OperationCanceledException) when (!_end.IsCancellationRequested)
         {
-            return new Look($"no answer within {patience.TotalSeconds:0.#} s");
+            return new CheckResult($"no answer within {patience.TotalSeconds:0.#} s");
         }
     }
 }

@@ -11,13 +11,14 @@ namespace Drcm.Node.Resources.Checks;
 /// <summary>A check that only a later release can make.</summary>
 internal sealed class UnknownProbe(string target) : Probe
 {
-    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken) => new(new Look($"this release cannot check {target}"));
+    public override ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken) =>
+        new(new CheckResult($"this release cannot check {target}"));
 }
 
 /// <summary>A port accepts connections.</summary>
 internal sealed class TcpProbe(string endpoint) : Probe
 {
-    public override async ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    public override async ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         var (host, port) = CheckTarget.Endpoint(endpoint)!.Value;
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
@@ -25,11 +26,13 @@ internal sealed class TcpProbe(string endpoint) : Probe
         {
             await socket.ConnectAsync(host, port, cancellationToken);
             // If nobody listens, the kernel may by chance choose the same port for the client, which then reaches itself.
-            return Equals(socket.LocalEndPoint, socket.RemoteEndPoint) ? new Look($"{endpoint}: nobody listens") : Look.Good;
+            return Equals(socket.LocalEndPoint, socket.RemoteEndPoint)
+                ? new CheckResult($"{endpoint}: nobody listens")
+                : CheckResult.Good;
         }
         catch (SocketException e)
         {
-            return new Look($"{endpoint}: {e.Message}");
+            return new CheckResult($"{endpoint}: {e.Message}");
         }
     }
 }
@@ -52,7 +55,7 @@ internal sealed class HttpProbe(Uri url) : Probe
         Timeout = Timeout.InfiniteTimeSpan,
     };
 
-    public override async ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    public override async ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -60,13 +63,14 @@ internal sealed class HttpProbe(Uri url) : Probe
             // HttpClient ignores the user and password of a URL.
             if (url.UserInfo.Length > 0) request.Headers.Authorization = Login(url.UserInfo);
             using var answer = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            if ((int)answer.StatusCode >= 400) return new Look($"{url.AbsoluteUri} answers {(int)answer.StatusCode}");
+            if ((int)answer.StatusCode >= 400)
+                return new CheckResult($"{url.AbsoluteUri} answers {(int)answer.StatusCode}");
             await ReadAsync(answer.Content, cancellationToken);
-            return Look.Good;
+            return CheckResult.Good;
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
-            return new Look($"{url.AbsoluteUri}: {(e.InnerException ?? e).Message}");
+            return new CheckResult($"{url.AbsoluteUri}: {(e.InnerException ?? e).Message}");
         }
     }
 
@@ -94,7 +98,7 @@ internal sealed class FileProbe(string path) : Probe
     private Task<bool> _exists = Task.FromResult(false);
 
     /// <summary>A mount that hangs takes one thread, and none of the pool. Later looks wait for the same.</summary>
-    public override async ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    public override async ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         if (_exists.IsCompleted)
         {
@@ -102,7 +106,7 @@ internal sealed class FileProbe(string path) : Probe
                 Exists, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
 
-        return await _exists.WaitAsync(cancellationToken) ? Look.Good : new Look($"there is no {path}");
+        return await _exists.WaitAsync(cancellationToken) ? CheckResult.Good : new CheckResult($"there is no {path}");
     }
 
     /// <summary>As <c>test -e</c>: a link counts only with its target.</summary>
@@ -127,14 +131,15 @@ internal sealed class InterfaceProbe(string names) : Probe
 {
     private readonly string[] _names = names.Trim('\'').Split('|');
 
-    public override async ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    public override async ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         var present = Array.FindAll(_names, n => Path.Exists($"/sys/class/net/{n}"));
         foreach (var name in present)
         {
-            if (await HasCarrierAsync(name, cancellationToken)) return Look.Good;
+            if (await HasCarrierAsync(name, cancellationToken)) return CheckResult.Good;
         }
-        return new Look(present.Length == 0 ? $"there is no interface {string.Join(" or ", _names)}" : $"{string.Join(" and ", present)} has no carrier, or is switched off");
+        return new CheckResult(present.Length == 0 ? $"there is no interface {string.Join(" or ", _names)}"
+            : $"{string.Join(" and ", present)} has no carrier, or is switched off");
     }
 
     private static async Task<bool> HasCarrierAsync(string name, CancellationToken cancellationToken)

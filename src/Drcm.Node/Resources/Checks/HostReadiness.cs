@@ -31,7 +31,7 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
 
     /// <summary>With this node's cm.cfg. What the daemon watches all the time is left out.</summary>
     /// <returns>Each finding with its first reason; null: the program has failed, or an upgrade is replacing it.</returns>
-    public Task<ImmutableArray<UnfitReport>?> LookAsync(CancellationToken cancellationToken) => RunAsync(
+    public Task<ImmutableArray<UnfitReport>?> CheckAsync(CancellationToken cancellationToken) => RunAsync(
         configFile, f => f.GetProperty("is_watched").GetBoolean() ? "" : Text(f, "prevents") + Text(f, "fault"),
         cancellationToken);
 

@@ -50,7 +50,7 @@ internal sealed class LookRequests(NodeId self, ReadinessMonitor monitor, HostRe
             if (_looks.Count >= LooksMax) throw new IOException("it is busy with other checks");
             return _looks[question.Id] = Task.Run(async () => question.File is { } file
                 ? await host.TryAsync(file, CancellationToken.None)
-                : await monitor.LookAsync(isAsked: true, CancellationToken.None));
+                : await monitor.CheckAsync(isAsked: true, CancellationToken.None));
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class PeerReadiness(NodeId self, PeerVisits visits, Func<Task<No
         ? TimeSpan.Zero
         : TimeSpan.FromSeconds(2 * definition.Nodes.TakeWhile(n => n.Id != node).Count());
 
-    public async Task<ImmutableArray<UnfitReport>> LookAsync(CancellationToken cancellationToken)
+    public async Task<ImmutableArray<UnfitReport>> CheckAsync(CancellationToken cancellationToken)
     {
         var before = await look().WaitAsync(cancellationToken);
         // Older releases do not answer these questions.

@@ -13,7 +13,7 @@ internal abstract class Probe : IDisposable
 
     /// <summary>Does not throw, except when cancelled.</summary>
     /// <param name="cancellationToken">Cancelled when the look has taken too long, or when nobody wants it any more.</param>
-    public abstract ValueTask<Look> LookAsync(CancellationToken cancellationToken);
+    public abstract ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken);
 
     public virtual void Dispose()
     {

@@ -25,7 +25,7 @@ internal sealed class ProcessProbe : Probe
     /// <summary>Nobody tells when a process starts.</summary>
     public override bool TellsChanges => _exits.IsFollowing(_name);
 
-    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    public override ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         var hadEnded = _wasFound;
         var found = ProcessStat.All().Where(p => p.IsAlive && IsNamed(p.Id)).ToDictionary(p => p.Id);
@@ -33,11 +33,11 @@ internal sealed class ProcessProbe : Probe
         if (!_wasFound)
         {
             _exits.Forget(_name);
-            return new(new Look($"no process {_name} runs", hadEnded));
+            return new(new CheckResult($"no process {_name} runs", hadEnded));
         }
         // The end of a child says nothing: servers replace their workers.
         _exits.Follow(_name, [.. found.Values.Where(p => !found.ContainsKey(p.Parent)).Select(p => p.Id)]);
-        return new(Look.Good);
+        return new(CheckResult.Good);
     }
 
     public override void Dispose()

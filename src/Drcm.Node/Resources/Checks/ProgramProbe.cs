@@ -24,7 +24,7 @@ internal sealed class ProgramProbe(NodeId self, CheckDefinition check, Immutable
         return new ProgramProbe(self, check, [agent.Path, OcfCall.Monitor], runner) { Environment = OcfCall.Environment(agent, check.Name), IsOcf = true };
     }
 
-    public override async ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    public override async ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         var result = await runner.RunAsync(
             new ScriptCall
@@ -36,6 +36,6 @@ internal sealed class ProgramProbe(NodeId self, CheckDefinition check, Immutable
             },
             cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        return result.Succeeded ? Look.Good : new Look(result.Summary);
+        return result.Succeeded ? CheckResult.Good : new CheckResult(result.Summary);
     }
 }

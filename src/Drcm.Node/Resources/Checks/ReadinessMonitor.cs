@@ -41,7 +41,7 @@ internal sealed class ReadinessMonitor(
         {
             await Task.Delay(Stagger(), cancellationToken);
             Volatile.Write(ref _woken, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-            var found = await LookAsync(isAsked: false, cancellationToken);
+            var found = await CheckAsync(isAsked: false, cancellationToken);
             using var pause = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             await Task.WhenAny(_woken.Task, found.All(IsRemark)
                 ? CommonPause.EndAsync(Interval, pause.Token)
@@ -55,7 +55,7 @@ internal sealed class ReadinessMonitor(
     /// node are no findings. Remarks cause no alert, and a wrong hostname does not pass, so they are reported at once.</summary>
     /// <param name="isAsked">An operator waits for the result, so everything is reported at once.</param>
     /// <returns>Everything that this look has found.</returns>
-    public async Task<ImmutableArray<UnfitReport>> LookAsync(bool isAsked, CancellationToken cancellationToken)
+    public async Task<ImmutableArray<UnfitReport>> CheckAsync(bool isAsked, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try

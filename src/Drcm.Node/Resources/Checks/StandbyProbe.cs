@@ -9,19 +9,19 @@ namespace Drcm.Node.Resources.Checks;
 /// <param name="of">As <c>shop 5</c>.</param>
 internal sealed class StandbyProbe(string of, Func<string, CopyReport?> copyOf) : Probe
 {
-    public override ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    public override ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         var (database, limit) = CheckTarget.Standby(of)!.Value;
         var id = ResourceKinds.Database(database);
         return new(copyOf(database) switch
         {
-            null => new Look($"this node has no copy of {id}"),
-            { Role: CopyRole.Primary or CopyRole.Promoting } => new Look($"{id} is the primary here"),
-            { Role: CopyRole.Down } => new Look($"{id} does not run here"),
-            { DelayMs: null } => new Look($"it is not known how old the data of {id} are"),
+            null => new CheckResult($"this node has no copy of {id}"),
+            { Role: CopyRole.Primary or CopyRole.Promoting } => new CheckResult($"{id} is the primary here"),
+            { Role: CopyRole.Down } => new CheckResult($"{id} does not run here"),
+            { DelayMs: null } => new CheckResult($"it is not known how old the data of {id} are"),
             { DelayMs: var delay } when delay > limit.TotalMilliseconds =>
-                new Look($"{id} is more than {limit.TotalSeconds:0} s behind"),
-            _ => Look.Good,
+                new CheckResult($"{id} is more than {limit.TotalSeconds:0} s behind"),
+            _ => CheckResult.Good,
         });
     }
 }

@@ -27,11 +27,12 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
 
     private bool IsActive => _state is "active" or "reloading" or "refreshing";
 
-    public override async ValueTask<Look> LookAsync(CancellationToken cancellationToken)
+    public override async ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         if (!_isFollowed)
         {
-            if (await units.FollowAsync(_unit, Take, cancellationToken) is not { } present) return await otherwise.LookAsync(cancellationToken);
+            if (await units.FollowAsync(_unit, Take, cancellationToken) is not { } present)
+                return await otherwise.CheckAsync(cancellationToken);
             lock (_lock) Read(present);
             _isFollowed = true;
         }
@@ -47,8 +48,10 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
         {
             var hasEnded = _hasEnded;
             _hasEnded = _hasNews = false;
-            if (dead is not null) return new Look(dead, hasEnded);
-            return !IsActive ? new Look($"{_unit} is {_state}", hasEnded) : hasEnded ? new Look($"{_unit} has ended, and was started again", IsEnd: true) : Look.Good;
+            if (dead is not null) return new CheckResult(dead, hasEnded);
+            return !IsActive ? new CheckResult($"{_unit} is {_state}", hasEnded)
+                : hasEnded ? new CheckResult($"{_unit} has ended, and was started again", IsEnd: true)
+                : CheckResult.Good;
         }
     }
 
@@ -73,11 +76,11 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
     }
 
     /// <summary>systemctl needs no bus. Null: systemd itself is busy, as in a reload; the last state stays.</summary>
-    private async Task<Look?> AskOtherwiseAsync(CancellationToken cancellationToken)
+    private async Task<CheckResult?> AskOtherwiseAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await otherwise.LookAsync(cancellationToken);
+            return await otherwise.CheckAsync(cancellationToken);
         }
         catch (OperationCanceledException)
         {

@@ -75,8 +75,8 @@ internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider w
     }
 
     /// <summary>Checks whether the crontab is installed with the expected content.</summary>
-    public ProbeResult Look(CrontabDefinition crontab) =>
-        CrontabProbe.Look(crontab, () => TryContent(crontab, out var content, out _) ? content : null);
+    public ProbeResult Probe(CrontabDefinition crontab) =>
+        CrontabProbe.Of(crontab, () => TryContent(crontab, out var content, out _) ? content : null);
 
     private bool TryContent(CrontabDefinition crontab, out byte[] content, out string problem)
     {

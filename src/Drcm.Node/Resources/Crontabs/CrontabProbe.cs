@@ -10,7 +10,7 @@ internal static class CrontabProbe
     internal const long BytesMax = 1024 * 1024;
 
     /// <param name="content">Returns the expected content; null: the template cannot be installed.</param>
-    internal static ProbeResult Look(CrontabDefinition resource, Func<byte[]?> content)
+    internal static ProbeResult Of(CrontabDefinition resource, Func<byte[]?> content)
     {
         var target = resource.InstalledFile;
         try

@@ -6,7 +6,7 @@ namespace Drcm.Node.Resources.Mounts;
 /// <summary>Checks whether the file system is mounted. Reads only the kernel's table, because a stat on a stale network mount could hang.</summary>
 internal static class FilesystemProbe
 {
-    internal static ProbeResult Look(FilesystemDefinition resource)
+    internal static ProbeResult Of(FilesystemDefinition resource)
     {
         string[] lines;
         try
@@ -17,11 +17,11 @@ internal static class FilesystemProbe
         {
             return new ProbeResult(ProbeState.Unknown, $"{MountEntry.Table}: {e.Message}");
         }
-        return Look(resource, lines);
+        return Of(resource, lines);
     }
 
     /// <summary>The newest mount on the target is the one in effect, and the last one in the table.</summary>
-    internal static ProbeResult Look(FilesystemDefinition resource, IReadOnlyList<string> mountTable)
+    internal static ProbeResult Of(FilesystemDefinition resource, IReadOnlyList<string> mountTable)
     {
         var target = resource.Target;
         if (MountEntry.At(target, [.. mountTable.Select(MountEntry.Read).OfType<MountEntry>()]) is not { } mount) return new ProbeResult(ProbeState.Absent, $"{target} is not mounted");

@@ -28,7 +28,7 @@ internal sealed class MountMonitor : IDisposable
     }
 
     /// <summary>Checks now. Called after drcm has mounted or unmounted something, and before that is reported.</summary>
-    public void Look()
+    public void Refresh()
     {
         lock (_looking)
         {
@@ -45,7 +45,7 @@ internal sealed class MountMonitor : IDisposable
         while (true)
         {
             await _isAsked.WaitAsync(_followed is { HasExclusive: true } ? Interval : Timeout.InfiniteTimeSpan, cancellationToken);
-            Look();
+            Refresh();
         }
     }
 

@@ -27,9 +27,9 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
 
     /// <summary>A file system that is already mounted in its place stays mounted. Mounting it again would show an empty tmpfs, or hide the files of a
     /// disk.</summary>
-    public override string WhyStarted() => Look().State == ProbeState.Active ? "it was mounted already" : "";
+    public override string WhyStarted() => Probe().State == ProbeState.Active ? "it was mounted already" : "";
 
-    public override ProbeResult Look() => FilesystemProbe.Look(filesystem);
+    public override ProbeResult Probe() => FilesystemProbe.Of(filesystem);
 
     public override void Remember()
     {

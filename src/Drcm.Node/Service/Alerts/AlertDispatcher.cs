@@ -40,7 +40,7 @@ internal sealed partial class AlertDispatcher(
     {
         while (true)
         {
-            await LookAsync(cancellationToken);
+            await JudgeAsync(cancellationToken);
             await CommonPause.EndAsync(LookInterval, cancellationToken);
         }
     }
@@ -80,7 +80,7 @@ internal sealed partial class AlertDispatcher(
         }
     }
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task JudgeAsync(CancellationToken cancellationToken)
     {
         if ((loop.State.Definition ?? identity.Definition).Alerts.IsEmpty) return;
         var (seen, isLeading) = await loop.AskAsync((core, now) => (core.SnapshotAt(now), core.IsLeading)).WaitAsync(cancellationToken);
@@ -91,7 +91,8 @@ internal sealed partial class AlertDispatcher(
         await DeliverAsync(now, seen.State, definition, cancellationToken);
         var isSilenced = AlertState.Of(seen.State).IsSilenced(wall, [identity.Id.Value]);
         var alerts = AlertState.Of(seen.State);
-        await _local.LookAsync(now, wall, [.. definition.Alerts.Where(r => !alerts.IsDisabled(r.Label))], WhyNoQuorum(seen, definition), isSilenced, cancellationToken);
+        await _local.JudgeAsync(now, wall, [.. definition.Alerts.Where(r => !alerts.IsDisabled(r.Label))],
+            WhyNoQuorum(seen, definition), isSilenced, cancellationToken);
     }
 
     private async Task RaiseAsync(TimeSpan now, DateTimeOffset wall, NodeSnapshot seen, CancellationToken cancellationToken)

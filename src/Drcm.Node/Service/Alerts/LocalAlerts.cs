@@ -23,7 +23,8 @@ internal sealed partial class LocalAlerts(NodeId self, string path, AlertSender 
 
     /// <param name="why">Why there is no quorum; null: there is one.</param>
     /// <param name="isSilenced">According to the newest log entry that this node has.</param>
-    public async Task LookAsync(TimeSpan now, DateTimeOffset wall, ImmutableArray<AlertRow> rows, string? why, bool isSilenced, CancellationToken cancellationToken)
+    public async Task JudgeAsync(TimeSpan now, DateTimeOffset wall, ImmutableArray<AlertRow> rows, string? why,
+        bool isSilenced, CancellationToken cancellationToken)
     {
         if (!_isRead) Read();
         if (why is not null)

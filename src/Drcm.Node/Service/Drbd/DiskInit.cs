@@ -31,7 +31,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
 
     public string Node => self.Id.Value;
 
-    public async Task<DiskHost> LookAsync(DrbdSetup setup, CancellationToken cancellationToken)
+    public async Task<DiskHost> InspectAsync(DrbdSetup setup, CancellationToken cancellationToken)
     {
         var (disk, isFirst) = (DiskOf(setup), IsFirst(setup));
         var host = new DiskHost(Node, "") { Hostname = Dns.GetHostName(), Address = self.KeepAliveAddresses[^1], Bytes = EmptyDisk.SizeOf(disk) };

@@ -38,7 +38,7 @@ internal sealed class DiskInitHandler
     {
         if (DrbdSetup.WhyNot(order.Setup.Name) is { } whyNot) return new DiskHost(_init.Node, whyNot);
         if (!DrbdSetup.IsType(order.Setup.Type)) return new DiskHost(_init.Node, $"'{order.Setup.Type}' is not a type of file systems");
-        if (order.Step == DiskStep.Look) return await _init.LookAsync(order.Setup, cancellationToken);
+        if (order.Step == DiskStep.Look) return await _init.InspectAsync(order.Setup, cancellationToken);
         if (order.Step == DiskStep.Progress) return await _init.ProgressAsync(order.Setup, cancellationToken);
         return !TryWorkOn(order, out var work) ? new DiskHost(_init.Node, "another drcm drbd init is at work there") : new DiskHost(_init.Node, work.IsCompleted ? await work : "") { IsDone = work.IsCompleted };
     }

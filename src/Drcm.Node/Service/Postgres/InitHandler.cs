@@ -29,7 +29,8 @@ internal sealed class InitHandler
     public InitHandler(NodeId self, IPeerRequests peers, NodeLoop loop, OwnCopies copies, CommandForwarder commands)
     {
         (_self, _peers, _loop, _copies, _commands) = (self, peers, loop, copies, commands);
-        Call.Serve(peers, (_, needs, cancellationToken) => new HostLook(_self, needs).RunAsync(cancellationToken));
+        Call.Serve(peers, (_, needs, cancellationToken) =>
+            new HostInspection(_self, needs).RunAsync(cancellationToken));
     }
 
     /// <param name="name">Nickname of the database.</param>
@@ -52,7 +53,7 @@ internal sealed class InitHandler
     private Task<ClusterState> StateAsync(CancellationToken cancellationToken) =>
         _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
 
-    private async Task<(PostgresPlan Plan, OwnLook? Own)> PlanAsync(
+    private async Task<(PostgresPlan Plan, DatabaseInspection? Own)> PlanAsync(
         string name, ClusterState state, CancellationToken cancellationToken)
     {
         var id = new ResourceId(ResourceKind.Postgres, name);
@@ -69,7 +70,8 @@ internal sealed class InitHandler
         {
             var address = nodes.First(n => n.Id == _self).KeepAliveAddresses[0];
             var clients = ClientAddress.Of(topology.Definition, id);
-            var own = await OwnLook.TakeAsync(_self.Value, row, address, clients, nodes.Length, cancellationToken);
+            var own = await DatabaseInspection.TakeAsync(
+                _self.Value, row, address, clients, nodes.Length, cancellationToken);
             var others = await Task.WhenAll(nodes.Where(n => n.Id != _self).Select(n => AskAsync(n.Id, own.Needs, cancellationToken)));
             return (plan with
             {

@@ -63,7 +63,7 @@ internal sealed partial class KeyRotator
         while (true)
         {
             var begins = _begins.Next;
-            var isUnderWay = await LookAsync(cancellationToken);
+            var isUnderWay = await AdvanceAsync(cancellationToken);
             await Task.WhenAny(begins, CommonPause.EndAsync(isUnderWay ? Pace : IdlePace, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -83,7 +83,7 @@ internal sealed partial class KeyRotator
         }
     }
 
-    private async Task<bool> LookAsync(CancellationToken cancellationToken)
+    private async Task<bool> AdvanceAsync(CancellationToken cancellationToken)
     {
         KeepForLost(_loop.State);
         if (!_log.Leadership.IsSelf) _begun = null;

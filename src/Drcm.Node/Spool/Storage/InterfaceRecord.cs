@@ -32,7 +32,7 @@ internal sealed class InterfaceRecord
     }
 
     /// <summary>Records the interfaces that have a name of these rows now. Call before an address starts, and when interfaces have changed.</summary>
-    public void Look(IEnumerable<IpAddressDefinition> rows)
+    public void Record(IEnumerable<IpAddressDefinition> rows)
     {
         lock (_lock)
         {

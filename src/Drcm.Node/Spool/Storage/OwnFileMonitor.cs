@@ -10,13 +10,13 @@ internal sealed class OwnFileMonitor(string configFile, ConfigurationWriter writ
     /// <param name="changed">Receives the digest of the new file; empty: it cannot be used.</param>
     public async Task RunAsync(Action<string> changed, CancellationToken cancellationToken)
     {
-        var known = Look();
+        var known = Stamp();
         while (true)
         {
             await Task.Delay(Interval, cancellationToken);
             // A disk that hangs must not keep the daemon from ending.
             await Task.Run(writer.TryAgain, cancellationToken).WaitAsync(cancellationToken);
-            var seen = Look();
+            var seen = Stamp();
             if (seen == known) continue;
             known = seen;
             changed(OwnFile.DigestOf(OwnFile.Text(configFile)));
@@ -24,7 +24,7 @@ internal sealed class OwnFileMonitor(string configFile, ConfigurationWriter writ
     }
 
     /// <summary>A link is followed.</summary>
-    private (DateTime Written, long Length) Look() => BestEffort.Read(
+    private (DateTime Written, long Length) Stamp() => BestEffort.Read(
         () =>
         {
             using var file = File.OpenRead(configFile);

@@ -19,7 +19,8 @@ public static class FenceCheck
 
     private static AgentMetadata Ask(string agent, IHostFacts host)
     {
-        if (ResourceCheck.PathOf(agent, host) is not { } path || host.Look(path) is not { IsDirectory: false } file) return AgentMetadata.Missing;
+        if (ResourceCheck.PathOf(agent, host) is not { } path || host.Stat(path) is not { IsDirectory: false } file)
+            return AgentMetadata.Missing;
         return (file.Mode & ResourceCheck.Executable) == UnixFileMode.None ? AgentMetadata.NotExecutable(agent) : host.AskAgent(path);
     }
 }

@@ -73,7 +73,7 @@ public static class HostCheck
     {
         if (ReleaseRules.SelfFenceOf(definition, here.Id) != SelfFence.Watchdog) yield break;
         var device = file.Local.WatchdogDevice;
-        if (host.Look(device) is not { IsDirectory: false })
+        if (host.Stat(device) is not { IsDirectory: false })
         {
             yield return Diagnostic.Error(file.Sources.Of("watchdog"),
                 $"self_fence = watchdog, and {device} is missing: exclusive services, applications and file systems are not started here",
@@ -98,9 +98,11 @@ public static class HostCheck
         ];
         foreach (var (path, at, name) in needed)
         {
-            if (host.Look(path) is not { IsDirectory: true }) yield return Diagnostic.Error(at, $"{name} {path} is missing", $"mkdir -p {path}");
+            if (host.Stat(path) is not { IsDirectory: true })
+                yield return Diagnostic.Error(at, $"{name} {path} is missing", $"mkdir -p {path}");
         }
-        if (host.Look(file.Local.SpoolDir) is { IsDirectory: true } spool && AuthKeyRules.IsWritableByOthers(spool.Mode))
+        if (host.Stat(file.Local.SpoolDir) is { IsDirectory: true } spool
+            && AuthKeyRules.IsWritableByOthers(spool.Mode))
         {
             yield return Diagnostic.Error(file.Sources.Of("spool_dir"),
                 $"spool_dir {file.Local.SpoolDir} has mode {AuthKeyRules.Octal(spool.Mode)}: others may forge its promises", $"chmod 700 {file.Local.SpoolDir}");
@@ -109,21 +111,26 @@ public static class HostCheck
 
     private static IEnumerable<Diagnostic> AuthKey(string configPath, IHostFacts host)
     {
-        configPath = AuthKeyRules.KeyedBy(configPath, path => host.Look(path) is not null);
+        configPath = AuthKeyRules.KeyedBy(configPath, path => host.Stat(path) is not null);
         var directory = AuthKeyRules.DirectoryOf(configPath);
         var key = AuthKeyRules.KeyPathOf(configPath);
         var hash = AuthKeyRules.HashPathOf(configPath);
         var secret = host.ReadBytes(key);
         return
         [
-            .. host.Look(directory) is { IsDirectory: true } found ? AuthKeyRules.CheckDirectory(directory, found.Mode) : [],
-            .. host.Look(key) is { IsDirectory: false, IsReadable: true } file
+            .. host.Stat(directory) is { IsDirectory: true } found
+                ? AuthKeyRules.CheckDirectory(directory, found.Mode)
+                : [],
+            .. host.Stat(key) is { IsDirectory: false, IsReadable: true } file
                 ? AuthKeyRules.Check(key, file.Mode, file.Length).Select((d, i) => i == 0 ? SecretFiles.Exposing(d, key, host) : d)
                 : [Diagnostic.Error(default, $"the auth key {key} is missing or cannot be read", AuthKeyRules.MissingRemedy)],
             .. secret is not null && AuthKeyRules.CheckText(key, secret) is { } typed ? [typed] : Array.Empty<Diagnostic>(),
             // Without the key, its hash is missing as well; making one would make another key.
-            .. host.Look(hash) is not { IsDirectory: false, IsReadable: true }
-                ? host.Look(key) is null ? [] : [Diagnostic.Warning(default, $"{hash} is missing or cannot be read", "only tools of the original need it; drcm auth init writes it")]
+            .. host.Stat(hash) is not { IsDirectory: false, IsReadable: true }
+                ? host.Stat(key) is null
+                    ? []
+                    : [Diagnostic.Warning(default, $"{hash} is missing or cannot be read",
+                        "only tools of the original need it; drcm auth init writes it")]
                 : secret is not null && host.Read(hash) is { } written && AuthKeyRules.CheckHash(key, secret, written) is { } fault ? [fault] : Array.Empty<Diagnostic>(),
         ];
     }

@@ -13,7 +13,8 @@ public static class SecretFiles
     {
         foreach (var path in new[] { configPath, $"{configPath}.previous", $"{configPath}.edited" })
         {
-            if (host.Look(path) is not { IsDirectory: false } file || !file.Mode.HasFlag(UnixFileMode.OtherRead)) continue;
+            if (host.Stat(path) is not { IsDirectory: false } file || !file.Mode.HasFlag(UnixFileMode.OtherRead))
+                continue;
             var content = path == configPath ? definition : CmConfigReader.Read(host.Read(path) ?? "").Definition;
             if (content is null || WhosePassword(content) is not { } whose) continue;
             var finding = Diagnostic.Warning(
@@ -27,8 +28,9 @@ public static class SecretFiles
     /// closed directory protects it as well.</summary>
     internal static Diagnostic Exposing(Diagnostic finding, string path, IHostFacts host)
     {
-        var directories = path.Index().Where(c => c is { Item: '/', Index: > 0 }).Select(c => host.Look(path[..c.Index]));
-        return host.Look(path)?.Mode.HasFlag(UnixFileMode.OtherRead) == true
+        var directories = path.Index().Where(c => c is { Item: '/', Index: > 0 })
+            .Select(c => host.Stat(path[..c.Index]));
+        return host.Stat(path)?.Mode.HasFlag(UnixFileMode.OtherRead) == true
             && directories.All(d => d?.Mode.HasFlag(UnixFileMode.OtherExecute) != false)
                 ? finding with { Fault = new HostFault(HostFaultKind.Secret, path) }
                 : finding;

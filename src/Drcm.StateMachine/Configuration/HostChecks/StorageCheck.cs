@@ -63,7 +63,7 @@ internal static partial class StorageCheck
     {
         var target = filesystem.Target.TrimEnd('/');
         if (target is not ['/', ..] || IsOnClusterDisk(definition, target[..target.LastIndexOf('/')])) return null;
-        return host.Look(target) switch
+        return host.Stat(target) switch
         {
             { IsDirectory: false } => ($"the mount point {target} is a file", "move it away, and make a directory there"),
             null when NeedsMountPoint(host.Read(ScriptWords.First(filesystem.Script)) ?? "") =>
@@ -87,10 +87,11 @@ internal static partial class StorageCheck
             || group?.Before(filesystem.Id).Any(m => m.Kind is ResourceKind.Service or ResourceKind.Application) == true)
             return false;
         if (DiskTag.Of(filesystem.Source) is not { } tag)
-            return filesystem.Source.StartsWith("/dev/", StringComparison.Ordinal) && host.Look(filesystem.Source) is null;
+            return filesystem.Source.StartsWith("/dev/", StringComparison.Ordinal)
+                && host.Stat(filesystem.Source) is null;
         // Without udev, there are no such links. Case does not matter in a UUID.
         var name = tag.Path.LastIndexOf('/');
-        return host.Look("/dev/disk") is not null && host.Look(tag.Path) is null
+        return host.Stat("/dev/disk") is not null && host.Stat(tag.Path) is null
             && !host.Names(tag.Path[..name]).Contains(tag.Path[(name + 1)..], StringComparer.OrdinalIgnoreCase);
     }
 

@@ -35,7 +35,7 @@ internal static class UnitStarts
         // systemctl disable also knows init scripts, whose units are generated.
         if (unit.FileState is "enabled" or "generated") return $"systemctl disable {unit.Name}";
         var link = $"{target}.wants/{unit.FullName}";
-        return host.Look($"/run/systemd/system/{link}") is null ? $"ln -s /dev/null /etc/systemd/system/{link}" : null;
+        return host.Stat($"/run/systemd/system/{link}") is null ? $"ln -s /dev/null /etc/systemd/system/{link}" : null;
     }
 }
 

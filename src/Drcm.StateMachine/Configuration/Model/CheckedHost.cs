@@ -44,7 +44,7 @@ internal static class CheckedHost
     private static string? Missing(CheckTarget target, IHostFacts host) => target.Kind switch
     {
         CheckKind.Program when ScriptWords.First(target.Of) is var program && ResourceCheck.PathOf(program, host) is null => program,
-        CheckKind.Ocf when OcfAgent.Of(target.Of) is { } agent && host.Look(agent.Path) is null => $"agent {agent}",
+        CheckKind.Ocf when OcfAgent.Of(target.Of) is { } agent && host.Stat(agent.Path) is null => $"agent {agent}",
         CheckKind.Service when HostUnit.Of(host, target.Of) is { IsMissing: true } => $"unit {target.Of}",
         CheckKind.Interface when !target.Of.Trim('\'').Split('|').Any(host.HasInterface) => $"interface {target.Of}",
         _ => null,

@@ -24,7 +24,8 @@ internal static class HostNames
             if (!hasUser(application.User))
                 yield return Diagnostic.Warning(sources.Of(resource.Id, "user:group"), $"this host has no user {application.User}", $"useradd {ShellWords.Quoted(application.User)}, or correct the name") with { Prevents = resource.Id };
             // A path with a blank that is not quoted has its own finding.
-            if (ScriptWords.First(application.StartProgram) is ['/', ..] program && host.Look(program) is null && host.Look(application.StartProgram) is null)
+            if (ScriptWords.First(application.StartProgram) is ['/', ..] program && host.Stat(program) is null
+                && host.Stat(application.StartProgram) is null)
                 yield return Diagnostic.Warning(sources.Of(resource.Id, "start_program"), $"this host has no {program}, which starts {resource.Id}", "install it, or correct the path") with { Prevents = resource.Id, Missing = program };
         }
     }

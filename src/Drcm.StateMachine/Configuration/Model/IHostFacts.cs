@@ -21,7 +21,7 @@ public interface IHostFacts
     bool HasInterface(string name);
 
     /// <summary>The file or directory at an absolute path, after symbolic links; null if there is none, or if it cannot be examined.</summary>
-    HostPath? Look(string path);
+    HostPath? Stat(string path);
 
     /// <summary>Content of a file, one character for each byte (Latin-1); null if it cannot be read, or is larger than such a file may be.</summary>
     string? Read(string path);

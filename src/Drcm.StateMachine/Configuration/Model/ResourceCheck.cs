@@ -14,7 +14,8 @@ internal static class ResourceCheck
     {
         var program = ScriptWords.First(resource.Script);
         var at = sources.Of(resource.Id, "resource_script");
-        if (PathOf(program, host) is not { } path || host.Look(path) is not { IsDirectory: false, IsReadable: true } file)
+        if (PathOf(program, host) is not { } path
+            || host.Stat(path) is not { IsDirectory: false, IsReadable: true } file)
         {
             yield return Diagnostic.Error(at, $"the script {program} of {resource.Id} is missing or cannot be read",
                 "put it there on every node, or correct its path") with { Prevents = resource.Id, Missing = program };
@@ -28,9 +29,9 @@ internal static class ResourceCheck
     /// <summary>Path of a program; null if there is none. A directory counts only if the program is given as an absolute path.</summary>
     public static string? PathOf(string program, IHostFacts host)
     {
-        if (program.StartsWith('/')) return host.Look(program) is null ? null : program;
+        if (program.StartsWith('/')) return host.Stat(program) is null ? null : program;
         return program.Length == 0 || program.Contains('/')
             ? null
-            : SearchPath.Select(d => $"{d}/{program}").FirstOrDefault(p => host.Look(p) is { IsDirectory: false });
+            : SearchPath.Select(d => $"{d}/{program}").FirstOrDefault(p => host.Stat(p) is { IsDirectory: false });
     }
 }

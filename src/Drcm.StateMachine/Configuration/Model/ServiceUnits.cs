@@ -50,7 +50,7 @@ internal sealed class ServiceUnits(ClusterDefinition definition, IHostFacts host
         return lasts ? null : unit.Name;
     }
 
-    private bool IsThere(string path) => host.Look(path) is not null;
+    private bool IsThere(string path) => host.Stat(path) is not null;
 
     /// <summary>The names that a unit has while it is enabled, each with the unit's own name.</summary>
     private static Dictionary<string, string> AliasesOf(IHostFacts host)

@@ -54,7 +54,7 @@ public sealed class DiskWatch(NodeId self, string disk)
         else if (isDue) _frozenFor++;
         if (_frozenFor > 0 && others.IsEmpty) Fault = CopyFault.WithoutPeer(disk);
         if (seen is null || slot is null) return [];
-        var look = new Look(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
+        var look = new OwnDisk(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
         if (slot.Owner != self) return [.. Current(look), .. isLeading ? Lost(look) : [], .. state.Level >= FeatureLevel.Fourth ? BesideOwner(look) : []];
         return [.. Thaw(look), .. seen.IsPrimary ? Current(look) : [], .. Behind(look, state.Level)];
 
@@ -64,7 +64,7 @@ public sealed class DiskWatch(NodeId self, string disk)
     }
 
     /// <summary>A host knows whether its peer has what it has written alone. It does not know the reverse, because DRBD notices a lost connection late.</summary>
-    private IEnumerable<ReportDisk> Current(Look look)
+    private IEnumerable<ReportDisk> Current(OwnDisk look)
     {
         var (known, seen) = (look.Known, look.Seen);
         var isWriter = look.Slot.Owner == self && seen.IsPrimary;
@@ -80,7 +80,7 @@ public sealed class DiskWatch(NodeId self, string disk)
     }
 
     /// <summary>DRBD calls no handler when a disk detaches, or when a secondary stops in order.</summary>
-    private IEnumerable<ReportDisk> Behind(Look look, int level)
+    private IEnumerable<ReportDisk> Behind(OwnDisk look, int level)
     {
         var (known, seen, token) = (look.Known, look.Seen, look.Slot.Token);
         var isNew = level >= FeatureLevel.Fourth;
@@ -94,14 +94,14 @@ public sealed class DiskWatch(NodeId self, string disk)
     }
 
     /// <summary>The owner reports the same, unless its daemon or its look at DRBD is late.</summary>
-    private ImmutableArray<ReportDisk> BesideOwner(Look look) =>
+    private ImmutableArray<ReportDisk> BesideOwner(OwnDisk look) =>
         look is { Slot.Phase: SlotPhase.Started, Seen.IsConnected: true } && DrbdState.MissesWrites(look.Seen.Disk) && !look.Known.Outdated.ContainsKey(self)
             ? [Report(look, DiskNews.Behind, self, look.Slot.Token)]
             : [];
 
     /// <summary>The kernel calls its handler once. If that was killed, the writes would stay frozen. Only an entry from after the freeze counts: this node may have ended
     /// an earlier one without having read of that.</summary>
-    private ImmutableArray<ReportDisk> Thaw(Look look)
+    private ImmutableArray<ReportDisk> Thaw(OwnDisk look)
     {
         if (_frozenFor < HandlerLooks || look.Others is not [var peer] || look.Known.Outdated.ContainsKey(self)) return [];
         MayThaw = look.Known.Outdated.GetValueOrDefault(peer.Id) > _frozenAt;
@@ -109,17 +109,19 @@ public sealed class DiskWatch(NodeId self, string disk)
     }
 
     /// <summary>DRBD has lost the owner.</summary>
-    private ImmutableArray<ReportDisk> Lost(Look look) =>
+    private ImmutableArray<ReportDisk> Lost(OwnDisk look) =>
         look is { Seen: { IsWhole: true, Peers: [{ Connection: "Connecting" or "Unconnected" }] }, Slot: { IsPlaced: true, Owner: { } owner } }
             ? [Report(look, DiskNews.Lost, owner, look.Slot.Token)]
             : [];
 
-    private ReportDisk Report(Look look, DiskNews news, NodeId node, LogIndex at) => new(news, disk, node, look.Slot.Id, at);
+    private ReportDisk Report(OwnDisk look, DiskNews news, NodeId node, LogIndex at) =>
+        new(news, disk, node, look.Slot.Id, at);
 
     private static DrbdPeer? PeerOf(DrbdState seen, NodeDefinition node) => seen.Peers is [var only]
         ? only
         : seen.Peers.Where(p => DrbdFile.AreSameHost(p.Name, node.Hostname)).Select(p => (DrbdPeer?)p).FirstOrDefault();
 
     /// <param name="Others">The other nodes that are listed for the file system.</param>
-    private sealed record Look(SlotState Slot, DiskState Known, DrbdState Seen, ImmutableArray<NodeDefinition> Others);
+    private sealed record OwnDisk(
+        SlotState Slot, DiskState Known, DrbdState Seen, ImmutableArray<NodeDefinition> Others);
 }

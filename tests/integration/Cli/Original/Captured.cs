@@ -42,7 +42,7 @@ internal static class Captured
         public bool HasInterface(string name) => true;
 
         /// <summary>Every path exists, except those in <c>missing</c>.</summary>
-        public HostPath? Look(string path)
+        public HostPath? Stat(string path)
         {
             if (missing.Contains(path)) return null;
             var mode = path.Contains("/.auth/", StringComparison.Ordinal) ? 0b110_000_000 : 0b111_000_000;

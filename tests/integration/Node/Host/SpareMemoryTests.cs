@@ -40,7 +40,7 @@ public sealed class SpareMemoryTests
         for (var look = 0; look < LooksInAMinute; look++)
         {
             _memory.Allocated += bytesPerLook;
-            _spare.Look();
+            _spare.CollectIfIdle();
         }
         return _memory.Done;
     }

@@ -142,7 +142,7 @@ internal sealed class LoopHost : IAsyncDisposable
     /// <summary>Starts and stops without a script.</summary>
     private sealed class Work(ResourceDefinition resource, LoopHost host) : ResourceWork(resource)
     {
-        public override ProbeResult Look() => new(host.IsRunning ? ProbeState.Active : ProbeState.Absent, "");
+        public override ProbeResult Probe() => new(host.IsRunning ? ProbeState.Active : ProbeState.Absent, "");
 
         public override Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
         {

@@ -100,7 +100,9 @@ public sealed class AnnouncementTests
         await using var network = await TestNetwork.CreateAsync(1, Test);
         var host = network.Hosts[0];
         var resource = Node.Host.Scripts.Sample.Ip("10.88.0.100", "24", "'eth7|eth0:1'");
-        string Look() => host.Within(() => IpAddressProbe.Look(resource, NetlinkAddresses.List().Where(a => a.Address.ToString() == resource.Address && a.IsOn(resource))).State.ToString());
+        string Look() => host.Within(
+            () => IpAddressProbe.Of(resource, NetlinkAddresses.List().Where(
+                a => a.Address.ToString() == resource.Address && a.IsOn(resource))).State.ToString());
         Assert.Equal("Absent", Look());
         await host.RunAsync(["ip", "address", "add", "10.88.0.100/24", "dev", "lo"], Test);
         Assert.Equal("Absent", Look());

@@ -92,7 +92,7 @@ internal sealed class CibElement(
             .Where(p => p.Name == Pair).DistinctBy(p => p["name"]);
 
     /// <summary>The value of a pair; null if it is missing. This does not count as using it.</summary>
-    public string? Look(string set, string pair) => Find(set, pair)?["value"];
+    public string? Peek(string set, string pair) => Find(set, pair)?["value"];
 
     /// <summary>The value of a pair that the import converts; null if it is missing.</summary>
     public string? Take(string set, string pair)

@@ -99,12 +99,12 @@ internal sealed class PacemakerClones
     private static bool IsPlain(CibElement clone) =>
         clone.All("primitive").Any() && clone.All("primitive").All(IsPlainPart)
         && !Array.Exists(["promotable", "notify", "globally-unique"], name =>
-            clone.Look(PacemakerDefaults.Meta, name) is "true");
+            clone.Peek(PacemakerDefaults.Meta, name) is "true");
 
     private static bool IsPlainPart(CibElement primitive) => PacemakerResources.KindOf(primitive) switch
     {
         ResourceKind.Service => !OfLocks.Contains(primitive["type"]),
-        ResourceKind.Filesystem => FromServers.Contains(PacemakerResources.Look(primitive, "fstype")),
+        ResourceKind.Filesystem => FromServers.Contains(PacemakerResources.Peek(primitive, "fstype")),
         _ => false,
     };
 

@@ -14,7 +14,7 @@ internal sealed class PacemakerDefaults
     {
         _resources = configuration.Children.FirstOrDefault(c => c.Name == "rsc_defaults");
         var operations = configuration.Children.FirstOrDefault(c => c.Name == "op_defaults");
-        if (Duration.Seconds(operations?.Look(Meta, "timeout") ?? "") is { } timeout)
+        if (Duration.Seconds(operations?.Peek(Meta, "timeout") ?? "") is { } timeout)
         {
             Timeout = timeout;
             operations!.Take(Meta, "timeout");

@@ -28,10 +28,10 @@ internal sealed class PacemakerDevice
     public PacemakerDevice(CibElement element)
     {
         _element = element;
-        _hosts = ByHost(Look("pcmk_host_map")).ToDictionary(p => p.Host, p => (string?)p.Value);
-        var listed = (Look("pcmk_host_list") ?? "").Split([';', ',', ' '], StringSplitOptions.RemoveEmptyEntries);
+        _hosts = ByHost(Peek("pcmk_host_map")).ToDictionary(p => p.Host, p => (string?)p.Value);
+        var listed = (Peek("pcmk_host_list") ?? "").Split([';', ',', ' '], StringSplitOptions.RemoveEmptyEntries);
         foreach (var host in listed) _hosts.TryAdd(host, null);
-        var named = Selectors.Select(Look).FirstOrDefault(v => v is not null);
+        var named = Selectors.Select(Peek).FirstOrDefault(v => v is not null);
         if (_hosts.Count == 0 && named is not null) _hosts[named] = null;
     }
 
@@ -41,7 +41,7 @@ internal sealed class PacemakerDevice
 
     /// <summary>False if its success proves nothing, or if Pacemaker does not use it either.</summary>
     public bool IsUsable => Agent.StartsWith("fence_", StringComparison.Ordinal) && Agent != "fence_kdump"
-        && Reach != FenceReach.Nothing && _element.Look(PacemakerDefaults.Meta, "target-role") is null or "Started";
+        && Reach != FenceReach.Nothing && _element.Peek(PacemakerDefaults.Meta, "target-role") is null or "Started";
 
     private FenceReach Reach => AgentFacts.ReachOf(Agent, FenceReach.Power);
 
@@ -81,12 +81,12 @@ internal sealed class PacemakerDevice
     /// <param name="usually">What the cluster does.</param>
     private bool Reboots(bool usually)
     {
-        if (Look("pcmk_reboot_action") is not ("off" or "reboot")) return usually;
+        if (Peek("pcmk_reboot_action") is not ("off" or "reboot")) return usually;
         return Use("pcmk_reboot_action") == "reboot";
     }
 
     /// <summary>The option by which the agent learns which machine to switch off; null: it needs none.</summary>
-    private string? Selector(string host) => Look("pcmk_host_argument") switch
+    private string? Selector(string host) => Peek("pcmk_host_argument") switch
     {
         "none" => null,
         { } named => named,
@@ -96,9 +96,9 @@ internal sealed class PacemakerDevice
     /// <summary>In seconds. It may be given for each host: <c>n1:5;n2:10</c>.</summary>
     private int? Delay(string host)
     {
-        var common = Look("pcmk_delay_base");
+        var common = Peek("pcmk_delay_base");
         var option = common is null ? "delay" : "pcmk_delay_base";
-        var text = ByHost(common).FirstOrDefault(p => p.Host == host).Value ?? Look(option) ?? "";
+        var text = ByHost(common).FirstOrDefault(p => p.Host == host).Value ?? Peek(option) ?? "";
         if (Duration.Seconds(text) is not { } seconds) return null;
         Use(option);
         return seconds;
@@ -112,7 +112,7 @@ internal sealed class PacemakerDevice
     private string? HostOf(ImportedNode node) =>
         _hosts.Keys.FirstOrDefault(h => h == node.Hostname || h.Split('.')[0] == node.Name);
 
-    private string? Look(string option) => _element.Look(Parameters, option);
+    private string? Peek(string option) => _element.Peek(Parameters, option);
 
     private string? Use(string option) => _element.Take(Parameters, option);
 }

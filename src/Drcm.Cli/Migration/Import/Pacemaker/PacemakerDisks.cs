@@ -49,11 +49,14 @@ internal sealed class PacemakerDisks
     /// <returns>Null: it is no DRBD resource with one primary, or not for one file system.</returns>
     private Disk? Find(CibElement clone)
     {
-        if (clone.All("primitive").ToArray() is not [{ } drbd] || drbd["type"] != "drbd" || PacemakerResources.Look(drbd, "drbd_resource") is not { Length: > 0 } name) return null;
+        if (clone.All("primitive").ToArray() is not [{ } drbd] || drbd["type"] != "drbd"
+            || PacemakerResources.Peek(drbd, "drbd_resource") is not { Length: > 0 } name) return null;
         if (clone.Pairs(PacemakerDefaults.Meta).Any(p => p["name"] is "master-max" or "promoted-max" && p["value"] != "1")) return null;
         var filesystems = _configuration.All("primitive").Where(p => PacemakerResources.KindOf(p) == ResourceKind.Filesystem).ToArray();
-        var named = filesystems.Where(f => PacemakerResources.Look(f, Device) is var device && (device == ByName + name || device == $"{ByName}{name}/0")).ToArray();
-        if (named.Length == 0) named = [.. filesystems.Where(f => IsNumbered(PacemakerResources.Look(f, Device)) && IsWith(f, clone, drbd))];
+        var named = filesystems.Where(f => PacemakerResources.Peek(f, Device) is var device
+            && (device == ByName + name || device == $"{ByName}{name}/0")).ToArray();
+        var numbered = filesystems.Where(f => IsNumbered(PacemakerResources.Peek(f, Device)));
+        if (named.Length == 0) named = [.. numbered.Where(f => IsWith(f, clone, drbd))];
         return named is [{ } filesystem]
             ? new Disk(clone, drbd, filesystem, UnitOf(filesystem), DiskSource.NameOf(name))
             : null;

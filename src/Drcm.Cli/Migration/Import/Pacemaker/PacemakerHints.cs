@@ -75,11 +75,12 @@ internal static class PacemakerHints
     {
         _ when clone.All("primitive").Any(p => p["type"] is "ping" or "pingd") =>
             ": link_check in [CM_SERVER] asks such machines, and moves addresses with their groups (docs/addresses.md)",
-        { Name: "clone" } when clone.Look(PacemakerDefaults.Meta, "promotable") is null or "false" =>
+        { Name: "clone" } when clone.Peek(PacemakerDefaults.Meta, "promotable") is null or "false" =>
             ": drcm runs only services and network file systems on several nodes, if they need nothing of Pacemaker "
                 + "(docs/groups.md)",
         _ when clone.All("primitive").FirstOrDefault(p => p["type"] == "drbd") is { } drbd =>
-            $": write drbd:{PacemakerResources.Look(drbd, "drbd_resource")} as the source of its file system, and drcm promotes it "
+            $": write drbd:{PacemakerResources.Peek(drbd, "drbd_resource")} as the source of its file system, "
+            + "and drcm promotes it "
                 + "(docs/drbd.md)",
         _ when clone.All("primitive").Any(p => p["type"] is "pgsql" or "pgsqlms") =>
             ": write a row into [CM_POSTGRES] instead, and run drcm postgres init on the primary: its standbys stay (docs/postgresql.md)",

@@ -17,8 +17,8 @@ internal static class PacemakerPings
         foreach (var clone in configuration.All("clone").Where(c => c.Children.Any(p => Agents.Contains(p["type"]))))
         {
             var agent = clone.Children.First(p => Agents.Contains(p["type"]));
-            var attribute = agent.Look(Parameters, "name") ?? "pingd";
-            var machines = (agent.Look(Parameters, "host_list") ?? "")
+            var attribute = agent.Peek(Parameters, "name") ?? "pingd";
+            var machines = (agent.Peek(Parameters, "host_list") ?? "")
                 .Split(' ', StringSplitOptions.RemoveEmptyEntries);
             var rules = configuration.All("rsc_location").Where(l => IsAbout(l, attribute) && hasAddress(l["rsc"]))
                 .ToArray();

@@ -42,7 +42,7 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
     }
 
     /// <summary>The value of a parameter; empty: it has none.</summary>
-    public static string Look(CibElement primitive, string parameter) => primitive.Look(Parameters, parameter) ?? "";
+    public static string Peek(CibElement primitive, string parameter) => primitive.Peek(Parameters, parameter) ?? "";
 
     /// <summary>Seconds between two monitors; null: none is configured.</summary>
     public static int? Interval(CibElement primitive) =>
@@ -104,7 +104,7 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
     /// <summary>The agent does not know the sources of DRBD resources.</summary>
     private static string Mounter(CibElement primitive)
     {
-        if (DiskSource.ResourceOf(Look(primitive, "device")) is null) return Agent(primitive);
+        if (DiskSource.ResourceOf(Peek(primitive, "device")) is null) return Agent(primitive);
         var (type, options) = (Take(primitive, "fstype"), Take(primitive, "options"));
         // The agent ends the users of a file system, unless it is told not to.
         var killsUsers = Take(primitive, "force_unmount").ToUpperInvariant() is not ("FALSE" or "NO" or "OFF" or "0");

@@ -75,7 +75,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     /// <summary><c>VERSION/NAME</c> if PostgreSQL has its settings where Debian puts them, otherwise the data directory.</summary>
     private string ClusterOf(ReplicaSettings settings)
     {
-        var data = settings.Look(manager.Data)!.TrimEnd('/');
+        var data = settings.Peek(manager.Data)!.TrimEnd('/');
         var directory = settings.Take("postgresql.config_dir", "config_directory")?.TrimEnd('/');
         // repmgr leaves the settings where they are. The other managers keep them in the data directory.
         if (directory is null && manager == ReplicaManager.Repmgr && DebianCluster(data, "/var/lib/postgresql") is { } assumed)

@@ -56,7 +56,8 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
             if (keys.Contains("standby_cluster"))
                 throw new FormatException($"{node} has standby_cluster: it follows a primary elsewhere, and drcm would promote it to a second one. Only the cluster of the primary can be imported");
         }
-        if (nodes.Where(n => n.Look("scope") is not null).DistinctBy(n => n.Look("scope")).ToArray() is [var one, var other, ..])
+        if (nodes.Where(n => n.Peek("scope") is not null).DistinctBy(n => n.Peek("scope")).ToArray()
+            is [var one, var other, ..])
             throw new FormatException($"{one.Node} and {other.Node} differ in scope, so they are of two databases. Import the files of one scope at a time");
         if (Array.Find(nodes, n => n.Take("pg_autoctl.role") == "monitor") is { } monitor)
             throw new FormatException($"{monitor.Node} is the monitor, which has no copy of the database. Leave its file out");

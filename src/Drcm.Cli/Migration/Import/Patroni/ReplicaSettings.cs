@@ -14,7 +14,7 @@ internal sealed partial class ReplicaSettings(IReadOnlyDictionary<string, string
     public IEnumerable<KeyValuePair<string, string>> Unused => values.Where(v => !_used.Contains(v.Key));
 
     /// <summary>Null: it is not set. This does not count as using it.</summary>
-    public string? Look(string path) => values.GetValueOrDefault(path);
+    public string? Peek(string path) => values.GetValueOrDefault(path);
 
     /// <summary>The value of the first of these paths that is set; null: none is.</summary>
     public string? Take(params string[] paths)
@@ -27,7 +27,7 @@ internal sealed partial class ReplicaSettings(IReadOnlyDictionary<string, string
     /// <summary>Null: it is not set, or is no switch and so stays unused.</summary>
     public bool? Switch(string path)
     {
-        bool? isOn = Look(path)?.ToUpperInvariant() switch
+        bool? isOn = Peek(path)?.ToUpperInvariant() switch
         {
             "TRUE" or "ON" or "YES" or "1" or "QUORUM" => true,
             "FALSE" or "OFF" or "NO" or "0" => false,
@@ -40,7 +40,8 @@ internal sealed partial class ReplicaSettings(IReadOnlyDictionary<string, string
     /// <summary>Null: it is not set, or is no number and so stays unused.</summary>
     public int? Number(string path)
     {
-        if (!int.TryParse(Look(path), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)) return null;
+        if (!int.TryParse(Peek(path), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+            return null;
         _used.Add(path);
         return number;
     }

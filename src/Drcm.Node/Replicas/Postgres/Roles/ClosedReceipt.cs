@@ -46,7 +46,7 @@ internal sealed class ClosedReceipt(CopySite site, OwnServer own, WorkState stat
     {
         var progress = state.Progress;
         state.Progress = _received is { } end
-            ? progress with { Closed = CopyLook.OfClosed(end) with { IsStreaming = true }, IsReturning = false }
+            ? progress with { Closed = ServerFacts.OfClosed(end) with { IsStreaming = true }, IsReturning = false }
             : progress with { Closed = progress.Closed is { } former ? former with { IsStreaming = false } : null };
         _received = null;
     }

@@ -12,7 +12,7 @@ internal sealed record CopyProgress(LogIndex Entry)
     public WalEnd? Silent { get; init; }
 
     /// <summary>Stands for the answers of a <see cref="ClosedStandby"/>; null: nothing is known of one.</summary>
-    public CopyLook? Closed { get; init; }
+    public ServerFacts? Closed { get; init; }
 
     public bool IsPromoting { get; init; }
 

@@ -85,11 +85,11 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         state.Trouble = "";
         _former.Forget();
         // Failback waits for the proof of the list, and takes that report as complete.
-        await care.Archive.LookAsync(session, cancellationToken);
+        await care.Archive.CheckBacklogAsync(session, cancellationToken);
         state.Progress = state.Progress with { List = order.List, InForceSince = since };
         site.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
-        var look = await CopyLook.TakeAsync(session, null, cancellationToken);
+        var look = await ServerFacts.TakeAsync(session, null, cancellationToken);
         if (look.Known.Timeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
     }
 

@@ -9,7 +9,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>What a server shows.</summary>
 /// <param name="Flushed">Copies of the list that have all WAL since it is in force.</param>
-internal sealed record ServerAnswer(CopyLook Look, ImmutableArray<string> Flushed);
+internal sealed record ServerAnswer(ServerFacts Facts, ImmutableArray<string> Flushed);
 
 /// <summary>Looks at the running server for reports, and notices when it hangs: it answers no query or no new session, or writes no WAL.
 /// An error is an answer.</summary>
@@ -34,7 +34,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     private readonly CancellationTokenSource _end = new();
     private Task<ServerAnswer?>? _open;
     private Task _knock = Task.CompletedTask;
-    private (CopyLook Look, long At)? _last;
+    private (ServerFacts Facts, long At)? _last;
     private Postmaster? _server;
     private long _knockedAt;
     private long _lookedAt;
@@ -59,7 +59,8 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     public ImmutableArray<string> Stalled { get; private set; } = [];
 
     /// <returns>Null: drcm's server does not run, or is about to start or to stop.</returns>
-    public async Task<ServerAnswer?> LookAsync(Postmaster? server, CopyProgress progress, CancellationToken cancellationToken)
+    public async Task<ServerAnswer?> AskServerAsync(
+        Postmaster? server, CopyProgress progress, CancellationToken cancellationToken)
     {
         if (server != _server)
         {
@@ -77,12 +78,14 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         if (_silence > LateAfter) _lateAt = Stopwatch.GetTimestamp();
         if (_open.IsCompleted && await _open is { } answer)
         {
-            _last = (answer.Look, Stopwatch.GetTimestamp());
-            return isNew ? answer : new ServerAnswer(answer.Look with { IsStreaming = false }, []);
+            _last = (answer.Facts, Stopwatch.GetTimestamp());
+            return isNew ? answer : new ServerAnswer(answer.Facts with { IsStreaming = false }, []);
         }
         // A busy server may refuse a session, or answer late, and still serves clients.
-        if (_last is { } last && Stopwatch.GetElapsedTime(last.At) < site.LostAfter) return new ServerAnswer(last.Look, []);
-        return server.IsReady ? new ServerAnswer(new CopyLook(server.IsPrimary, _last?.Look.End ?? default, default, false, 0, null), []) : null;
+        if (_last is { } last && Stopwatch.GetElapsedTime(last.At) < site.LostAfter)
+            return new ServerAnswer(last.Facts, []);
+        var facts = new ServerFacts(server.IsPrimary, _last?.Facts.End ?? default, default, false, 0, null);
+        return server.IsReady ? new ServerAnswer(facts, []) : null;
     }
 
     public async ValueTask DisposeAsync()
@@ -105,12 +108,12 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         try
         {
             var session = await OpenAsync(end);
-            var look = await CopyLook.TakeAsync(session, progress.Followed, end);
-            await _wal.LookAsync(session, look, end);
+            var look = await ServerFacts.TakeAsync(session, progress.Followed, end);
+            await _wal.CheckAsync(session, look, end);
             // Commits still wait for the last list while the primary hands over.
             if (progress.InForceSince is not null || !look.IsPrimary) _list = progress.List;
             if (!look.IsPrimary) return new ServerAnswer(look, []);
-            var standbys = await CopyLook.StandbysAsync(session, end);
+            var standbys = await ServerFacts.StandbysAsync(session, end);
             var flushed = standbys.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
             (Stalled, _standbysAt) = (_standbys.After(Watched(_standbysAt), site.HungAfter(), _list, look.End.Position, flushed), Stopwatch.GetTimestamp());
             Late = _standbys.Late;

@@ -37,7 +37,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         }
         else if (!way.IsNew && await ReachSilenceOrReplaceAsync(order, cancellationToken) is { } end)
         {
-            if (!own.Running.IsReady) state.Progress = state.Progress with { Closed = CopyLook.OfClosed(end) };
+            if (!own.Running.IsReady) state.Progress = state.Progress with { Closed = ServerFacts.OfClosed(end) };
             if (IsGivenUp(order)) await ReachPrimaryAsync(primary, cancellationToken);
             else await CompareAsync(order, end, cancellationToken);
             if (IsGivenUp(order) || !Lineage.Contains(order.History, end))

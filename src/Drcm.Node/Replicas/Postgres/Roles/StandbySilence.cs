@@ -35,7 +35,7 @@ internal sealed class StandbySilence(DatabaseFiles files)
         var reloaded = Stopwatch.GetTimestamp();
         while (true)
         {
-            var before = await LookAsync(session, cancellationToken);
+            var before = await ReadReceiverAsync(session, cancellationToken);
             // With a broken line in any file, PostgreSQL ignores a reload. The next one may succeed.
             if (before.Primary is not "" && Stopwatch.GetElapsedTime(reloaded) > ReloadPatience)
                 throw new DatabaseException(await WhyNotReloadedAsync(session, cancellationToken));
@@ -45,7 +45,7 @@ internal sealed class StandbySilence(DatabaseFiles files)
             {
                 var (end, isFromFiles) = await EndAsync(server, cancellationToken);
                 // A receiver that was requested before this new session was accepted has a process by now.
-                var after = await LookAsync(session, cancellationToken);
+                var after = await ReadReceiverAsync(session, cancellationToken);
                 if (after.IsSilent && after.Received == before.Received && (isFromFiles || before.IsComplete(end))) return end;
             }
             await Task.Delay(LookInterval, cancellationToken);
@@ -70,18 +70,18 @@ internal sealed class StandbySilence(DatabaseFiles files)
             ? fault
             : "PostgreSQL does not read its settings";
 
-    private static async Task<Look> LookAsync(DatabaseSession session, CancellationToken cancellationToken)
+    private static async Task<Receiver> ReadReceiverAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         var rows = await session.AskAsync(Question, cancellationToken);
         if (rows is not [[var receivers, var primary, var received, var startup]])
             throw new DatabaseException("PostgreSQL is no standby any more; somebody has promoted it");
         int[] processes = [.. (receivers ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
-        return new Look(processes, primary, WalText.Position(received), startup);
+        return new Receiver(processes, primary, WalText.Position(received), startup);
     }
 
     /// <param name="Received">Where the receiver has ended; null: it has not run since the start of the server.</param>
     /// <param name="Startup">What the process that replays WAL waits for.</param>
-    private sealed record Look(int[] Receivers, string? Primary, long? Received, string? Startup)
+    private sealed record Receiver(int[] Receivers, string? Primary, long? Received, string? Startup)
     {
         public bool IsSilent =>
             Receivers is [] && Primary is "" && Startup is not ("RecoveryWalStream" or "WalReceiverExit");

@@ -21,7 +21,7 @@ internal sealed class StandingReplay(CopySite site)
     public string Problem { get; private set; } = "";
 
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public async Task LookAsync(DatabaseSession session, CancellationToken cancellationToken)
+    public async Task CheckAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         var (replayed, received) = await session.AskAsync(Question, cancellationToken) is [[var first, var second]] ? (first, second) : (null, null);
         if (replayed != _first.Replayed) _first = (replayed, received, Stopwatch.GetTimestamp());

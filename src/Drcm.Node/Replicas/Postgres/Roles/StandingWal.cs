@@ -18,7 +18,7 @@ internal sealed class StandingWal
     public bool IsStuck { get; private set; }
 
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public async Task LookAsync(DatabaseSession session, CopyLook look, CancellationToken cancellationToken)
+    public async Task CheckAsync(DatabaseSession session, ServerFacts look, CancellationToken cancellationToken)
     {
         if (!look.IsPrimary || look.End.Position != _flushed) (_flushed, _lookedAt, IsStuck) = (look.End.Position, Stopwatch.GetTimestamp(), false);
         if (Stopwatch.GetElapsedTime(_lookedAt) < Interval) return;

@@ -46,7 +46,7 @@ internal sealed class WalArchive(CopySite site)
 
     /// <summary>A primary finds out <see cref="IsBehind"/>, and changes nothing.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public async Task LookAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    public async Task CheckBacklogAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         IsBehind = await session.AskAsync(Question, cancellationToken) is [[_, { } kept]] && BestEffort.Read(() => IsTooLong(kept), false);
 
     /// <summary>A standby remembers how far the archive is.</summary>

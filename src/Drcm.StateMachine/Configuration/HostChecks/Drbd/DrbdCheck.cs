@@ -99,7 +99,7 @@ internal static class DrbdCheck
     {
         if (file.IsGuarded && DrbdKernelOptions.Guard(file, host.Show("drbdsetup", "show", file.Name)) == false)
             yield return ($"DRBD runs {file.Name} with other options than its file has: a takeover may lose writes, and waits for fencing", $"drbdadm adjust {file.Name}");
-        if (file.AsksDrcm && ScriptWords.First(file.FencePeer) is ['/', ..] program && host.Look(program) is null)
+        if (file.AsksDrcm && ScriptWords.First(file.FencePeer) is ['/', ..] program && host.Stat(program) is null)
             yield return ($"the handler of {file.Name} does not exist, so this host cannot take over: {program}", "write the path of drcm into fence-peer");
     }
 
@@ -110,8 +110,8 @@ internal static class DrbdCheck
             yield return ($"{script} does not know {filesystem.Source}, so it cannot mount {filesystem.Id}", "write /etc/drcm/resources/nfs.sh --type TYPE, of this release");
         if (WhyUsersStay(filesystem, host) is { } stay) yield return stay;
         var (disk, target) = (filesystem.ReplicatedDisk, $"drbd@{filesystem.ReplicatedDisk}.target");
-        var isEnabled = (host.Look($"{AtBoot}/drbd.service") ?? host.Look($"{AtBoot}/{target}")) is not null;
-        if (host.Look("/run/systemd/system") is not null && !isEnabled)
+        var isEnabled = (host.Stat($"{AtBoot}/drbd.service") ?? host.Stat($"{AtBoot}/{target}")) is not null;
+        if (host.Stat("/run/systemd/system") is not null && !isEnabled)
         {
             yield return ($"this host does not start DRBD at boot, so {disk} has no second copy after a reboot",
                 $"systemctl enable drbd, or {target}");
@@ -127,7 +127,7 @@ internal static class DrbdCheck
             return ($"{script} does not know {DiskSource.KillUsers}, so it cannot mount {filesystem.ReplicatedDisk}",
                 "use the nfs.sh of this release");
         }
-        return Array.Exists(Fusers, path => host.Look(path) is not null)
+        return Array.Exists(Fusers, path => host.Stat(path) is not null)
             ? null
             : ($"this host has no fuser, so {DiskSource.KillUsers} ends no process on {filesystem.ReplicatedDisk}",
                 "install the package psmisc");

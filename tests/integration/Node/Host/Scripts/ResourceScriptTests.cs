@@ -33,19 +33,19 @@ public sealed class ResourceScriptTests : IDisposable
     {
         var cron = Sample.Cron(_directory.Write("apps", "* * * * * root true\n"), _directory.Make("cron.d"), ResourceScripts.PathOf("crontab.sh"));
         var (target, place) = (cron.InstalledFile, Sample.Place(_directory.Root));
-        Assert.Equal(ProbeState.Absent, place.Look(cron).State);
+        Assert.Equal(ProbeState.Absent, place.Probe(cron).State);
         await MustAsync(cron, ScriptAction.Start);
         await MustAsync(cron, ScriptAction.Start);
-        Assert.Equal(ProbeState.Active, place.Look(cron).State);
+        Assert.Equal(ProbeState.Active, place.Probe(cron).State);
         Assert.Equal("rw-r--r--", Mode(target));
         _directory.Write("apps", "* * * * * root false\n");
-        Assert.Equal(ProbeState.Unknown, place.Look(cron).State);
+        Assert.Equal(ProbeState.Unknown, place.Probe(cron).State);
         await MustAsync(cron, ScriptAction.Start);
-        Assert.Equal(ProbeState.Active, place.Look(cron).State);
+        Assert.Equal(ProbeState.Active, place.Probe(cron).State);
         Assert.Equal([target], Directory.GetFileSystemEntries(cron.InstallLocation));
         await MustAsync(cron, ScriptAction.Stop);
         await MustAsync(cron, ScriptAction.Stop);
-        Assert.Equal(ProbeState.Absent, place.Look(cron).State);
+        Assert.Equal(ProbeState.Absent, place.Probe(cron).State);
         Assert.Empty(Directory.GetFileSystemEntries(cron.InstallLocation));
     }
 
@@ -88,12 +88,13 @@ public sealed class ResourceScriptTests : IDisposable
             "32 1 0:42 / /share rw - cifs //10.0.0.1/users/web rw",
             "33 1 0:43 / /later rw - autofs systemd-1 rw",
         ];
-        Assert.Equal(ProbeState.Active, FilesystemProbe.Look(Sample.Filesystem("any", "/data/"), table).State);
-        Assert.Equal(ProbeState.Active, FilesystemProbe.Look(Sample.Filesystem("server:/data", "/my data"), table).State);
-        Assert.Equal(ProbeState.Unknown, FilesystemProbe.Look(Sample.Filesystem("other:/data", "/my data"), table).State);
-        Assert.Equal(ProbeState.Active, FilesystemProbe.Look(Sample.Filesystem("/10.0.0.1/users/web", "/share"), table).State);
-        Assert.Equal(ProbeState.Absent, FilesystemProbe.Look(Sample.Filesystem("any", "/dat"), table).State);
-        Assert.Equal(ProbeState.Absent, FilesystemProbe.Look(Sample.Filesystem("any", "/later"), table).State);
+        Assert.Equal(ProbeState.Active, FilesystemProbe.Of(Sample.Filesystem("any", "/data/"), table).State);
+        Assert.Equal(ProbeState.Active, FilesystemProbe.Of(Sample.Filesystem("server:/data", "/my data"), table).State);
+        Assert.Equal(ProbeState.Unknown, FilesystemProbe.Of(Sample.Filesystem("other:/data", "/my data"), table).State);
+        Assert.Equal(ProbeState.Active,
+            FilesystemProbe.Of(Sample.Filesystem("/10.0.0.1/users/web", "/share"), table).State);
+        Assert.Equal(ProbeState.Absent, FilesystemProbe.Of(Sample.Filesystem("any", "/dat"), table).State);
+        Assert.Equal(ProbeState.Absent, FilesystemProbe.Of(Sample.Filesystem("any", "/later"), table).State);
     }
 
     private async Task MustAsync(ResourceDefinition resource, ScriptAction action)

@@ -31,7 +31,8 @@ public sealed class ListProofTests
 
         _ = Posix.Kill(checkpointer, 18);
         var since = await proof;
-        while (await CopyLook.StandbysAsync(session, TestContext.Current.CancellationToken) is not [("b", var flushed, true)] || flushed < since) await Task.Yield();
+        while (await ServerFacts.StandbysAsync(session, TestContext.Current.CancellationToken)
+            is not [("b", var flushed, true)] || flushed < since) await Task.Yield();
         standby.Kill();
         var commit = primary.AskAsync(Insert);
         await primary.UntilAsync("select query from pg_stat_activity where wait_event = 'SyncRep'", Insert);
@@ -48,7 +49,7 @@ public sealed class ListProofTests
         await EnforceAsync(primary, session, SyncList.Nobody);
 
         await session.AskAsync(Insert, None);
-        Assert.Empty(await CopyLook.StandbysAsync(session, None));
+        Assert.Empty(await ServerFacts.StandbysAsync(session, None));
     }
 
     [Fact]

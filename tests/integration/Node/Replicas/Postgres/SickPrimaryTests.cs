@@ -45,12 +45,14 @@ public sealed class SickPrimaryTests
         };
         await using var watch = new ServerWatch(site);
         var server = primary.Server.Running!;
-        await Wait.UntilAsync("it answers", async end => await watch.LookAsync(server, new CopyProgress(default), end) is { Look.End.Timeline: > 0 }, Test);
+        await Wait.UntilAsync("it answers", async end =>
+            await watch.AskServerAsync(server, new CopyProgress(default), end) is { Facts.End.Timeline: > 0 }, Test);
 
         File.Delete(server.SocketFile);
         _ = Posix.Kill(server.Id, DatabaseServer.Halt);
 
-        await Wait.UntilAsync("it counts as hung", async end => await watch.LookAsync(server, new CopyProgress(default), end) is not null && watch.IsHung, Test);
+        await Wait.UntilAsync("it counts as hung", async end =>
+            await watch.AskServerAsync(server, new CopyProgress(default), end) is not null && watch.IsHung, Test);
     }
 
     /// <summary>With <c>commit_delay</c>, a session has the lock for writing WAL nearly all the time.</summary>

@@ -42,7 +42,7 @@ public sealed class CallerTests : IDisposable
     {
         private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-        public override ProbeResult Look() => Wait();
+        public override ProbeResult Probe() => Wait();
 
         public override Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
         {

@@ -187,9 +187,9 @@ public sealed class AddressHolderTests
         var holder = Leased();
         var ip = Sample.Ip(address, length, "eth0");
         await host.RunAsync(["ip", "addr", "add", $"{address}/{whole}", "dev", "lo"], Test);
-        Assert.Equal(ProbeState.Absent, (await host.Within(() => holder.LookAsync(ip))).State);
+        Assert.Equal(ProbeState.Absent, (await host.Within(() => holder.ProbeAsync(ip))).State);
         Assert.Equal("", await StartAsync(host, holder, ip));
-        Assert.Equal(ProbeState.Active, (await host.Within(() => holder.LookAsync(ip))).State);
+        Assert.Equal(ProbeState.Active, (await host.Within(() => holder.ProbeAsync(ip))).State);
         await host.Within(() => holder.RefreshAsync([ip]));
         Assert.Equal([("eth0", true), ("lo", false)], Places());
         Assert.Equal("", await host.Within(() => holder.StopAsync(ip)));
@@ -208,13 +208,13 @@ public sealed class AddressHolderTests
         using var directory = new TemporaryDirectory();
         var host = network.Hosts[0];
         var ip = Sample.Ip("10.88.0.100", "24", "eth0");
-        host.Within(() => new InterfaceRecord(directory.Root, isSameBoot: false).Look([ip]));
+        host.Within(() => new InterfaceRecord(directory.Root, isSameBoot: false).Record([ip]));
         var holder = new AddressHolder(new NeighbourProbe()) { LeaseEnd = MonotonicClock.Now + TimeSpan.FromMinutes(5), LinksOf = new InterfaceRecord(directory.Root, isSameBoot: true).Of };
         Assert.Equal("", await StartAsync(host, holder, ip));
         await host.RunAsync(["bash", "-c", "ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up; ip addr add 10.88.0.100/24 dev lo"], Test);
         if (isNameTaken) await host.RunAsync(["ip", "link", "add", "eth0", "type", "veth", "peer", "name", "veth9"], Test);
 
-        var seen = await host.Within(() => holder.LookAsync(ip));
+        var seen = await host.Within(() => holder.ProbeAsync(ip));
         Assert.Equal(isNameTaken ? (ProbeState.Unknown, "10.88.0.100 is on lan0, which was renamed, and not on eth0") : (ProbeState.Active, "10.88.0.100/24 is on lan0"), (seen.State, seen.Why));
         Assert.Equal("lan0", (await host.Within(() => holder.AsNamedNowAsync(ip))).Interface);
         if (isNameTaken) Assert.Equal("", await StartAsync(host, holder, ip));

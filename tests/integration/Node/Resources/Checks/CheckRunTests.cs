@@ -35,7 +35,7 @@ public sealed class CheckRunTests
 
         public override bool TellsChanges => true;
 
-        public override ValueTask<Look> LookAsync(CancellationToken cancellationToken) =>
-            new(HasEnded ? new Look("no process nginx runs") : Look.Good);
+        public override ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken) =>
+            new(HasEnded ? new CheckResult("no process nginx runs") : CheckResult.Good);
     }
 }

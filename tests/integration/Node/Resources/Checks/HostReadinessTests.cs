@@ -37,7 +37,7 @@ public sealed class HostReadinessTests : IDisposable
             """);
         var host = new HostReadiness(new NodeId("n2"), TestPrograms.Cli, file, _directory["run"], new ScriptRunner());
 
-        var unready = await host.LookAsync(TestContext.Current.CancellationToken);
+        var unready = await host.CheckAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal([new UnfitReport("service:web", $"the script {missing} of service:web is missing or cannot be read")],
             unready!.Value.Where(u => !u.What.StartsWith("room:", StringComparison.Ordinal)));

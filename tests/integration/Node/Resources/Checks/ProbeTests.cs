@@ -24,9 +24,9 @@ public sealed class ProbeTests : IDisposable
     public async Task File_MadeAndRemoved_IsGoodInBetween()
     {
         using var probe = new FileProbe(_directory["ready"]);
-        Assert.Equal($"there is no {_directory["ready"]}", (await probe.LookAsync(Test)).Why);
+        Assert.Equal($"there is no {_directory["ready"]}", (await probe.CheckAsync(Test)).Why);
         _directory.Write("ready", "");
-        Assert.Equal(Look.Good, await probe.LookAsync(Test));
+        Assert.Equal(CheckResult.Good, await probe.CheckAsync(Test));
     }
 
     [Fact]
@@ -34,9 +34,9 @@ public sealed class ProbeTests : IDisposable
     {
         File.CreateSymbolicLink(_directory["link"], _directory["ready"]);
         using var probe = new FileProbe(_directory["link"]);
-        Assert.NotEqual(Look.Good, await probe.LookAsync(Test));
+        Assert.NotEqual(CheckResult.Good, await probe.CheckAsync(Test));
         Directory.CreateDirectory(_directory["ready"]);
-        Assert.Equal(Look.Good, await probe.LookAsync(Test));
+        Assert.Equal(CheckResult.Good, await probe.CheckAsync(Test));
     }
 
     [Theory]
@@ -48,7 +48,7 @@ public sealed class ProbeTests : IDisposable
     public async Task Standby_IsGoodIfItsDataAreNewEnough(CopyRole role, long? delay, string expected)
     {
         using var probe = new StandbyProbe("shop 5", _ => new CopyReport("shop", "n1.1", role, default) { DelayMs = delay });
-        Assert.Equal(expected, (await probe.LookAsync(Test)).Why ?? "");
+        Assert.Equal(expected, (await probe.CheckAsync(Test)).Why ?? "");
     }
 
     [Fact]
@@ -59,11 +59,11 @@ public sealed class ProbeTests : IDisposable
         listener.Start();
         var endpoint = $"{listener.LocalEndpoint}";
         using var probe = new TcpProbe(endpoint);
-        Assert.Equal(Look.Good, await probe.LookAsync(Test));
+        Assert.Equal(CheckResult.Good, await probe.CheckAsync(Test));
         // A program that another test starts holds a copy of this socket until it runs: the port would stay open.
         listener.Server.Shutdown(SocketShutdown.Both);
         listener.Stop();
-        Assert.StartsWith($"{endpoint}: ", (await probe.LookAsync(Test)).Why, StringComparison.Ordinal);
+        Assert.StartsWith($"{endpoint}: ", (await probe.CheckAsync(Test)).Why, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class ProbeTests : IDisposable
         listener.Start();
         var answering = AnswerAsync(listener, $"HTTP/1.1 {status}\r\nLocation: http://192.0.2.1/\r\nContent-Length: 0\r\n\r\n");
         using var probe = new HttpProbe(new Uri($"http://{listener.LocalEndpoint}/ready"));
-        var look = await probe.LookAsync(Test);
+        var look = await probe.CheckAsync(Test);
         await answering;
         if (why is null) Assert.Null(look.Why);
         else Assert.EndsWith(why, look.Why, StringComparison.Ordinal);
@@ -93,7 +93,7 @@ public sealed class ProbeTests : IDisposable
         var answering = AnswerAsync(listener, $"HTTP/1.1 200 OK\r\n{header}\r\n\r\n");
         using var probe = new HttpProbe(new Uri($"http://{listener.LocalEndpoint}/ready"));
 
-        var look = await probe.LookAsync(Test);
+        var look = await probe.CheckAsync(Test);
 
         await answering;
         Assert.Equal(isGood, look.Why is null);
@@ -106,7 +106,7 @@ public sealed class ProbeTests : IDisposable
         var caught = server.CatchAsync(401);
         using var probe = new HttpProbe(new Uri(server.Url.Replace("://", "://ann:p%40ss@", StringComparison.Ordinal)));
 
-        var look = await probe.LookAsync(Test);
+        var look = await probe.CheckAsync(Test);
 
         Assert.Equal($"Basic {Convert.ToBase64String("ann:p@ss"u8)}", (await caught).Headers["Authorization"]);
         Assert.StartsWith("http://ann:***@127.0.0.1:", look.Why, StringComparison.Ordinal);
@@ -116,16 +116,16 @@ public sealed class ProbeTests : IDisposable
     public async Task Http_NobodyListens_SaysWhy()
     {
         using var probe = new HttpProbe(new Uri($"http://127.0.0.1:{FreePort.Next()}/"));
-        Assert.Contains("refused", (await probe.LookAsync(Test)).Why, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("refused", (await probe.CheckAsync(Test)).Why, StringComparison.OrdinalIgnoreCase);
     }
 
     [Fact]
     public async Task Interface_Loopback_HasACarrierAndOthersAreNamed()
     {
         using var loopback = new InterfaceProbe("lo");
-        Assert.Equal(Look.Good, await loopback.LookAsync(Test));
+        Assert.Equal(CheckResult.Good, await loopback.CheckAsync(Test));
         using var missing = new InterfaceProbe("eth99");
-        Assert.Equal("there is no interface eth99", (await missing.LookAsync(Test)).Why);
+        Assert.Equal("there is no interface eth99", (await missing.CheckAsync(Test)).Why);
     }
 
     [Fact]
@@ -133,9 +133,9 @@ public sealed class ProbeTests : IDisposable
     {
         var script = _directory.Write("room-left", "#!/bin/sh\necho \"$1 GB left\"\nexit $2\n", isProgram: true);
         using var good = Program($"{script} 40 0");
-        Assert.Equal(Look.Good, await good.LookAsync(Test));
+        Assert.Equal(CheckResult.Good, await good.CheckAsync(Test));
         using var bad = Program($"{script} '4 of 500' 1");
-        Assert.EndsWith(": 4 of 500 GB left", (await bad.LookAsync(Test)).Why, StringComparison.Ordinal);
+        Assert.EndsWith(": 4 of 500 GB left", (await bad.CheckAsync(Test)).Why, StringComparison.Ordinal);
     }
 
     [Calm]
@@ -146,9 +146,9 @@ public sealed class ProbeTests : IDisposable
         Assert.SkipUnless(File.Exists(agent), "needs the package resource-agents");
         var state = _directory["dummy.state"];
         using var probe = ProgramProbe.OfAgent(new NodeId("n1"), Row($"ocf:heartbeat:Dummy state={state}"), new ScriptRunner());
-        Assert.StartsWith("not running", (await probe.LookAsync(Test)).Why, StringComparison.Ordinal);
+        Assert.StartsWith("not running", (await probe.CheckAsync(Test)).Why, StringComparison.Ordinal);
         await File.WriteAllTextAsync(state, "", Test);
-        Assert.Equal(Look.Good, await probe.LookAsync(Test));
+        Assert.Equal(CheckResult.Good, await probe.CheckAsync(Test));
     }
 
     [Fact]
@@ -157,14 +157,14 @@ public sealed class ProbeTests : IDisposable
         var name = $"{Environment.ProcessId}-größenprüfer";
         File.CreateSymbolicLink(_directory[name], "/bin/sleep");
         using var probe = new ProcessProbe(name);
-        Assert.Equal(new Look($"no process {name} runs"), await probe.LookAsync(Test));
+        Assert.Equal(new CheckResult($"no process {name} runs"), await probe.CheckAsync(Test));
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         probe.Changed = () => ended.TrySetResult();
         using var process = System.Diagnostics.Process.Start(_directory[name], "infinity");
         try
         {
             // The kernel gives a process its new name a moment after the start has succeeded.
-            await Wait.UntilAsync(async () => await probe.LookAsync(Test) == Look.Good, Test);
+            await Wait.UntilAsync(async () => await probe.CheckAsync(Test) == CheckResult.Good, Test);
             Assert.True(probe.TellsChanges);
         }
         finally
@@ -173,7 +173,7 @@ public sealed class ProbeTests : IDisposable
             await process.WaitForExitAsync(Test);
         }
         await ended.Task.WaitAsync(Test);
-        Assert.Equal(new Look($"no process {name} runs", IsEnd: true), await probe.LookAsync(Test));
+        Assert.Equal(new CheckResult($"no process {name} runs", IsEnd: true), await probe.CheckAsync(Test));
         Assert.False(probe.TellsChanges);
     }
 
@@ -190,12 +190,12 @@ public sealed class ProbeTests : IDisposable
         try
         {
             await Wait.UntilAsync(() => new[] { old, next }.All(p => File.ReadAllText($"/proc/{p.Id}/comm").StartsWith("updated-", StringComparison.Ordinal)), Test);
-            Assert.Equal(Look.Good, await probe.LookAsync(Test));
+            Assert.Equal(CheckResult.Good, await probe.CheckAsync(Test));
 
             old.Kill();
             await ended.Task.WaitAsync(Test);
 
-            Assert.Equal(Look.Good, await probe.LookAsync(Test));
+            Assert.Equal(CheckResult.Good, await probe.CheckAsync(Test));
         }
         finally
         {
@@ -211,7 +211,7 @@ public sealed class ProbeTests : IDisposable
         var script = _directory.Write("look", $"#!/bin/sh\nsetsid sh -c 'echo $$ >{_directory["child"]}; exec sleep infinity' &\nwait\n", isProgram: true);
         using var probe = Program(script);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Test);
-        var look = probe.LookAsync(limit.Token).AsTask();
+        var look = probe.CheckAsync(limit.Token).AsTask();
         var child = 0;
         await Wait.UntilAsync(() => File.Exists(_directory["child"]) && int.TryParse(File.ReadAllText(_directory["child"]), out child), Test);
 

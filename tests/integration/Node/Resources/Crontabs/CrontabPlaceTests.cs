@@ -20,19 +20,19 @@ public sealed class CrontabPlaceTests : IDisposable
     {
         var crontab = _host.Crontab(Template);
         var place = _host.Place();
-        Assert.Equal(ProbeState.Absent, place.Look(crontab).State);
+        Assert.Equal(ProbeState.Absent, place.Probe(crontab).State);
         for (var i = 0; i < 2; i++) Assert.Equal(WorkStep.Done, place.Start(crontab, CronHost.Token));
-        Assert.Equal(ProbeState.Active, place.Look(crontab).State);
+        Assert.Equal(ProbeState.Active, place.Probe(crontab).State);
 
         var target = Assert.Single(Directory.GetFileSystemEntries(_host.Location));
         Assert.Equal((UnixFileMode)0b110_100_100, File.GetUnixFileMode(target));
         Assert.Matches(@"^MAILTO=ops\n\* \* \* \* \* root /\S+ (/\S+ )?cron-exec /\S+ cron:apps -- 'echo a \| tr a b'\n$", File.ReadAllText(target));
 
         File.WriteAllText(target, Template);
-        Assert.Equal(ProbeState.Unknown, place.Look(crontab).State);
+        Assert.Equal(ProbeState.Unknown, place.Probe(crontab).State);
         Assert.Equal(WorkStep.Done, place.Start(crontab, CronHost.Token));
         for (var i = 0; i < 2; i++) Assert.Equal(WorkStep.Done, place.Stop(crontab));
-        Assert.Equal(ProbeState.Absent, place.Look(crontab).State);
+        Assert.Equal(ProbeState.Absent, place.Probe(crontab).State);
         Assert.Empty(Directory.GetFileSystemEntries(_host.Location));
     }
 
@@ -79,10 +79,10 @@ public sealed class CrontabPlaceTests : IDisposable
 
         await CallAsync(place.Start(crontab, CronHost.Token), ScriptAction.Start);
 
-        Assert.Equal(ProbeState.Active, place.Look(crontab).State);
+        Assert.Equal(ProbeState.Active, place.Probe(crontab).State);
         Assert.Contains("cron-exec", await File.ReadAllTextAsync(crontab.InstalledFile, TestContext.Current.CancellationToken), StringComparison.Ordinal);
         await CallAsync(place.Stop(crontab), ScriptAction.Stop);
-        Assert.Equal(ProbeState.Absent, place.Look(crontab).State);
+        Assert.Equal(ProbeState.Absent, place.Probe(crontab).State);
     }
 
     [Fact]

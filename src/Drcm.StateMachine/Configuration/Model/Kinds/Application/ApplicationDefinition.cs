@@ -76,7 +76,8 @@ public sealed record ApplicationDefinition : ResourceDefinition
         (string Field, string Text)[] programs = [("start_program", StartProgram), ("stop_program", StopProgram), ("ensure_script", EnsureScript)];
         foreach (var (field, text) in programs)
         {
-            if (text.StartsWith('/') && text.Contains(' ', StringComparison.Ordinal) && host.Look(text) is { IsDirectory: false })
+            if (text.StartsWith('/') && text.Contains(' ', StringComparison.Ordinal)
+                && host.Stat(text) is { IsDirectory: false })
                 yield return Warning(field, $"{field} of {Id} runs {ScriptWords.First(text)}, and {text} is one file", $"put its name in single quotes: '{text}'");
         }
         // With rw,hard in a start command, hard becomes the stop command, and the stop command becomes the ensure_script.

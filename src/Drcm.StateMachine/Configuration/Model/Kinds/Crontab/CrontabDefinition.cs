@@ -70,12 +70,12 @@ public sealed record CrontabDefinition : ScriptedDefinition
 
     internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host)
     {
-        if (host.Look(TemplateFile) is not { IsDirectory: false, IsReadable: true })
+        if (host.Stat(TemplateFile) is not { IsDirectory: false, IsReadable: true })
         {
             yield return Diagnostic.Error(sources.Of(Id, "template_file"),
                 $"the template {TemplateFile} of {Id} is missing or cannot be read", "put it there on every node") with { Prevents = Id, Missing = TemplateFile };
         }
-        if (host.Look(InstallLocation) is not { IsDirectory: true })
+        if (host.Stat(InstallLocation) is not { IsDirectory: true })
         {
             yield return Diagnostic.Error(sources.Of(Id, "install_location"),
                 $"the install location {InstallLocation} of {Id} is missing", $"mkdir -p {InstallLocation}") with { Prevents = Id };

@@ -12,7 +12,8 @@ public static class OcfCheck
     /// <summary>Why an agent that is installed here cannot be used: it needs promotion. Null if there is no such agent.</summary>
     public static string? WhyNotRun(ClusterDefinition definition, IHostFacts host) =>
         definition.Resources.OfType<ScriptedDefinition>().Select(r => r.Agent).OfType<OcfAgent>()
-            .FirstOrDefault(a => host.Look(a.Path) is { IsDirectory: false } && host.AskOcf(a.Path).NeedsPromotion(a.Type)) is { } agent ? NeedsPromotion(agent) : null;
+            .FirstOrDefault(a => host.Stat(a.Path) is { IsDirectory: false }
+                && host.AskOcf(a.Path).NeedsPromotion(a.Type)) is { } agent ? NeedsPromotion(agent) : null;
 
     internal static IEnumerable<Diagnostic> Of(OcfAgent agent, ScriptedDefinition resource, SourceMap sources, IHostFacts host)
     {
@@ -40,7 +41,7 @@ public static class OcfCheck
     /// <returns>The remedy; null if the agent is installed.</returns>
     private static string? Missing(OcfAgent agent, IHostFacts host)
     {
-        if (host.Look(agent.Path) is { IsDirectory: false }) return null;
+        if (host.Stat(agent.Path) is { IsDirectory: false }) return null;
         var others = host.Names($"{OcfAgent.Directory}/{agent.Provider}");
         return others.IsEmpty ? $"the package {PackageOf(agent.Provider)} has it: install it on every node"
             : Nearest.To(agent.Type, others) is { } near ? $"did you mean ocf:{agent.Provider}:{near}?"

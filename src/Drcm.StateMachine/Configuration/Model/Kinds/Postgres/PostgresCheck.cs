@@ -15,15 +15,15 @@ public static class PostgresCheck
             if (row.Cluster.Split('/') is not [{ Length: > 0 } version, _])
             {
                 // With these packages, a node without data needs no preparation.
-                if (here.HomeResources.Contains(row.Id) && host.Look($"{row.Cluster.TrimEnd('/')}/PG_VERSION") is null)
+                if (here.HomeResources.Contains(row.Id) && host.Stat($"{row.Cluster.TrimEnd('/')}/PG_VERSION") is null)
                     yield return Missing(at, row, "correct the data directory");
             }
-            else if (ProgramPlaces(version).All(place => host.Look($"{place}/postgres") is null))
+            else if (ProgramPlaces(version).All(place => host.Stat($"{place}/postgres") is null))
             {
                 yield return Diagnostic.Error(at, $"{row.Id} is the cluster {row.Cluster}, and this host has no PostgreSQL {version}",
                     "correct the version, or install its server package") with { Prevents = row.Id, IsWatched = true };
             }
-            else if (host.Look($"/etc/postgresql/{row.Cluster}/postgresql.conf") is null)
+            else if (host.Stat($"/etc/postgresql/{row.Cluster}/postgresql.conf") is null)
             {
                 yield return Missing(at, row, "correct the name; pg_lsclusters lists those that exist");
             }

@@ -10,7 +10,7 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Init;
 
 /// <summary>What would keep a node from copying a database is said before anything changes.</summary>
 [Calm]
-public sealed class HostLookTests
+public sealed class HostInspectionTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
 
@@ -20,7 +20,7 @@ public sealed class HostLookTests
         await using var database = await TestDatabase.MakeAsync();
         var needs = NeedsOf(database.Files) with { Minimums = ["max_connections=300", "max_wal_senders=10", "max_worker_processes=16"] };
 
-        var host = await new HostLook(new NodeId("n2"), needs).RunAsync(None);
+        var host = await new HostInspection(new NodeId("n2"), needs).RunAsync(None);
 
         Assert.Equal(
             $"a standby needs at least the values of n1; set max_connections = 300, max_worker_processes = 16 in {database.Files.Settings}", host.Problem);
@@ -31,7 +31,8 @@ public sealed class HostLookTests
     {
         await using var database = await TestDatabase.MakeAsync();
 
-        var host = await new HostLook(new NodeId("n2"), NeedsOf(database.Files) with { Minimums = ["max_connections=100"] }).RunAsync(None);
+        var host = await new HostInspection(
+            new NodeId("n2"), NeedsOf(database.Files) with { Minimums = ["max_connections=100"] }).RunAsync(None);
 
         Assert.Equal((database.Files.Data, ""), (host.Directory, host.Problem));
     }
@@ -41,12 +42,12 @@ public sealed class HostLookTests
     {
         await using var database = await TestDatabase.MakeAsync();
         var needs = NeedsOf(database.Files) with { System = $"{ControlFile.Of(database.Files).System}" };
-        var empty = await new HostLook(new NodeId("n2"), needs).RunAsync(None);
+        var empty = await new HostInspection(new NodeId("n2"), needs).RunAsync(None);
         await database.StartPlainAsync();
         await database.AskAsync("create table t as select 1 as i");
 
-        var same = await new HostLook(new NodeId("n2"), needs).RunAsync(None);
-        var other = await new HostLook(new NodeId("n2"), needs with { System = "1" }).RunAsync(None);
+        var same = await new HostInspection(new NodeId("n2"), needs).RunAsync(None);
+        var other = await new HostInspection(new NodeId("n2"), needs with { System = "1" }).RunAsync(None);
 
         Assert.Equal((false, true, false), (empty.WasPrimary, same.WasPrimary, other.WasPrimary));
     }
@@ -58,7 +59,7 @@ public sealed class HostLookTests
         using var directory = new TemporaryDirectory();
         var needs = NeedsOf(database.Files) with { Cluster = directory[$"{database.Files.Version}/data"], Port = 5433 };
 
-        var host = await new HostLook(new NodeId("n2"), needs).RunAsync(None);
+        var host = await new HostInspection(new NodeId("n2"), needs).RunAsync(None);
 
         Assert.EndsWith($"create {needs.Cluster} there, with port 5433", host.Problem, StringComparison.Ordinal);
     }
@@ -68,7 +69,8 @@ public sealed class HostLookTests
     {
         await using var database = await TestDatabase.MakeAsync();
 
-        var host = await new HostLook(new NodeId("n2"), NeedsOf(database.Files) with { Locales = ["C.UTF-8", "xx_XX.UTF-8"] }).RunAsync(None);
+        var host = await new HostInspection(
+            new NodeId("n2"), NeedsOf(database.Files) with { Locales = ["C.UTF-8", "xx_XX.UTF-8"] }).RunAsync(None);
 
         Assert.Equal(("", "Databases with the locale xx_XX.UTF-8 cannot be opened on n2. Install it there"), (host.Problem, Assert.Single(host.Warnings)));
     }
@@ -101,7 +103,7 @@ public sealed class HostLookTests
         debian.Write("12/main/postgresql.conf", $"#port = 5432\nport = {port}\t# (change requires restart)\n");
         var needs = NeedsOf(database.Files) with { Cluster = $"{database.Files.Version}/main" };
 
-        Assert.Equal(problem, (await new HostLook(new NodeId("n2"), needs, debian.Root).RunAsync(None)).Problem);
+        Assert.Equal(problem, (await new HostInspection(new NodeId("n2"), needs, debian.Root).RunAsync(None)).Problem);
     }
 
     private static PostgresNeeds NeedsOf(DatabaseFiles files) => new("n1", files.Data, files.Version, files.Port, 1, "1", []);

@@ -10,7 +10,7 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Init;
 
 /// <summary>Roles that keep a database from beginning are named before anything changes.</summary>
 [Calm]
-public sealed class OwnLookTests
+public sealed class DatabaseInspectionTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -82,7 +82,7 @@ public sealed class OwnLookTests
 
     private static bool IsAboutTheRole(string problem) => problem.Contains("ALTER ROLE drcm RENAME TO", StringComparison.Ordinal);
 
-    private static Task<OwnLook> TakeAsync(TestDatabase database) => OwnLook.TakeAsync(
+    private static Task<DatabaseInspection> TakeAsync(TestDatabase database) => DatabaseInspection.TakeAsync(
         "n1",
         new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = database.Files.Data },
         "192.0.2.1", [new ClientAddress("192.0.2.50", IsCertain: true)], 3, Test);

@@ -12,7 +12,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <param name="IsStreaming">It receives WAL from that server.</param>
 /// <param name="Replayed">End of the WAL that queries see.</param>
 /// <param name="PrimaryEnd">End of the WAL of the server that a standby receives from; null: it receives none.</param>
-internal sealed record CopyLook(
+internal sealed record ServerFacts(
     bool IsPrimary, WalEnd End, WalEnd Known, bool IsStreaming, long Replayed, long? PrimaryEnd)
 {
     private const string Primary = """
@@ -34,11 +34,12 @@ internal sealed record CopyLook(
     private const string Senders = "select application_name, flush_lsn, state = 'streaming' from pg_stat_replication where flush_lsn is not null";
 
     /// <summary>Of a <see cref="ClosedStandby"/>, which shows nothing itself.</summary>
-    public static CopyLook OfClosed(WalEnd end) => new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
+    public static ServerFacts OfClosed(WalEnd end) =>
+        new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
 
     /// <param name="followed">The server that a standby has to follow; null: none.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<CopyLook> TakeAsync(
+    public static async Task<ServerFacts> TakeAsync(
         DatabaseSession session, PrimaryAddress? followed, CancellationToken cancellationToken)
     {
         var isPrimary = await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "f";
@@ -46,7 +47,7 @@ internal sealed record CopyLook(
             ? await session.AskAsync(Primary, cancellationToken)
             : await session.AskAsync(Standby, cancellationToken, followed?.Host ?? "", $"{followed?.Port ?? 0}");
         return rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed, var primaryEnd]]
-            ? new CopyLook(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known), streams == "t",
+            ? new ServerFacts(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known), streams == "t",
                 WalText.Position(replayed) ?? 0, WalText.Position(primaryEnd))
             : throw new DatabaseException("PostgreSQL changes its role");
     }

@@ -7,7 +7,7 @@ namespace Drcm.Node.Host.Network;
 /// <param name="Source">The host's own address from which it sends; null: unknown.</param>
 /// <param name="IsOnLink">True: the address is on the same network segment, and needs no router.</param>
 /// <param name="Gateway">The router; null: none, or one of the other address family.</param>
-internal readonly record struct RouteLook(uint Link, IPAddress? Source, bool IsOnLink, IPAddress? Gateway)
+internal readonly record struct FoundRoute(uint Link, IPAddress? Source, bool IsOnLink, IPAddress? Gateway)
 {
     private const ushort GetRoute = 26;
     private const ushort NewRoute = 24;
@@ -22,9 +22,9 @@ internal readonly record struct RouteLook(uint Link, IPAddress? Source, bool IsO
     private const byte Unicast = 1;
 
     /// <summary>Null: there is no route to the address, or the kernel did not answer.</summary>
-    internal static RouteLook? Of(IPAddress address) => BestEffort.Read(() => Ask(address), null);
+    internal static FoundRoute? Of(IPAddress address) => BestEffort.Read(() => Ask(address), null);
 
-    private static RouteLook? Ask(IPAddress address)
+    private static FoundRoute? Ask(IPAddress address)
     {
         using var socket = NetlinkSocket.Open();
         var bytes = address.GetAddressBytes();
@@ -41,7 +41,7 @@ internal readonly record struct RouteLook(uint Link, IPAddress? Source, bool IsO
         return NetlinkSocket.Next(ref rest, out var message) && message.Type == NewRoute ? Read(message.Body) : null;
     }
 
-    private static RouteLook? Read(ReadOnlySpan<byte> message)
+    private static FoundRoute? Read(ReadOnlySpan<byte> message)
     {
         if (message.Length < HeaderBytes || message[7] != Unicast) return null;
         uint link = 0;
@@ -55,6 +55,6 @@ internal readonly record struct RouteLook(uint Link, IPAddress? Source, bool IsO
             else if (attributes.Type is AttributeGateway or AttributeVia) isOnLink = false;
             if (attributes.Type == AttributeGateway) gateway = new IPAddress(attributes.Value);
         }
-        return link == 0 ? null : new RouteLook(link, source, isOnLink, gateway);
+        return link == 0 ? null : new FoundRoute(link, source, isOnLink, gateway);
     }
 }

@@ -7,7 +7,7 @@ namespace Drcm.Cli.Migration.Original;
 
 /// <summary>Asks the daemon of this host. If none runs here, asks all other nodes over the log's port, as the original's client did. So a node whose daemon was stopped can still
 /// show the cluster.</summary>
-internal sealed class ClusterLook(ServerArguments arguments, TextWriter errors)
+internal sealed class ClusterQuestions(ServerArguments arguments, TextWriter errors)
 {
     /// <summary>All nodes are asked at the same time, each for at most 10 s.</summary>
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);

@@ -8,7 +8,7 @@ namespace Drcm.Node.Service.Postgres;
 
 /// <summary>Checks whether this node can copy the data of another one. Changes nothing.</summary>
 /// <param name="debian">Settings of the clusters of Debian.</param>
-internal sealed class HostLook(NodeId self, PostgresNeeds needs, string debian = DatabaseSearch.Debian)
+internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string debian = DatabaseSearch.Debian)
 {
     private const int PortDefault = 5432;
 

@@ -10,7 +10,7 @@ namespace Drcm.Node.Service.Postgres;
 /// <summary>What this node's PostgreSQL is like before a database begins with it.</summary>
 /// <param name="Problems">Why it cannot, each with the remedy.</param>
 /// <param name="Restarts">Settings for which it restarts.</param>
-internal sealed record OwnLook(
+internal sealed record DatabaseInspection(
     ImmutableArray<string> Problems, int Timeline, ImmutableArray<string> Restarts, string Unit, PostgresNeeds Needs)
 {
     private static readonly string Question = $"""
@@ -31,7 +31,7 @@ internal sealed record OwnLook(
     /// <param name="address">Where the other nodes will connect.</param>
     /// <param name="nodes">How many nodes have a copy.</param>
     /// <exception cref="DatabaseException">There is no PostgreSQL, or it does not answer.</exception>
-    public static async Task<OwnLook> TakeAsync(
+    public static async Task<DatabaseInspection> TakeAsync(
         string self, PostgresDefinition row, string address, ImmutableArray<ClientAddress> clients, int nodes,
         CancellationToken cancellationToken)
     {
@@ -50,7 +50,7 @@ internal sealed record OwnLook(
         if (await NodeRole.WhyNotFreeAsync(session, cancellationToken) is { } taken) problems.Add(taken);
         if (server.Manager() is { } manager)
             problems.Add($"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, and start PostgreSQL without it");
-        return new OwnLook(
+        return new DatabaseInspection(
             problems.ToImmutable(), timeline, [.. facts[5]!.Split(' ')], server.Unit() ?? "",
             new PostgresNeeds(
                 self, row.Cluster, files.Version, server.Port, long.Parse(facts[1]!, CultureInfo.InvariantCulture), facts[3]!,
