@@ -423,7 +423,7 @@ client=$("$hosts" client ip -o -4 addr show dev eth0 | awk '{ sub("/.*", "", $4)
 dpkg-deb -R "$package" "$work/package"
 dpkg-deb --root-owner-group -Znone --build "$work/package" "$work/plain.deb" >/dev/null
 # Release fc604ebd does not have that option.
-kill_users=$(grep -rqs -e --kill-users "$work/package/etc" && echo ' --kill-users' || true)
+kill_users=$(grep -rqs --include=nfs.sh -e --kill-users "$work/package" && echo ' --kill-users' || true)
 mkdir "$work/etc"
 configuration >"$work/etc/cm.cfg"
 "$work/package/usr/lib/drcm/drcm" auth init --config "$work/etc/cm.cfg" >/dev/null
