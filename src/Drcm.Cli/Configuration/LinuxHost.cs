@@ -122,7 +122,8 @@ internal sealed partial class LinuxHost : IHostFacts
     public OcfMetadata AskOcf(string path) => _ocf.GetOrAdd(path, p =>
         Run(p, OcfCall.MetaData, OcfCall.Common, out var problem) is { } run ? OcfMetadata.Read(run.Exit, run.Output) : OcfMetadata.None($"cannot be started: {problem}"));
 
-    public string Validate(string path, ImmutableArray<string> environment) => Run(path, OcfCall.ValidateAll, environment, out var problem) switch
+    public string? Validate(string path, ImmutableArray<string> environment) =>
+        Run(path, OcfCall.ValidateAll, environment, out var problem) switch
     {
         { Exit: { } code } run => OcfExit.WhyNotValid(code, run.Output + run.Errors),
         null => problem,

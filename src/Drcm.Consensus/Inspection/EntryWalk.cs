@@ -26,7 +26,7 @@ internal sealed class EntryWalk(string directory, IStoreFiles files, LogReport r
                     onEntry(inspected);
                 }
             });
-            if (scan.Damage.Length > 0 || scan.IsTorn || scan.LastIndex >= toIndex)
+            if (scan.Damage is not null || scan.IsTorn || scan.LastIndex >= toIndex)
             {
                 return;
             }

@@ -132,7 +132,7 @@ internal sealed partial class LogCheck
 
     private void Judge(string path, SegmentScan scan, long? next, bool isLast)
     {
-        if (scan.Damage.Length > 0)
+        if (scan.Damage is not null)
         {
             Refuse(path, scan.End, scan.Damage, MeaningOfLoss(scan));
         }

@@ -130,7 +130,8 @@ internal sealed partial class EntryStore
 
             _segments.Add(new(file, scan.FirstIndex, scan.PrecedingTerm, scan.Positions, scan.End));
             scans.Add(scan);
-            Require(scan.Damage.Length == 0, file.Path, $"{scan.Damage}; nothing from entry {scan.LastIndex + 1} on can be trusted");
+            Require(scan.Damage is null, file.Path,
+                $"{scan.Damage}; nothing from entry {scan.LastIndex + 1} on can be trusted");
             Require(isLast || !scan.IsTorn, file.Path, $"ends in the middle of entry {scan.LastIndex + 1}, though another segment follows");
             Require(next is null || scan.FirstIndex == next, file.Path, $"begins with entry {scan.FirstIndex}, but entry {next} should follow");
             next = scan.LastIndex + 1;

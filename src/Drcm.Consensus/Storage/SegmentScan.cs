@@ -5,9 +5,10 @@ namespace Drcm.Consensus.Storage;
 /// <summary>Result of reading a whole segment.</summary>
 /// <param name="Positions">Positions of the sound records, in order.</param>
 /// <param name="End">Where the sound records end.</param>
-/// <param name="Damage">Description of the damage after the sound records; empty if there is none.</param>
+/// <param name="Damage">Description of the damage after the sound records; null if there is none.</param>
 /// <param name="IsTorn">Whether an incomplete write follows the last entry.</param>
-internal sealed record SegmentScan(long FirstIndex, long PrecedingTerm, List<int> Positions, int End, string Damage, bool IsTorn)
+internal sealed record SegmentScan(
+    long FirstIndex, long PrecedingTerm, List<int> Positions, int End, string? Damage, bool IsTorn)
 {
     public long LastIndex => FirstIndex + Positions.Count - 1;
 
@@ -43,13 +44,14 @@ internal sealed record SegmentScan(long FirstIndex, long PrecedingTerm, List<int
             var rest = bytes[position..];
             if (rest.Length < Record.HeadBytes || IsZero(rest.Span[..Record.HeadBytes]))
             {
-                return new(firstIndex, precedingTerm, positions, position, "", IsTorn: !IsZero(rest.Span));
+                return new(firstIndex, precedingTerm, positions, position, null, IsTorn: !IsZero(rest.Span));
             }
 
             if (!Record.TryRead(rest, out var entry))
             {
                 var isTorn = IsTornAt(bytes.Span, position);
-                return new(firstIndex, precedingTerm, positions, position, isTorn ? "" : $"a damaged entry at offset {position}", isTorn);
+                return new(firstIndex, precedingTerm, positions, position,
+                    isTorn ? null : $"a damaged entry at offset {position}", isTorn);
             }
 
             if (entry.Index != firstIndex + positions.Count || entry.Term < term)
@@ -65,7 +67,7 @@ internal sealed record SegmentScan(long FirstIndex, long PrecedingTerm, List<int
             if (position > bytes.Length)
             {
                 // The padding of the last record was cut off: the record itself is whole.
-                return new(firstIndex, precedingTerm, positions, position, "", false);
+                return new(firstIndex, precedingTerm, positions, position, null, false);
             }
         }
     }

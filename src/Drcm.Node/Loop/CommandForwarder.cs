@@ -77,7 +77,8 @@ internal sealed class CommandForwarder
 
     /// <summary>Whether this node accepts the confirmation itself, as a node of a pair can (T4).</summary>
     private async Task<bool> VouchedAsync(ConfirmFenced command, CancellationToken cancellationToken) =>
-        await _loop.AskAsync((core, now) => core.ConfirmPeerDown(now, command.Node, command.By).Length == 0).WaitAsync(cancellationToken);
+        await _loop.AskAsync((core, now) => core.ConfirmPeerDown(now, command.Node, command.By) is null)
+            .WaitAsync(cancellationToken);
 
     private static CommandAnswer Vouched(ConfirmFenced command) => new(
         CommandOutcome.Committed, 0,

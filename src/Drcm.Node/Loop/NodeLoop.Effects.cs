@@ -35,12 +35,12 @@ internal sealed partial class NodeLoop : INodeEffects
         _storing = StoreAsync(_storing, () => WhyNotStored(table), whyNot => Post(now => PromisesWritten(now, writeId, whyNot)));
     }
 
-    private string WhyNotStored(PromiseTable table)
+    private string? WhyNotStored(PromiseTable table)
     {
         try
         {
             _parts.Promises.Write(table);
-            return "";
+            return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -49,10 +49,10 @@ internal sealed partial class NodeLoop : INodeEffects
         }
     }
 
-    private void PromisesWritten(TimeSpan now, long writeId, string whyNot)
+    private void PromisesWritten(TimeSpan now, long writeId, string? whyNot)
     {
         _promiseTrouble = whyNot;
-        if (whyNot.Length == 0) _core.PromiseStored(now, writeId);
+        if (whyNot is null) _core.PromiseStored(now, writeId);
         else _core.PromiseFailed(now, writeId);
     }
 
@@ -115,7 +115,7 @@ internal sealed partial class NodeLoop : INodeEffects
         {
             if (applied is { IsEffective: true, Event.Event: ClusterConfigured configured }) Keep(index, batch, configured);
             var name = EventNames.Of(applied.Event.Event);
-            if (!applied.IsEffective) LogIgnored(index.Value, name, applied.WhyNot);
+            if (applied.WhyNot is { } whyNot) LogIgnored(index.Value, name, whyNot);
             else if (isNews && applied.Event.Event is QuorumConflict) LogConflict(index.Value, applied.Event.Reason);
             else if (isNews) LogEvent(index.Value, name, applied.Event.Reason);
             else LogReplayed(index.Value, name, applied.Event.Reason);
@@ -171,8 +171,8 @@ internal sealed partial class NodeLoop : INodeEffects
     /// <summary>Refuses a start if the run table cannot be written or the guard is missing, because nothing would enforce the release. Stops and checks still run.</summary>
     void IReconcilerEffects.Run(ActionRequest request)
     {
-        var whyNot = request.Kind != ActionKind.Start ? "" : _tableTrouble.Length > 0 ? _tableTrouble : _parts.Guard.WhyNot(request.Resource);
-        if (whyNot.Length > 0)
+        var whyNot = request.Kind != ActionKind.Start ? null : _tableTrouble ?? _parts.Guard.WhyNot(request.Resource);
+        if (whyNot is not null)
             _own.Enqueue(now => _core.ActionDone(now, new ActionResult(request.Id, ActionOutcome.Failed, whyNot) { HasBegun = false }));
         else
             EndIfItFails(ActAsync(request));
@@ -186,7 +186,7 @@ internal sealed partial class NodeLoop : INodeEffects
 
     private async Task ChangeMembersAsync(LogStep step, ClusterDefinition? definition)
     {
-        string whyNot;
+        string? whyNot;
         try
         {
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
@@ -204,8 +204,9 @@ internal sealed partial class NodeLoop : INodeEffects
         });
     }
 
-    /// <returns>Empty: done; otherwise the reason why not.</returns>
-    private async ValueTask<string> ChangeAsync(LogStep step, ClusterDefinition? definition, CancellationToken cancellationToken)
+    /// <returns>Null: done; otherwise the reason why not.</returns>
+    private async ValueTask<string?> ChangeAsync(
+        LogStep step, ClusterDefinition? definition, CancellationToken cancellationToken)
     {
         switch (step.Kind)
         {
@@ -217,13 +218,14 @@ internal sealed partial class NodeLoop : INodeEffects
                 return Why(await _parts.Log.RemoveMemberAsync(step.Node.Value, cancellationToken));
             case LogStepKind.Resign:
                 await _parts.Log.ResignAsync(cancellationToken);
-                return "";
+                return null;
             default:
                 throw new System.Diagnostics.UnreachableException();
         }
     }
 
-    private static string Why(AppendOutcome outcome) => outcome.Status == AppendStatus.Committed ? "" : outcome.Reason;
+    private static string? Why(AppendOutcome outcome) =>
+        outcome.Status == AppendStatus.Committed ? null : outcome.Reason;
 
     private ImmutableSortedSet<NodeId> MemberNames() => [.. _parts.Log.Members.Select(m => new NodeId(m.Name))];
 

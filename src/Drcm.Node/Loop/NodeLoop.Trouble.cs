@@ -18,8 +18,8 @@ internal sealed partial class NodeLoop
 
     private RunTable? _unsavedTable;
     private TimeSpan _tableTriedAt;
-    private string _tableTrouble = "";
-    private string _promiseTrouble = "";
+    private string? _tableTrouble;
+    private string? _promiseTrouble;
 
     private void SaveRunTable(RunTable table)
     {
@@ -28,7 +28,7 @@ internal sealed partial class NodeLoop
         {
             _parts.RunTable.Write(table);
             _unsavedTable = null;
-            _tableTrouble = "";
+            _tableTrouble = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -42,8 +42,8 @@ internal sealed partial class NodeLoop
     {
         if (_unsavedTable is { } table && _parts.Clock.Now - _tableTriedAt >= TablePause) SaveRunTable(table);
         if (_takingOver is not null && _parts.Clock.Now - _takeOverTriedAt >= TablePause) GiveHistoryUp();
-        var log = _parts.Log.Trouble is { Length: > 0 } why ? $"its log cannot be written: {why}" : "";
-        var what = _tableTrouble.Length > 0 ? _tableTrouble : _promiseTrouble.Length > 0 ? _promiseTrouble : log;
+        var log = _parts.Log.Trouble is { } why ? $"its log cannot be written: {why}" : null;
+        var what = _tableTrouble ?? _promiseTrouble ?? log;
         Step(now => _core.Trouble(now, what));
     }
 

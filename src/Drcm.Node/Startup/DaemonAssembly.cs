@@ -240,6 +240,7 @@ internal static class DaemonAssembly
         {
             GuardProblem = status.Problem,
             GuardRemedy = status.Remedy,
+            NeedsGate = floating.NeedsGate,
             GateProblem = floating.GateProblem,
             GuardsCrontabs = local.GuardsCrontabs,
             FenceProblem = guard.FenceProblem,

@@ -57,7 +57,7 @@ internal sealed class Plan(ClusterState state)
         if (outcome.Next is null)
         {
             var about = @event.Type.About(@event, _index);
-            Refuse(new Refusal(RefusalCode.Unchanged, outcome.WhyNot)
+            Refuse(new Refusal(RefusalCode.Unchanged, outcome.WhyNot!)
             {
                 Node = about.Node, Slots = about.Slot is { } slot ? [slot] : [],
             });

@@ -51,10 +51,12 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
         var whyNot = outcome.End switch
         {
             FenceEnd.Ended => WhyNotBelieved(now, step),
-            FenceEnd.StorageCut => isCutOff ? "" : $"{step.Agent.Agent} only cut {step.Node} off its storage: its host still runs",
+            FenceEnd.StorageCut => isCutOff
+                ? null
+                : $"{step.Agent.Agent} only cut {step.Node} off its storage: its host still runs",
             FenceEnd.Failed or FenceEnd.NotReached => outcome.Why,
         };
-        if (whyNot.Length > 0)
+        if (whyNot is not null)
         {
             var failed = Fail(now, step.Node, whyNot);
             effects.Note($"fencing {step.Node} with {step.Agent.Agent} failed: {whyNot}; it is tried again");
@@ -131,15 +133,16 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
         return _failed[node] = new FailedRuns((before?.Count ?? 0) + 1, before?.FirstAt ?? now, now, Words.Clip(why));
     }
 
-    /// <summary>Why the agent's success is not believed; empty: it is. A node whose keep-alives still arrive has not been fenced.</summary>
-    private string WhyNotBelieved(TimeSpan now, FenceStep step)
+    /// <summary>Why the agent's success is not believed; null: it is. A node whose keep-alives still arrive has not
+    /// been fenced.</summary>
+    private string? WhyNotBelieved(TimeSpan now, FenceStep step)
     {
         if (_peerFencedFrom is { } from && view.VoiceAt(step.Node) >= from) return $"the agent reports success, but a message from {step.Node} arrived meanwhile";
-        if (view.HeardAt(step.Node) is not { } heardAt) return "";
+        if (view.HeardAt(step.Node) is not { } heardAt) return null;
         var silence = now - heardAt;
         return silence < view.PaceWith(step.Node) * 2 && !step.Agent.Reboots
             ? $"the agent reports success, but a message from {step.Node} arrived {silence.TotalMilliseconds:0} ms ago; correct its fence line"
-            : "";
+            : null;
     }
 
     private static FenceDefinition? AgentOf(ClusterDefinition definition, NodeId node) => Topology.Of(definition).Nodes.GetValueOrDefault(node)?.Fence;

@@ -31,13 +31,13 @@ internal sealed class MemberChanges(INodeEffects effects)
         effects.ChangeMembers(step);
     }
 
-    /// <param name="whyNot">Reason of the failure; empty: the change was made.</param>
+    /// <param name="whyNot">Reason of the failure; null: the change was made.</param>
     /// <returns>True: a change was under way.</returns>
-    public bool End(TimeSpan now, string whyNot)
+    public bool End(TimeSpan now, string? whyNot)
     {
         if (_running is not { } step) return false;
         _running = null;
-        if (whyNot.Length == 0)
+        if (whyNot is null)
         {
             _pause = PauseMin;
             _notBefore = null;

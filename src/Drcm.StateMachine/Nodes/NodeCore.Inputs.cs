@@ -89,10 +89,10 @@ public partial class NodeCore
     public void Notice(TimeSpan now, Action<OwnHost, TimeSpan> news) => Take(now, () => news(_host, now));
 
     /// <summary>An operator's help with a stop that fails on this node.</summary>
-    /// <returns>Why nothing was done; empty: the help was accepted.</returns>
-    public string HelpStop(TimeSpan now, ResourceId resource, StopHelp help, string by)
+    /// <returns>Why nothing was done; null: the help was accepted.</returns>
+    public string? HelpStop(TimeSpan now, ResourceId resource, StopHelp help, string by)
     {
-        var whyNot = "";
+        string? whyNot = null;
         Take(now, () => whyNot = _reconciler.Help(now, resource, help, by, _effects));
         return whyNot;
     }
@@ -101,8 +101,8 @@ public partial class NodeCore
     public void SetClock(TimeSpan now, DateTimeOffset wall) => _lease.View.WallAtZero = wall - now;
 
     /// <summary>Reports the present problem of this node. Called at every tick.</summary>
-    /// <param name="what">The problem in words; empty: there is none.</param>
-    public void Trouble(TimeSpan now, string what)
+    /// <param name="what">The problem in words; null: there is none.</param>
+    public void Trouble(TimeSpan now, string? what)
     {
         if (_trouble.Follow(now, what)) Take(now, () => { });
     }
@@ -138,8 +138,8 @@ public partial class NodeCore
     }
 
     /// <summary>Result of the newest <see cref="INodeEffects.ChangeMembers"/>.</summary>
-    /// <param name="whyNot">Reason of the failure; empty: the change was made.</param>
-    public void MembersChanged(TimeSpan now, string whyNot)
+    /// <param name="whyNot">Reason of the failure; null: the change was made.</param>
+    public void MembersChanged(TimeSpan now, string? whyNot)
     {
         if (_leader.Members.End(now, whyNot)) Take(now, _leader.LookAgain);
     }
@@ -158,9 +158,9 @@ public partial class NodeCore
 
     /// <summary>An operator confirms that the other node of the pair is switched off (T4). This replaces the arbitrator until a message from that node
     /// arrives.</summary>
-    /// <returns>Empty: done. Otherwise the reason of the refusal.</returns>
+    /// <returns>Null: done. Otherwise the reason of the refusal.</returns>
     /// <param name="by">The operator and the reason given.</param>
-    public string ConfirmPeerDown(TimeSpan now, NodeId node, string by = "an operator")
+    public string? ConfirmPeerDown(TimeSpan now, NodeId node, string by = "an operator")
     {
         var isAlone = _pair.Source == LeaseSource.Solo;
         if (Peer != node || !(isAlone || (_pair.Source == LeaseSource.Pair && !IsLeading))) return $"{node} is not the other node of a pair that may continue alone";
@@ -173,13 +173,13 @@ public partial class NodeCore
             _leader.LookAgain();
             _effects.Note($"{by} confirmed that {node} is switched off: this node continues alone unless a message from {node} arrives");
         });
-        return "";
+        return null;
     }
 
     /// <summary>Recovers the cluster: the remaining nodes continue from this node's log. Ends with <see cref="INodeEffects.Answer"/>.</summary>
     public void Recover(TimeSpan now, long id, RecoveryOrder order)
     {
-        if (_recovery.Refuse(now, State, order) is { Length: > 0 } whyNot)
+        if (_recovery.Refuse(now, State, order) is { } whyNot)
         {
             _effects.Answer(id, CommandOutcome.Refused, LogIndex.None, whyNot, RefusalCode.NotYet);
             return;

@@ -39,9 +39,10 @@ public partial class NodeCore
     /// <summary>As <see cref="PairCore.LastWord"/>; null as well while this node changes generations.</summary>
     public AnswerMessage? LastWord => _generations.IsBeginning ? null : _pair.LastWord;
 
-    /// <summary>Why this node may start nothing although it belongs to such a pair: a clause for people, with the remedy. Empty: it may, or there is no such pair.</summary>
-    public string WhyNotAlone(TimeSpan now) => Peer is not { } peer || _pair.MayStart(now)
-        ? ""
+    /// <summary>Why this node may start nothing although it belongs to such a pair: a clause for people, with the
+    /// remedy. Null: it may, or there is no such pair.</summary>
+    public string? WhyNotAlone(TimeSpan now) => Peer is not { } peer || _pair.MayStart(now)
+        ? null
         : SoloObstacles.Words(_pair.Source == LeaseSource.Majority ? SoloObstacle.NotArmed : ObstacleAt(now), peer, State.Definition!.ArbitratorWords, _pair.RowNeeded);
 
     /// <summary>The input of the decisions on this node: complete on the leader, elsewhere only the received reports.</summary>

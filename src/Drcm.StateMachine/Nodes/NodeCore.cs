@@ -136,7 +136,8 @@ public partial class NodeCore
         GiveWay();
         if (Peer is not { } peer) return;
         if (_pair.BeginSample(now) is { } sample) _effects.Sample(sample);
-        _fencing.FencePeer(now, State, peer, isStaying: !_leaving.HasBegun && _trouble.What.Length == 0 && !_generations.IsBeginning);
+        _fencing.FencePeer(now, State, peer,
+            isStaying: !_leaving.HasBegun && _trouble.What is null && !_generations.IsBeginning);
         if (_pair.Source == LeaseSource.Pair && ObstacleAt(now) == SoloObstacle.None) GoAlone(_pair.HasWatched);
         else if (_pair.Source == LeaseSource.Solo && HasNewLoss && !_generations.MustWait(now) && _lease.View is { TakesPart: true, Promises.IsFlushed: true })
             _generations.Begin($"an operator has given up the rows of {peer}", Pairs.Renew);
@@ -173,7 +174,7 @@ public partial class NodeCore
         if (_generations.MustWait(now)) return SoloObstacle.Changing;
         if (_pair.Obstacle is not SoloObstacle.None and var obstacle) return obstacle;
         if (IsRemoved) return SoloObstacle.NotUp;
-        if (_leaving.HasBegun || _trouble.What.Length > 0) return SoloObstacle.Leaving;
+        if (_leaving.HasBegun || _trouble.What is not null) return SoloObstacle.Leaving;
         return _lease.View.Promises.IsFlushed ? SoloObstacle.None : SoloObstacle.Flushing;
     }
 
@@ -200,7 +201,7 @@ public partial class NodeCore
             EditedAfter = _file.EditedAfter(State),
             IsLeaving = _leaving.HasBegun,
             IsHostLeaving = _leaving.IsOfHost,
-            Trouble = _trouble.What,
+            Trouble = _trouble.What ?? "",
             HoldsExclusive = _reconciler.HoldsExclusive,
             Slots = _reconciler.Reports,
             Crontabs = _host.Crontabs.Untold(State),

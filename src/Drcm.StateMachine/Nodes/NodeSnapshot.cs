@@ -16,8 +16,8 @@ public sealed record NodeSnapshot(
     ImmutableSortedDictionary<NodeId, HeardNode> Heard,
     LeaseCounters Counters,
     string OwnConfigDigest,
-    string Trouble,
-    string WhyNotAlone)
+    string? Trouble,
+    string? WhyNotAlone)
 {
     /// <inheritdoc cref="NodeCore.Violation"/>
     public string? Violation { get; init; }

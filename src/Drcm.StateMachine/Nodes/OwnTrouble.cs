@@ -9,24 +9,24 @@ internal sealed class OwnTrouble(NodeCoreOptions options, INodeEffects effects)
     private TimeSpan? _since;
     private TimeSpan _seenAt;
 
-    /// <summary>The trouble as a clause for people; empty: none.</summary>
-    public string What { get; private set; } = "";
+    /// <summary>The trouble as a clause for people; null: none.</summary>
+    public string? What { get; private set; }
 
     /// <returns>True: the trouble has begun or ended.</returns>
-    public bool Follow(TimeSpan now, string what)
+    public bool Follow(TimeSpan now, string? what)
     {
-        if (what.Length > 0)
+        if (what is not null)
         {
             _since ??= now;
             _seenAt = now;
-            if (What.Length > 0 || now - _since < LastsMin) return false;
+            if (What is not null || now - _since < LastsMin) return false;
             What = what.Length <= Limits.DetailCharsMax ? what : what[..Limits.DetailCharsMax];
             effects.Note($"trouble of this node: {What}; other nodes run its resources until that has been over for {options.TroubleMemory.TotalSeconds:0} s");
             return true;
         }
-        if (What.Length == 0) _since = null;
-        if (What.Length == 0 || now - _seenAt < options.TroubleMemory) return false;
-        What = "";
+        if (What is null) _since = null;
+        if (What is null || now - _seenAt < options.TroubleMemory) return false;
+        What = null;
         _since = null;
         effects.Note("the trouble of this node has ended");
         return true;

@@ -18,21 +18,21 @@ internal sealed class RecoveryRules(NodeCoreOptions options, LeaseCore lease, Pa
         var others = state.Nodes.Keys.Where(n => n != options.Self).ToArray();
         var lost = others.Where(n => !IsHeard(n) || HasNewSpool(n)).Select(n => new LostNode(n, now - lease.View.VoiceAt(n), state.Nodes[n] is { Status: NodeStatus.Down, Since: var since } ? since : null, HasNewSpool(n))).ToImmutableArray();
         ImmutableArray<NodeId> remaining = [.. others.Except(lost.Select(l => l.Node)).Append(options.Self).Order()];
-        var (whyNot, remedy) = WhyNot(now, state, heard, lost, remaining);
-        return new RecoveryOutlook(lost, remaining, StartsOn(state, remaining)) { WhyNot = whyNot, Remedy = remedy };
+        var refusal = WhyNot(now, state, heard, lost, remaining);
+        return new RecoveryOutlook(lost, remaining, StartsOn(state, remaining)) { Refusal = refusal };
     }
 
-    /// <returns>Why the order is refused; empty: it is accepted.</returns>
-    public string Refuse(TimeSpan now, ClusterState state, RecoveryOrder order)
+    /// <returns>Why the order is refused; null: it is accepted.</returns>
+    public string? Refuse(TimeSpan now, ClusterState state, RecoveryOrder order)
     {
         var outlook = OutlookAt(now, state);
-        if (outlook.WhyNot.Length > 0) return $"{outlook.WhyNot}; {outlook.Remedy}";
+        if (outlook.Refusal is var (whyNot, remedy)) return $"{whyNot}; {remedy}";
         return order.Lost.SetEquals(outlook.Lost.Select(l => l.Node))
-            ? ""
+            ? null
             : $"you confirmed {Words.List([.. order.Lost])}, but {Words.List([.. outlook.Lost.Select(l => l.Node)])} would be left behind now; check again: drcm cluster recover --dry-run";
     }
 
-    private (string WhyNot, string Remedy) WhyNot(
+    private (string WhyNot, string Remedy)? WhyNot(
         TimeSpan now, ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> heard, ImmutableArray<LostNode> lost, ImmutableArray<NodeId> remaining)
     {
         if (lease.View.Histories.IsDiscarded) return ("the cluster was recovered without this host", "erase its spool, so that it joins as a new node; drcm status has the steps");
@@ -56,7 +56,7 @@ internal sealed class RecoveryRules(NodeCoreOptions options, LeaseCore lease, Pa
     }
 
     /// <summary>A node from which any node still receives messages may still act, so recovery is refused.</summary>
-    private (string WhyNot, string Remedy) Voices(
+    private (string WhyNot, string Remedy)? Voices(
         ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> heard, ImmutableArray<LostNode> lost, ImmutableArray<NodeId> remaining)
     {
         foreach (var one in lost)
@@ -76,7 +76,7 @@ internal sealed class RecoveryRules(NodeCoreOptions options, LeaseCore lease, Pa
                 if (expiry.IsHeard) return ($"{one.Node} is reachable from {id}: it may still act", "repair the network between them instead");
             }
         }
-        return ("", "");
+        return null;
     }
 
     /// <summary>Whether the node may own slots: a node that the configuration makes inactive may not.</summary>

@@ -108,7 +108,7 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     public int StopFailures { get; set; }
 
     /// <summary>Text of the newest failed stop.</summary>
-    public string StopProblem { get; set; } = "";
+    public string? StopProblem { get; set; }
 
     public TimeSpan NextStop { get; set; }
 

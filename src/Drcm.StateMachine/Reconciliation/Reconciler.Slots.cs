@@ -87,7 +87,8 @@ public partial class Reconciler
     /// <summary>A copy that this node still has to stop, while the slot is elsewhere. The leader moves the slot here only if
     /// no other node can run it.</summary>
     private static SlotReport Left(SlotId slot, LocalResource copy) => new(
-        slot, copy.Token, copy.Phase == LocalPhase.Unknown ? RunPhase.Unknown : RunPhase.Stopping, 0, copy.StopFailures > 0 ? copy.StopProblem : "");
+        slot, copy.Token, copy.Phase == LocalPhase.Unknown ? RunPhase.Unknown : RunPhase.Stopping, 0,
+        copy.StopFailures > 0 ? copy.StopProblem ?? "" : "");
 
     private RunPhase PhaseOf(SlotState slot, SlotRecord record)
     {

@@ -6,11 +6,8 @@ namespace Drcm.StateMachine.State;
 /// <param name="Starts">Slots that would run on the remaining nodes, and that a lost host may still run.</param>
 public sealed record RecoveryOutlook(ImmutableArray<LostNode> Lost, ImmutableArray<NodeId> Remaining, ImmutableArray<SlotId> Starts)
 {
-    /// <summary>Why no recovery can begin now on this node; empty: it can begin.</summary>
-    public string WhyNot { get; init; } = "";
-
-    /// <summary>What the operator can do instead.</summary>
-    public string Remedy { get; init; } = "";
+    /// <summary>Why no recovery can begin now on this node, and what to do instead; null: it can begin.</summary>
+    public (string WhyNot, string Remedy)? Refusal { get; init; }
 }
 
 /// <param name="SilentFor">Time since its newest message; null: this run of the daemon has received none.</param>

@@ -4,9 +4,12 @@ using Drcm.StateMachine.State.Rules;
 namespace Drcm.StateMachine.State;
 
 /// <summary>One event of an applied batch.</summary>
-/// <param name="IsEffective">True if the event changed the state, or only had to be recorded. False if it was outdated or did not apply.</param>
-/// <param name="WhyNot">Why the event had no effect; empty if it had one.</param>
-public sealed record AppliedEvent(ReasonedEvent Event, bool IsEffective, string WhyNot);
+/// <param name="WhyNot">Why the event had no effect; null if it had one.</param>
+public sealed record AppliedEvent(ReasonedEvent Event, string? WhyNot)
+{
+    /// <summary>True if the event changed the state, or only had to be recorded.</summary>
+    public bool IsEffective => WhyNot is null;
+}
 
 /// <param name="State">The next state. Its version is the index of the batch.</param>
 public sealed record Applied(ClusterState State, ImmutableArray<AppliedEvent> Events);
@@ -22,14 +25,14 @@ public static class Transition
         if (index <= state.Version)
         {
             var stale = $"the entry is not newer than version {state.Version}";
-            return new Applied(state, [.. batch.Events.Select(e => new AppliedEvent(e, false, stale))]);
+            return new Applied(state, [.. batch.Events.Select(e => new AppliedEvent(e, stale))]);
         }
         var applied = ImmutableArray.CreateBuilder<AppliedEvent>(batch.Events.Length);
         foreach (var entry in batch.Events)
         {
             var outcome = ApplyOne(state, new EventContext(index, batch.At, entry.Reason) { Actor = batch.Actor }, entry.Event);
             state = outcome.Next ?? state;
-            applied.Add(new AppliedEvent(entry, outcome.Next is not null, outcome.WhyNot));
+            applied.Add(new AppliedEvent(entry, outcome.WhyNot));
         }
         return new Applied(state with { Version = index }, applied.MoveToImmutable());
     }

@@ -53,14 +53,14 @@ internal sealed class FakeHost : IHostFacts
     public Dictionary<string, string> OcfAgents { get; } = [];
 
     /// <summary>Output of <c>validate-all</c> of every OCF agent.</summary>
-    public string Invalid { get; set; } = "";
+    public string? Invalid { get; set; }
 
     public ImmutableArray<string> Names(string directory) =>
         [.. _paths.Keys.Where(p => p.StartsWith($"{directory}/", StringComparison.Ordinal)).Select(p => p[(directory.Length + 1)..]).Order(StringComparer.Ordinal)];
 
     public OcfMetadata AskOcf(string path) => OcfMetadata.Read(exitCode: 0, OcfAgents.GetValueOrDefault(path, ""));
 
-    public string Validate(string path, ImmutableArray<string> environment) => Invalid;
+    public string? Validate(string path, ImmutableArray<string> environment) => Invalid;
 
     /// <summary>Free bytes and size of the disks, by directory.</summary>
     public Dictionary<string, (long Free, long Size)?> Room { get; } = [];

@@ -16,7 +16,7 @@ public sealed class FailedStopStories
         var node = Stuck();
         Assert.Equal((Web, "failed: as told", true), (node.Unstopped.Resource, node.Unstopped.Detail, node.Unstopped.HasNewRow));
 
-        Assert.Equal("", node.Help(Web, StopHelp.IsStopped));
+        Assert.Null(node.Help(Web, StopHelp.IsStopped));
 
         node.Running.Remove("nginx");
         node.Run();
@@ -36,7 +36,7 @@ public sealed class FailedStopStories
         node.Run();
         Assert.Equal(["start tick", "stop tick fails"], node.Done);
 
-        Assert.Equal("", node.Help(node.Unstopped.Resource, StopHelp.WithNewRow));
+        Assert.Null(node.Help(node.Unstopped.Resource, StopHelp.WithNewRow));
 
         node.Run();
         Assert.Empty(node.Running);

@@ -166,7 +166,8 @@ internal sealed class PretendedNode : IReconcilerEffects
         State = State with { Slots = State.Slots.Remove(slot.Id).SetItem(name, slot with { Id = name }) };
     }
 
-    public string Help(ResourceId resource, StopHelp help) => _reconciler.Help(Now, resource, help, "operator ann", this);
+    public string? Help(ResourceId resource, StopHelp help) =>
+        _reconciler.Help(Now, resource, help, "operator ann", this);
 
     /// <summary>Another program takes an address from its interface.</summary>
     public void Remove(ResourceId address, string thing)

@@ -109,7 +109,8 @@ public sealed class RecoveryStories
     {
         var world = new World(1, new ClusterStory(1, 2, 0, [], "plain-pair").Definition, WorldRules.All);
         Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Pair is { ArmedAt.Value: > 0 }, Soon), world.Story);
-        Assert.Equal("once you have seen that n2 is off: drcm node confirm-down n2", world.Hosts[N1].Outlook!.Remedy);
+        Assert.Equal("once you have seen that n2 is off: drcm node confirm-down n2",
+            world.Hosts[N1].Outlook!.Refusal?.Remedy);
     }
 
     /// <summary>Two hosts lost their disks and were reinstalled before the recovery. They are reachable, and run nothing of the old cluster.</summary>
@@ -120,7 +121,9 @@ public sealed class RecoveryStories
         Lose(world, N1, N2);
         world.Hosts[N1].Erase();
         world.Hosts[N2].Erase();
-        Assert.True(world.RunUntil(() => world.Hosts[N3].Outlook is { WhyNot: "", Lost: [{ HasNewSpool: true }, { HasNewSpool: true }] }, Soon), world.Hosts[N3].Outlook?.WhyNot);
+        Assert.True(world.RunUntil(
+            () => world.Hosts[N3].Outlook is { Refusal: null, Lost: [{ HasNewSpool: true }, { HasNewSpool: true }] },
+            Soon), world.Hosts[N3].Outlook?.Refusal?.WhyNot);
         Recover(world, N3, N1, N2);
         Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Voters.Count == 3, Soon * 2), world.Story);
     }
@@ -146,8 +149,8 @@ public sealed class RecoveryStories
 
     private static void Refused(World world, NodeId on, string why)
     {
-        Assert.Contains(why, world.Hosts[on].Outlook!.WhyNot, StringComparison.Ordinal);
-        Assert.NotEqual("", world.Hosts[on].Outlook!.Remedy);
+        Assert.Contains(why, world.Hosts[on].Outlook!.Refusal?.WhyNot, StringComparison.Ordinal);
+        Assert.NotEmpty(world.Hosts[on].Outlook!.Refusal!.Value.Remedy);
     }
 
     /// <summary>Exclusive resources that run on the node, with their tokens.</summary>

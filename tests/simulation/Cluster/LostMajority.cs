@@ -40,7 +40,8 @@ internal static class LostMajority
     /// <summary>An operator recovers the cluster, but only if he has seen that every host that would be left behind is off. He uses the host with the newest log.</summary>
     public static void Recover(World world, WorldHost host, FaultStep step)
     {
-        if (world.Hosts.Values.Where(h => h.Log == world.Log && h.Outlook is { WhyNot: "" }).OrderByDescending(h => h.Applied).ThenByDescending(h => h == host).FirstOrDefault() is not { } best) return;
+        if (world.Hosts.Values.Where(h => h.Log == world.Log && h.Outlook is { Refusal: null }).OrderByDescending(
+            h => h.Applied).ThenByDescending(h => h == host).FirstOrDefault() is not { } best) return;
         var lost = best.Outlook!.Lost;
         if (lost.Any(l => world.Hosts[l.Node].IsOn && !l.HasNewSpool)) return;
         best.Recover(new RecoveryOrder([.. lost.Select(l => l.Node)], "operator test", DateTimeOffset.UnixEpoch + world.Now));

@@ -175,9 +175,9 @@ internal sealed class WorldLog
     {
         var whyNot = RefusesChanges ? "as told"
             : _leader != from.Id || !CanLead(from) ? $"{from.Id} does not lead"
-            : HasMajorityAfter(step) ? ""
+            : HasMajorityAfter(step) ? null
             : "no majority of the members that there would be";
-        if (whyNot.Length == 0)
+        if (whyNot is null)
         {
             _world.Say($"log {step.Kind} {step.Node}: {step.Reason}");
             switch (step.Kind)

@@ -54,7 +54,8 @@ internal static class AgentsCommand
             throw new ControlException($"there is no OCF agent {agent?.ToString() ?? name}", known.Length == 0 ? Remedy : Nearest.Remedy(agent?.ToString() ?? name, known), ExitCodes.Failed);
         }
         var metadata = host.AskOcf(agent.Path);
-        if (metadata.Problem.Length > 0) throw new ControlException($"{agent} {metadata.Problem}", $"run it by hand: OCF_ROOT={OcfAgent.Root} {agent.Path} {OcfCall.MetaData}", ExitCodes.Failed);
+        if (metadata.Problem is not null) throw new ControlException($"{agent} {metadata.Problem}",
+            $"run it by hand: OCF_ROOT={OcfAgent.Root} {agent.Path} {OcfCall.MetaData}", ExitCodes.Failed);
         if (asJson) Console.Out.WriteLine(JsonSerializer.Serialize(AgentReport.Of(agent, metadata), AgentsJson.Default.AgentReport));
         else Console.Out.Write(AgentPage.Of(agent, metadata));
         return ExitCodes.Success;

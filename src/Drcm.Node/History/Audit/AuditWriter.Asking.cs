@@ -40,7 +40,8 @@ internal sealed partial class AuditWriter
     {
         var (written, begin, isRead) = (LogIndex.None, LogIndex.None, false);
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (Trouble is { Length: > 0 } trouble) return new AuditAnswer(false, [$"{_options.Path} cannot be written now: {trouble}"]);
+        if (Trouble is { } trouble)
+            return new AuditAnswer(false, [$"{_options.Path} cannot be written now: {trouble}"]);
         _requests.Enqueue((Rewind, done));
         _news.Set();
         try

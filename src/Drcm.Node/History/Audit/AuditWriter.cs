@@ -30,7 +30,7 @@ internal sealed partial class AuditWriter : IDisposable
     private long _runsLost;
     private long _applied;
     private readonly ChangeSignal _advance = new();
-    private volatile string _trouble = "";
+    private volatile string? _trouble;
     private long? _prunedAt;
 
     public AuditWriter(IReplicatedLog log, AuditOptions options, TimeProvider wallClock, ILogger<AuditWriter> logger)
@@ -45,8 +45,8 @@ internal sealed partial class AuditWriter : IDisposable
     /// <summary>Newest entry of the log in a committed transaction.</summary>
     public LogIndex Applied => new(Interlocked.Read(ref _applied));
 
-    /// <summary>Why the history is late; empty: it is not.</summary>
-    public string Trouble => _trouble;
+    /// <summary>Why the history is late; null: it is not.</summary>
+    public string? Trouble => _trouble;
 
     /// <summary>Starts the thread. The log must have been started.</summary>
     public void Start() => _thread.Start();
@@ -154,8 +154,8 @@ internal sealed partial class AuditWriter : IDisposable
         foreach (var _ in runs) _runs.TryDequeue(out var _);
         Interlocked.Add(ref _runsWaiting, -runs.Length);
         if (Interlocked.Exchange(ref _runsLost, 0) is > 0 and var lost) LogRunsLost(lost, _options.RunsWaitingMax);
-        if (_trouble.Length > 0) LogGoesOn(_options.Path);
-        _trouble = "";
+        if (_trouble is not null) LogGoesOn(_options.Path);
+        _trouble = null;
         // Last, so that nobody sees the newest entry together with a trouble that has ended.
         if (Interlocked.Exchange(ref _applied, projector.Committed.Value) != projector.Committed.Value) _advance.Raise();
         var elapsed = _prunedAt is { } before ? _wallClock.GetElapsedTime(before) : (TimeSpan?)null;

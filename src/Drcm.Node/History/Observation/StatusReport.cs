@@ -167,7 +167,7 @@ internal static class StatusReport
             pair.Generation.Number, pair.Generation.IsFirst ? null : pair.Generation.Owner.Value, pair.IsSolo, pair.ArmedAt > LogIndex.None && pair.ArmedAt == state.VotersAt && (definition.GoesAlone || doAgentsEndHosts),
             definition.ArbitratorWords, pair.Lost.IsFirst ? null : pair.Lost.Owner.Value)
         {
-            WhyNotAlone = seen.WhyNotAlone.Length > 0 ? seen.WhyNotAlone : null,
+            WhyNotAlone = seen.WhyNotAlone,
         };
     }
 

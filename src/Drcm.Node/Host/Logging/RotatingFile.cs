@@ -24,8 +24,8 @@ internal sealed class RotatingFile : IDisposable
     /// <summary>Writes lost to a full or unwritable disk.</summary>
     public long LostWrites { get; private set; }
 
-    /// <summary>Why the newest lost write was lost; empty if none was.</summary>
-    public string LastProblem { get; private set; } = "";
+    /// <summary>Why the newest lost write was lost; null if none was.</summary>
+    public string? LastProblem { get; private set; }
 
     public void Append(string text) => Append(Encoding.UTF8.GetBytes(text));
 

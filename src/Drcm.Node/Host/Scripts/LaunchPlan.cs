@@ -15,13 +15,13 @@ internal sealed record LaunchPlan(
     private const uint Root = 0;
 
     /// <returns>No plan, but the reason and the remedy, if the call cannot run here.</returns>
-    internal static (LaunchPlan? Plan, string Problem) Make(ScriptCall call)
+    internal static (LaunchPlan? Plan, string? Problem) Make(ScriptCall call)
     {
-        if (call.Problem.Length != 0) return (null, call.Problem);
+        if (call.Problem is not null) return (null, call.Problem);
         if (call.Words.IsEmpty) return (null, $"{call.Resource} has no program to {call.Action.Word()} it; give one in its row of cm.cfg");
         if (call.RunAs is { } account) return ForAccount(call, account);
         return Find(call.Words[0]) is { } path
-            ? (new LaunchPlan(path, call.Words, ScriptEnvironment.Of(call, Daemon()), "/", null), "")
+            ? (new LaunchPlan(path, call.Words, ScriptEnvironment.Of(call, Daemon()), "/", null), null)
             : (null, $"script not found: {call.Words[0]}; install it or correct {(call.Resource == default ? "its row" : $"the row of {call.Resource}")} in cm.cfg");
     }
 
@@ -29,7 +29,7 @@ internal sealed record LaunchPlan(
     /// figures of the demo must not depend on a login profile.</summary>
     private const string PretendedHome = "DRCM_HOME";
 
-    private static (LaunchPlan? Plan, string Problem) ForAccount(ScriptCall call, RunAs runAs)
+    private static (LaunchPlan? Plan, string? Problem) ForAccount(ScriptCall call, RunAs runAs)
     {
         if (!Accounts.TryFindUser(runAs.User, out var account))
             return (null, $"unknown user {runAs.User}; create the account on this node or correct the row of {call.Resource} in cm.cfg");
@@ -46,7 +46,7 @@ internal sealed record LaunchPlan(
         if (account.User == me && group == Posix.EffectiveGroup())
         {
             var home = Directory.Exists(account.Home) ? account.Home : "/";
-            return (new LaunchPlan(shell, ["bash", .. InLoginShell(call)], environment, home, null), "");
+            return (new LaunchPlan(shell, ["bash", .. InLoginShell(call)], environment, home, null), null);
         }
         return me == Root
             ? ThroughSetpriv(call, account, group, shell, environment)
@@ -55,7 +55,8 @@ internal sealed record LaunchPlan(
 
     /// <summary>setpriv and env replace themselves with the program that follows. So it is one process from first to last, and stays in our session and in the group that we kill.
     /// The directory is changed after the user, because root may not enter a home on a file server that squashes root.</summary>
-    private static (LaunchPlan? Plan, string Problem) ThroughSetpriv(ScriptCall call, Account account, uint group, string shell, ImmutableArray<string> environment)
+    private static (LaunchPlan? Plan, string? Problem) ThroughSetpriv(
+        ScriptCall call, Account account, uint group, string shell, ImmutableArray<string> environment)
     {
         if (Find("setpriv") is not { } setpriv || Find("env") is not { } env)
             return (null, "setpriv or env not found; install util-linux and coreutils: applications change their user with them");
@@ -65,7 +66,7 @@ internal sealed record LaunchPlan(
             "setpriv", $"--reuid={account.User}", $"--regid={group}", "--init-groups",
             env, $"--chdir={home}", shell, .. InLoginShell(call),
         ];
-        return (new LaunchPlan(setpriv, arguments, environment, "/", account), "");
+        return (new LaunchPlan(setpriv, arguments, environment, "/", account), null);
     }
 
     private static ImmutableArray<string> InLoginShell(ScriptCall call) => call.HasProfile ? ["--noprofile", "-lc", call.Words[0]] : ["-lc", call.Words[0]];

@@ -28,6 +28,10 @@ internal static class ResourceCalls
         };
         if (script.RunAs is not null) return call;
         if (!ShellWords.TrySplit(script.Text, out var words, out var problem)) return call with { Words = [], Problem = problem };
-        return call with { Words = [.. words, .. script.Arguments], Problem = words.IsEmpty ? "resource_script is empty; name one in cm.cfg" : "" };
+        return call with
+        {
+            Words = [.. words, .. script.Arguments],
+            Problem = words.IsEmpty ? "resource_script is empty; name one in cm.cfg" : null
+        };
     }
 }

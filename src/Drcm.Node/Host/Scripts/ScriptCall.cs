@@ -50,8 +50,8 @@ internal sealed record ScriptCall
     /// <summary>Time between SIGTERM and SIGKILL; null: that of the runner's options.</summary>
     public TimeSpan? Grace { get; init; }
 
-    /// <summary>Why this call cannot run at all, which the runner returns as its result; empty: it can run.</summary>
-    public string Problem { get; init; } = "";
+    /// <summary>Why this call cannot run at all, which the runner returns as its result; null: it can run.</summary>
+    public string? Problem { get; init; }
 
     /// <summary>The script may acquire an exclusive resource (O17). It begins only when <see cref="OnStarted"/> has returned, and not at all if the daemon
     /// ends before. If cancelled, it is killed at once, because another node may own the resource by then.</summary>

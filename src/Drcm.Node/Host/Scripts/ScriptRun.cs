@@ -38,7 +38,7 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
     {
         UnreapedChildren.Reap();
         var (plan, problem) = LaunchPlan.Make(call);
-        if (plan is null) return ScriptResult.NotStarted(problem, Elapsed) with { IsFinal = true };
+        if (plan is null) return ScriptResult.NotStarted(problem!, Elapsed) with { IsFinal = true };
         _pipe = OutputPipe.Open(plan.Owner, out problem, call.EndsWithDaemon);
         if (_pipe is null) return ScriptResult.NotStarted(problem, Elapsed);
         if ((call.IsAcquirer || call.IsHeld) && (_hold = HeldStart.Open(out problem)) is null) return ScriptResult.NotStarted(problem, Elapsed);

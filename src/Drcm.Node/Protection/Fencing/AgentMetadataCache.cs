@@ -18,7 +18,8 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
     private sealed record Entry(DateTime ChangedAt, TimeSpan AskedAt, Task<AgentMetadata> Answer)
     {
         public bool IsOld(TimeSpan now, bool isNeeded) =>
-            Answer is { IsCompletedSuccessfully: true, Result: { Problem.Length: > 0, Facts: var facts } } && ((isNeeded && facts is null) || now - AskedAt >= RetryPause);
+            Answer is { IsCompletedSuccessfully: true, Result: { Problem: not null, Facts: var facts } }
+                && ((isNeeded && facts is null) || now - AskedAt >= RetryPause);
     }
 
     /// <param name="agent">Name or path.</param>

@@ -56,7 +56,7 @@ internal sealed partial class KernelGate : IDisposable
     private ImmutableArray<ScopedAddress> _open;
     private Nftables? _nft;
     private bool _isUnusable;
-    private volatile string? _lastProblem;
+    private volatile string? _lastProblem = "it is not set up yet";
     private volatile FrozenSet<ScopedAddress> _covered = [];
 
     /// <param name="table">Name of the gate's tables, see <see cref="GateText.TableName"/>.</param>
@@ -71,7 +71,7 @@ internal sealed partial class KernelGate : IDisposable
     /// <summary>Called after each order, on the gate's thread; false: the order could not be carried out.</summary>
     internal Action<bool>? Done { get; set; }
 
-    /// <summary>Why the gate is not in force; empty: it is; null: there was nothing to gate yet. On any thread.</summary>
+    /// <summary>Why the gate is not in force; null: it is. On any thread.</summary>
     public string? Problem => _lastProblem;
 
     /// <summary>Whether the kernel blocks this address when the lease has ended, even if this process does not run. On any thread.</summary>
@@ -131,14 +131,14 @@ internal sealed partial class KernelGate : IDisposable
         var isToRepair = started >= _repairAt && !_gated.IsDefault && _ruleset.HasChanged();
         // After a flush of the whole ruleset, the renewal fails.
         var problem = AreSame(order.Gated, _gated) && !isToRepair ? Open(order, isNew: false) : "new";
-        if (problem.Length > 0) problem = Open(order, isNew: true);
+        if (problem is not null) problem = Open(order, isNew: true);
         if (isToRepair) _repairAt = started + TimeSpan.FromTicks(Math.Max(RepairInterval.Ticks, RepairShare * (MonotonicClock.Now - started).Ticks));
-        if (problem.Length > 0) _covered = [];
+        if (problem is not null) _covered = [];
         else if (!AreSame(order.Gated, _gated)) _covered = order.Gated.ToFrozenSet();
-        (_gated, _open) = problem.Length == 0 ? (order.Gated, order.Open) : default;
+        (_gated, _open) = problem is null ? (order.Gated, order.Open) : default;
         Tell(problem);
-        if (problem.Length == 0 && order.Until is { } until) CloseInTime(order, until, started);
-        return problem.Length == 0;
+        if (problem is null && order.Until is { } until) CloseInTime(order, until, started);
+        return problem is null;
     }
 
     /// <summary>The kernel counts from the moment of the change. If this thread was delayed after it had read the clock, the gate would close that much too late.</summary>
@@ -163,11 +163,13 @@ internal sealed partial class KernelGate : IDisposable
         return false;
     }
 
-    private string Open(GateOrder order, bool isNew) => _ruleset.Own(() => Write(order, isNew), isWhole: isNew);
+    private string? Open(GateOrder order, bool isNew) => _ruleset.Own(() => Write(order, isNew), isWhole: isNew);
 
-    private string Write(GateOrder order, bool isNew)
+    private string? Write(GateOrder order, bool isNew)
     {
-        if (!isNew && AreSame(order.Open, _open) && order.Until - MonotonicClock.Now is { TotalMilliseconds: >= 1 } rest && _renewal.TryRenew(rest)) return "";
+        if (!isNew && AreSame(order.Open, _open)
+            && order.Until - MonotonicClock.Now is { TotalMilliseconds: >= 1 } rest && _renewal.TryRenew(rest))
+            return null;
         _text.Clear();
         if (isNew)
         {
@@ -193,11 +195,11 @@ internal sealed partial class KernelGate : IDisposable
         _text.Clear();
         GateText.AppendRemoval(_text, _table);
         var problem = Submit();
-        if (problem.Length > 0) Tell(problem);
-        return problem.Length == 0;
+        if (problem is not null) Tell(problem);
+        return problem is null;
     }
 
-    private string Submit()
+    private string? Submit()
     {
         _text.Append('\0');
         if (_bytes.Length < _text.Length) _bytes = new byte[2 * _text.Length];
@@ -206,11 +208,11 @@ internal sealed partial class KernelGate : IDisposable
         return _nft!.Run(_bytes.AsSpan(0, count));
     }
 
-    private void Tell(string problem)
+    private void Tell(string? problem)
     {
         if (problem == _lastProblem) return;
         _lastProblem = problem;
-        if (problem.Length > 0) LogNoGate(problem);
+        if (problem is not null) LogNoGate(problem);
         else LogGate(_table);
     }
 

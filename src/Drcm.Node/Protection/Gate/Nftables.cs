@@ -47,15 +47,15 @@ internal sealed unsafe partial class Nftables : IDisposable
 
     /// <summary>Runs all commands in one transaction: all of them or none.</summary>
     /// <param name="commands">UTF-8, ended by a zero.</param>
-    /// <returns>Empty: done. Otherwise the first line of nft's error.</returns>
-    internal string Run(ReadOnlySpan<byte> commands)
+    /// <returns>Null: done. Otherwise the first line of nft's error.</returns>
+    internal string? Run(ReadOnlySpan<byte> commands)
     {
         int result;
         fixed (byte* bytes = commands) result = Run(_context, bytes);
         // Reading the buffers empties them.
         _ = Output(_context);
         var errors = Errors(_context);
-        if (result == 0) return "";
+        if (result == 0) return null;
         var text = Marshal.PtrToStringUTF8(errors) ?? "";
         return text.Split('\n', 2)[0] is { Length: > 0 } line ? line : "nft gives no reason";
     }

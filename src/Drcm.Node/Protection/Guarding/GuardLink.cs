@@ -79,21 +79,22 @@ internal sealed unsafe class GuardLink : IDisposable
         WriteTable();
     }
 
-    /// <summary>Why a start has to fail: the other nodes would rely on this host resetting itself, and it could not. Empty: the start may continue.</summary>
-    public string WhyNot(ResourceDefinition resource)
+    /// <summary>Why a start has to fail: the other nodes would rely on this host resetting itself, and it could not.
+    /// Null: the start may continue.</summary>
+    public string? WhyNot(ResourceDefinition resource)
     {
-        if (ReleaseRules.BudgetOf(resource, (SelfFence)_memory.Header->SelfFence) == TimeSpan.Zero) return "";
-        return FenceProblem is { Length: > 0 } problem ? $"self_fence cannot be carried out on this host: {problem}" : "";
+        if (ReleaseRules.BudgetOf(resource, (SelfFence)_memory.Header->SelfFence) == TimeSpan.Zero) return null;
+        return FenceProblem is { } problem ? $"self_fence cannot be carried out on this host: {problem}" : null;
     }
 
-    /// <summary>Why <c>self_fence</c> cannot be carried out here; empty: it can, or is not asked for.</summary>
-    public string FenceProblem
+    /// <summary>Why <c>self_fence</c> cannot be carried out here; null: it can, or is not asked for.</summary>
+    public string? FenceProblem
     {
         get
         {
             var asked = (SelfFence)_memory.Header->SelfFence;
             var state = Volatile.Read(ref _memory.Header->FenceState);
-            if (asked == SelfFence.Off || state == GuardHeader.FenceReady) return "";
+            if (asked == SelfFence.Off || state == GuardHeader.FenceReady) return null;
             if (state == 0) return $"{Means(asked)}: the guard has not opened it yet";
             var words = asked == SelfFence.Watchdog ? System.Text.Encoding.UTF8.GetString(WatchdogDevice.Words((int)-state)) : "";
             return $"{Means(asked)}: {(words.Length > 0 ? words : Posix.Describe((int)-state))}";

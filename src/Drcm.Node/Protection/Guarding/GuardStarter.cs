@@ -19,8 +19,8 @@ internal static class GuardStarter
     /// <summary>The program whose command <c>guard</c> is the guard.</summary>
     public static string Program { get; } = Path.Combine(AppContext.BaseDirectory, "drcmd");
 
-    /// <returns>Empty: the guard was started. Otherwise the reason why not.</returns>
-    public static string Start(string program, string runDir)
+    /// <returns>Null: the guard was started. Otherwise the reason why not.</returns>
+    public static string? Start(string program, string runDir)
     {
         var path = Path.Combine(runDir, "guard.log");
         if (new FileInfo(path) is { Exists: true, Length: > LogBytesMax } full) full.Delete();
@@ -30,7 +30,7 @@ internal static class GuardStarter
         if (error != 0) return $"{program}: {Posix.Describe(error)}";
         // The end of the guard is noticed through /proc. Its process id is released at the next script.
         UnreapedChildren.Add(id);
-        return "";
+        return null;
     }
 
     /// <summary>The daemon's environment without the socket on which a service reports that it is ready.</summary>

@@ -114,7 +114,7 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
         if (_guard != id) LogAttached(_guard = id);
         if (Volatile.Read(ref _link.Memory.Header->IsReleasing) != 0) Tell("the guard is releasing resources whose lease has ended", "");
         else if (!_link.IsTableComplete) Tell("the guard's memory is full: no further exclusive resources are started", "move some resources to other nodes");
-        else Tell("", "");
+        else Tell(null, "");
     }
 
     private void Replace(TimeSpan now)
@@ -124,18 +124,19 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
         _startedAt = now;
         if (_isExternal) return;
         var problem = GuardStarter.Start(GuardStarter.Program, _link.RunDir);
-        if (problem.Length > 0) LogNotStarted(problem);
+        if (problem is not null) LogNotStarted(problem);
     }
 
     private string Remedy => _isExternal ? "start drcm-guard.service" : $"see guard.log in {_link.RunDir}";
 
-    /// <param name="problem">Empty: the node is guarded.</param>
-    private void Tell(string problem, string remedy)
+    /// <param name="problem">Null: the node is guarded.</param>
+    private void Tell(string? problem, string remedy)
     {
         var before = _status;
         if (before.Problem == problem) return;
         _status = new GuardStatus(problem, remedy);
-        if (before.IsGuarded != _status.IsGuarded) _changed(_status.IsGuarded, _status.IsGuarded ? $"guarded by process {_guard}" : problem);
+        if (before.IsGuarded != _status.IsGuarded)
+            _changed(_status.IsGuarded, problem ?? $"guarded by process {_guard}");
     }
 
     /// <summary>Logs why there was no daemon, if nothing else reports it, and what the guard did in the meantime.</summary>
@@ -177,9 +178,9 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
 }
 
 /// <summary>Whether a node is guarded.</summary>
-/// <param name="Problem">Why the node is not guarded; empty: it is.</param>
+/// <param name="Problem">Why the node is not guarded; null: it is.</param>
 /// <param name="Remedy">How to get a guard; empty: no action is needed.</param>
-internal sealed record GuardStatus(string Problem, string Remedy)
+internal sealed record GuardStatus(string? Problem, string Remedy)
 {
-    public bool IsGuarded => Problem.Length == 0;
+    public bool IsGuarded => Problem is null;
 }

@@ -28,20 +28,20 @@ internal interface ICopyDriver : IAsyncDisposable
     /// <summary>The data may be elsewhere than where they were found.</summary>
     bool MayHaveMoved { get; }
 
-    /// <summary>Why the newest order is not carried out yet, and what helps; empty: no problem is known.</summary>
-    string Problem { get; }
+    /// <summary>Why the newest order is not carried out yet, and what helps; null: no problem is known.</summary>
+    string? Problem { get; }
 
-    /// <summary>What has to be corrected in the settings, also while an order is carried out; empty: nothing.</summary>
-    string Faults { get; }
+    /// <summary>What has to be corrected in the settings, also while an order is carried out; null: nothing.</summary>
+    string? Faults { get; }
 
-    /// <summary>Why backups are at risk; empty: nothing is known, or this is no primary.</summary>
-    string ArchiveProblem { get; }
+    /// <summary>Why backups are at risk; null: nothing is known, or this is no primary.</summary>
+    string? ArchiveProblem { get; }
 
-    /// <summary>What clients of the primary would miss here; empty: nothing is known, or this is the primary.</summary>
-    string SettingsProblem { get; }
+    /// <summary>What clients of the primary would miss here; null: nothing is known, or this is the primary.</summary>
+    string? SettingsProblem { get; }
 
-    /// <summary>Why a promotion has failed lately; empty: none has.</summary>
-    string PromotionProblem { get; }
+    /// <summary>Why a promotion has failed lately; null: none has.</summary>
+    string? PromotionProblem { get; }
 
     /// <summary>Replaces the order before. The same order again changes nothing.</summary>
     void Take(CopyOrder order);

@@ -6,19 +6,23 @@ internal sealed class LastingProblem(TimeProvider time)
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private long _fineAt = time.GetTimestamp();
-    private (string Text, long Since) _seen = ("", 0);
+    private (string? Text, long Since) _seen;
 
-    /// <summary>Empty: there is none. Each new text is an event in the log, so it replaces another only when it has lasted itself, and differs in more than figures.</summary>
-    public string Text { get; private set; } = "";
+    /// <summary>Null: there is none. Each new text is an event in the log, so it replaces another only when it has
+    /// lasted itself, and differs in more than figures.</summary>
+    public string? Text { get; private set; }
 
     /// <returns>Whether <see cref="Text"/> has changed.</returns>
-    public bool See(string problem)
+    public bool See(string? problem)
     {
         if (problem != _seen.Text) _seen = (problem, time.GetTimestamp());
-        if (problem.Length == 0) _fineAt = time.GetTimestamp();
-        else if (time.GetElapsedTime(Text.Length == 0 ? _fineAt : _seen.Since) < Patience) return false;
-        if (problem.Where(c => !char.IsDigit(c)).SequenceEqual(Text.Where(c => !char.IsDigit(c)))) return false;
+        if (problem is null) _fineAt = time.GetTimestamp();
+        else if (time.GetElapsedTime(Text is null ? _fineAt : _seen.Since) < Patience) return false;
+        if (WithoutFigures(problem) == WithoutFigures(Text)) return false;
         Text = problem;
         return true;
     }
+
+    private static string? WithoutFigures(string? text) =>
+        text is null ? null : string.Concat(text.Where(c => !char.IsDigit(c)));
 }

@@ -62,15 +62,17 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <summary>Null: nobody has looked yet, or this node cannot find the database.</summary>
     public CopyReport? Report { get; private set; }
 
-    /// <summary>Why the copy does not do what the log orders, and what helps; empty: no problem has lasted.</summary>
-    public string Problem => _problem.Text;
+    /// <summary>Why the copy does not do what the log orders, and what helps; null: no problem has lasted.</summary>
+    public string? Problem => _problem.Text;
 
     /// <summary>That or the faults of its settings, and what is wrong around the copy.</summary>
-    public IEnumerable<UnfitReport> Unfit => ((UnfitReport[])
+    public IEnumerable<UnfitReport> Unfit => (((string What, string? Why)[])
     [
-        new(Row.Id.ToString(), _ofCopy.Text), new(DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text), new(DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
-        new(DatabaseRemarks.Promotion(Row.Id.Nickname), _ofPromotion.Text),
-    ]).Where(u => u.Why.Length > 0);
+        (Row.Id.ToString(), _ofCopy.Text),
+        (DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text),
+        (DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
+        (DatabaseRemarks.Promotion(Row.Id.Nickname), _ofPromotion.Text),
+    ]).Where(u => u.Why is not null).Select(u => new UnfitReport(u.What, u.Why!));
 
     /// <summary>The copy serves clients under the newest promotion.</summary>
     public bool IsPrimary => _database is { AwaitsPrimary: false } database && Report is { Role: CopyRole.Primary } report
@@ -133,7 +135,7 @@ internal sealed class OwnCopy : IAsyncDisposable
         {
             if (IsStopWanted) throw new ReplicaException(WhyStopped);
             if (driver.Server is not null) seen = Stopwatch.GetTimestamp();
-            else if (Problem.Length > 0 && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience)
+            else if (Problem is not null && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience)
                 throw new ReplicaException(Problem);
             await NextLook.WaitAsync(cancellationToken);
         }
@@ -160,7 +162,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     {
         while (!_end.IsCancellationRequested && !HasStopped())
         {
-            var problem = "";
+            string? problem = null;
             try
             {
                 _driver = await DriverAsync();
@@ -237,13 +239,15 @@ internal sealed class OwnCopy : IAsyncDisposable
         _tell();
     }
 
-    private void Judge(string problem)
+    private void Judge(string? problem)
     {
         _ = _problem.See(problem);
         bool[] changes =
         [
-            _ofCopy.See(problem.Length > 0 ? problem : _driver?.Faults ?? ""), _ofArchive.See(_driver?.ArchiveProblem ?? ""), _ofSettings.See(_driver?.SettingsProblem ?? ""),
-            _ofPromotion.See(_driver?.PromotionProblem ?? ""),
+            _ofCopy.See(problem ?? _driver?.Faults),
+            _ofArchive.See(_driver?.ArchiveProblem),
+            _ofSettings.See(_driver?.SettingsProblem),
+            _ofPromotion.See(_driver?.PromotionProblem),
         ];
         if (changes.Contains(true)) _tell();
     }

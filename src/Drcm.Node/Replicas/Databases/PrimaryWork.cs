@@ -29,12 +29,12 @@ internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : R
     public override async Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
     {
         if (copies?.Of(row.Id) is not { } copy)
-            return new WorkStep(action == ScriptAction.Stop ? "" : $"this node has no copy of {row.Id}");
+            return action == ScriptAction.Stop ? WorkStep.Done : new WorkStep($"this node has no copy of {row.Id}");
         copy.HasRole = action == ScriptAction.Start;
         if (action == ScriptAction.Stop) await AwaitEndAsync(copy, cancellationToken);
         while (copy is { HasRole: true, IsPrimary: false })
         {
-            if (copy.Problem.Length > 0) return new WorkStep(copy.Problem);
+            if (copy.Problem is not null) return new WorkStep(copy.Problem);
             // Otherwise the group would follow the primary only after the time limit of this start.
             if (copy.IsPassedOver) return new WorkStep($"another node has become the primary of {row.Id}");
             try

@@ -10,10 +10,10 @@ namespace Drcm.Node.Replicas.Directories;
 internal sealed partial class Replicator
 {
     /// <summary>If this returns an empty string, no push to this node is running any more, and the disk has the new owner of the copy.</summary>
-    /// <returns>Why the resource may not start; empty: it may.</returns>
-    public async Task<string> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
+    /// <returns>Why the resource may not start; null: it may.</returns>
+    public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
-        if (!_followed.Contains(request.Resource.Id)) return "";
+        if (!_followed.Contains(request.Resource.Id)) return null;
         var state = await _look();
         foreach (var row in Rows(state, request))
         {
@@ -32,7 +32,7 @@ internal sealed partial class Replicator
                 return "ended while it waited for a push to this node to end";
             }
         }
-        return "";
+        return null;
     }
 
     /// <summary>Pushes once more while the lease lasts. A failed push delays nothing: if pushes of the next owner would lose changes, they are refused.</summary>

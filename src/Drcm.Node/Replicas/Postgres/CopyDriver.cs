@@ -72,19 +72,19 @@ internal sealed class CopyDriver : ICopyDriver
 
     public bool HasStopped => _order is null || (_order is StopCopy && _running.IsCompleted);
 
-    public string Problem => _watch.IsHung ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
-        : WalRoom.WhyFull(_site.Files)
-            ?? Array.Find([_idle.Problem, _state.Failure], text => text.Length > 0) ?? _state.Trouble;
+    public string? Problem => _watch.IsHung
+        ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
+        : WalRoom.WhyFull(_site.Files) ?? _idle.Problem ?? _state.Failure ?? _state.Trouble;
 
-    public string Faults => _state.Faults;
+    public string? Faults => _state.Faults;
 
-    public string ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : "";
+    public string? ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : null;
 
-    public string SettingsProblem => _order is Follow && _work.ReplayProblem is [_, ..] why ? why : _care.Unlike;
+    public string? SettingsProblem => (_order is Follow ? _work.ReplayProblem : null) ?? _care.Unlike;
 
     public bool IsAsking => _watch.IsAsking;
 
-    public string PromotionProblem => _state.LastFailure.Reason;
+    public string? PromotionProblem => _state.LastFailure.Reason;
 
     public bool IsBeginning => new FormerServer(_site).IsNoted;
 
@@ -228,7 +228,7 @@ internal sealed class CopyDriver : ICopyDriver
     private async Task RunAsync(Task former, CopyOrder order, CancellationToken cancellationToken)
     {
         await former;
-        if (!HasGivenUp) _state.Failure = "";
+        if (!HasGivenUp) _state.Failure = null;
         var retry = RetryInterval;
         while (!cancellationToken.IsCancellationRequested)
         {
@@ -257,7 +257,7 @@ internal sealed class CopyDriver : ICopyDriver
             return;
         }
         _done = order;
-        _state.Failure = "";
+        _state.Failure = null;
         if (order is not (StopCopy or StayStopped)) await _work.LookAfterAsync(order, cancellationToken);
     }
 

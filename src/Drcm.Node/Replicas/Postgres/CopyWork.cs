@@ -32,15 +32,15 @@ internal sealed class CopyWork
         _lost = new LostFiles(site, hold, _own);
     }
 
-    /// <summary>Why a standby replays nothing, as a clause; empty: it does.</summary>
-    public string ReplayProblem => _own.Holds.Left is [_, ..] left ? left : _replay.Problem;
+    /// <summary>Why a standby replays nothing, as a clause; null: it does.</summary>
+    public string? ReplayProblem => _own.Holds.Left ?? _replay.Problem;
 
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task RunAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         _state.Progress = new CopyProgress(order.Entry) { Loss = order.Loss };
-        if (order is Follow) (_state.FailedPromotion, _state.Pause) = ("", null);
+        if (order is Follow) (_state.FailedPromotion, _state.Pause) = (null, null);
         _state.Trouble = _state.FailedPromotion;
         if (_own.Server.Running is { } server)
         {
@@ -90,9 +90,9 @@ internal sealed class CopyWork
             await _replay.CheckAsync(await _local.GetAsync(cancellationToken), cancellationToken);
         }
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
-        string[] faults =
+        string?[] faults =
         [
-            gone is null ? "" : $"{gone}; {remedy} makes it again", access ?? "",
+            gone is null ? null : $"{gone}; {remedy} makes it again", access,
             .. await _care.RunAsync(order, session, cancellationToken),
         ];
         (_state.Faults, _state.Trouble) = (Joined(faults), Joined([_state.FailedPromotion, .. faults]));
@@ -100,8 +100,11 @@ internal sealed class CopyWork
     }
 
     /// <summary>As many as the log takes whole. The others appear when these are corrected.</summary>
-    private static string Joined(string[] faults) => faults.Where(f => f.Length > 0).Aggregate(
-        "", (all, next) => all.Length == 0 ? next : $"{all}; {next}" is { Length: <= UnfitReport.DatabaseCharsMax } both ? both : all);
+    private static string? Joined(string?[] faults) => faults.OfType<string>().Aggregate(
+        default(string),
+        (all, next) => all is null ? next
+            : $"{all}; {next}" is { Length: <= UnfitReport.DatabaseCharsMax } both ? both
+            : all);
 
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {
@@ -113,7 +116,7 @@ internal sealed class CopyWork
     /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the database again.</summary>
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        _state.Faults = "";
+        _state.Faults = null;
         var isPrimary = _own.Server.Running is { IsPrimary: true };
         await _own.Server.StopAsync(cancellationToken);
         CopySlots.RemoveAll(_site.Files);

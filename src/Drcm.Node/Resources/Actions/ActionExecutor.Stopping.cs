@@ -61,7 +61,9 @@ internal sealed partial class ActionExecutor
             if (seen.State != ProbeState.Absent) return hasSucceeded ? Failed($"the script reported success, but {seen.Why}") : result;
             // The table of mounts does not show whether this host is still primary.
             if (!hasSucceeded && request.Resource is FilesystemDefinition { ReplicatedDisk: not null }) return result;
-            return await workOf(request.Resource).WhyNotGoneAsync(cancellationToken) is { Length: > 0 } why ? Failed(why) : Succeeded("");
+            return await workOf(request.Resource).WhyNotGoneAsync(cancellationToken) is { } why
+                ? Failed(why)
+                : Succeeded("");
         }
         if (hasSucceeded) return result;
         if (!request.Resource.AnswersStatus)

@@ -96,9 +96,12 @@ internal sealed partial class ActionExecutor(
         {
             // Leaves the thread of the node loop: the next steps wait for the kernel, files and scripts.
             await Task.Yield();
-            var whyNot = request.Kind == ActionKind.Look ? "" : await _unfinished.EndAsync(request, request.Kind == ActionKind.Stop ? cancellationToken : killed.Token);
-            if (whyNot.Length == 0 && request.Kind == ActionKind.Start) whyNot = await WhyNotStartAsync(request, killed.Token);
-            if (whyNot.Length > 0) return new ActionResult(request.Id, killed.IsCancellationRequested ? ActionOutcome.Killed : ActionOutcome.Failed, whyNot) { HasBegun = false };
+            var whyNot = request.Kind == ActionKind.Look ? null : await _unfinished.EndAsync(
+                request, request.Kind == ActionKind.Stop ? cancellationToken : killed.Token);
+            if (request.Kind == ActionKind.Start) whyNot ??= await WhyNotStartAsync(request, killed.Token);
+            if (whyNot is not null) return new ActionResult(request.Id, killed.IsCancellationRequested
+                ? ActionOutcome.Killed
+                : ActionOutcome.Failed, whyNot) { HasBegun = false };
             var result = request.Kind switch
             {
                 ActionKind.Start => await StartAsync(request, killed.Token),
@@ -134,18 +137,16 @@ internal sealed partial class ActionExecutor(
         }
     }
 
-    private async Task<string> WhyNotStartAsync(ActionRequest request, CancellationToken cancellationToken)
-    {
-        if (workOf(request.Resource).WhyNotStart() is { Length: > 0 } why) return why;
-        if (await _agents.WhyNotStartAsync(request.Resource) is { Length: > 0 } whyNot) return whyNot;
-        if (await _site.AwaitFilesystemsAsync(request.Resource, cancellationToken) is { Length: > 0 } missing) return missing;
-        return Replicated is null ? "" : await Replicated.BeforeStartAsync(request, cancellationToken);
-    }
+    private async Task<string?> WhyNotStartAsync(ActionRequest request, CancellationToken cancellationToken) =>
+        workOf(request.Resource).WhyNotStart()
+        ?? await _agents.WhyNotStartAsync(request.Resource)
+        ?? await _site.AwaitFilesystemsAsync(request.Resource, cancellationToken)
+        ?? (Replicated is null ? null : await Replicated.BeforeStartAsync(request, cancellationToken));
 
     private async Task<ActionResult> StartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         var work = workOf(request.Resource);
-        if (request.IsFirstTry && work.WhyStarted() is { Length: > 0 } whyStarted)
+        if (request.IsFirstTry && work.WhyStarted() is { } whyStarted)
         {
             work.Remember();
             return new ActionResult(request.Id, ActionOutcome.Succeeded, whyStarted);
@@ -165,7 +166,7 @@ internal sealed partial class ActionExecutor(
 
     private async Task AnnounceAsync(ResourceDefinition resource, CancellationToken cancellationToken)
     {
-        if (await workOf(resource).AnnounceAsync(cancellationToken) is { Length: > 0 } warning) LogNotAnnounced(warning);
+        if (await workOf(resource).AnnounceAsync(cancellationToken) is { } warning) LogNotAnnounced(warning);
     }
 
     private async Task<ActionResult> MonitorAsync(ActionRequest request, CancellationToken cancellationToken)
@@ -176,7 +177,8 @@ internal sealed partial class ActionExecutor(
             return await CallAsync(request, ScriptAction.Watch, cancellationToken);
         var seen = await SeeAsync(request, cancellationToken);
         if (_site.IsHere(request.Resource, seen, isStart: false) && seen.State != ProbeState.Active) return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
-        if (workOf(request.Resource).WhyRemoved(seen) is { Length: > 0 } why) return new ActionResult(request.Id, ActionOutcome.Removed, why);
+        if (workOf(request.Resource).WhyRemoved(seen) is { } why)
+            return new ActionResult(request.Id, ActionOutcome.Removed, why);
         return seen.State == ProbeState.Active
             ? new ActionResult(request.Id, ActionOutcome.Succeeded, "")
             : new ActionResult(request.Id, ActionOutcome.Failed, seen.Why);
@@ -206,7 +208,8 @@ internal sealed partial class ActionExecutor(
         if (action is ScriptAction.Start or ScriptAction.Stop)
         {
             var step = await workOf(resource).ActAsync(action, request.Token, cancellationToken);
-            if (step.Script is null) return new ActionResult(request.Id, step.Outcome, step.Problem) { HasBegun = !step.IsConflict };
+            if (step.Script is null)
+                return new ActionResult(request.Id, step.Outcome, step.Problem ?? "") { HasBegun = !step.IsConflict };
             resource = step.Script;
         }
         var call = ResourceCalls.For(resource, action, Context(request));

@@ -22,9 +22,11 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
         foreach (var agent in definition.Resources.OfType<ScriptedDefinition>().Select(r => r.Agent).OfType<OcfAgent>()) _ = AskAsync(agent);
     }
 
-    /// <summary>Empty: the agent may start the resource, or the resource has no agent.</summary>
-    public async Task<string> WhyNotStartAsync(ResourceDefinition resource) =>
-        AgentOf(resource) is { } agent && (await AskAsync(agent)).NeedsPromotion(agent.Type) ? OcfCheck.NeedsPromotion(agent) : "";
+    /// <summary>Null: the agent may start the resource, or the resource has no agent.</summary>
+    public async Task<string?> WhyNotStartAsync(ResourceDefinition resource) =>
+        AgentOf(resource) is { } agent && (await AskAsync(agent)).NeedsPromotion(agent.Type)
+            ? OcfCheck.NeedsPromotion(agent)
+            : null;
 
     /// <summary>The timeout that the agent advises, if no option sets one; null: the timeout of the row applies.</summary>
     public async Task<TimeSpan?> TimeoutAsync(ResourceDefinition resource, ScriptAction action)
@@ -45,7 +47,8 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
     {
         // For a missing file, this is a date long ago.
         var changedAt = File.GetLastWriteTimeUtc(agent.Path);
-        if (_known.TryGetValue(agent.Path, out var known) && known.ChangedAt == changedAt && !(known.Answer is { IsCompletedSuccessfully: true, Result.Problem.Length: > 0 })) return known.Answer;
+        if (_known.TryGetValue(agent.Path, out var known) && known.ChangedAt == changedAt
+            && !(known.Answer is { IsCompletedSuccessfully: true, Result.Problem: not null })) return known.Answer;
         var answer = RunAsync(agent);
         _known[agent.Path] = (changedAt, answer);
         return answer;

@@ -34,10 +34,10 @@ internal sealed class SiteScripts(Func<ResourceDefinition, ProbeResult> look)
 
     /// <summary>A script of the site may report success before its file system is mounted. A resource that uses the file system would then write into the empty
     /// directory.</summary>
-    /// <returns>Why the resource cannot start; empty: it can.</returns>
-    public async Task<string> AwaitFilesystemsAsync(ResourceDefinition resource, CancellationToken cancellationToken)
+    /// <returns>Why the resource cannot start; null: it can.</returns>
+    public async Task<string?> AwaitFilesystemsAsync(ResourceDefinition resource, CancellationToken cancellationToken)
     {
-        if (_topology is not { } topology || !topology.After.TryGetValue(resource.Id, out var before)) return "";
+        if (_topology is not { } topology || !topology.After.TryGetValue(resource.Id, out var before)) return null;
         var began = MonotonicClock.Now;
         foreach (var filesystem in before.Where(b => b.Kind == ResourceKind.Filesystem).Select(b => topology.Resources[b]))
         {
@@ -48,6 +48,6 @@ internal sealed class SiteScripts(Func<ResourceDefinition, ProbeResult> look)
                 await Task.Delay(LookInterval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
-        return "";
+        return null;
     }
 }

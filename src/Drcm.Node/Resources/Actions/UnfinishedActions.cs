@@ -15,8 +15,8 @@ internal sealed class UnfinishedActions(StartedGroups groups)
 
     /// <summary>An earlier stop may end by itself within its time limit, and so may an earlier monitor if the next action is a monitor. Everything else is killed, because
     /// its result is no longer needed.</summary>
-    /// <returns>Why the next action may not begin; empty: it may.</returns>
-    public async Task<string> EndAsync(ActionRequest next, CancellationToken cancellationToken)
+    /// <returns>Why the next action may not begin; null: it may.</returns>
+    public async Task<string?> EndAsync(ActionRequest next, CancellationToken cancellationToken)
     {
         foreach (var unfinished in groups.AtWork(next.Resource.Id))
         {
@@ -32,7 +32,7 @@ internal sealed class UnfinishedActions(StartedGroups groups)
             if (!await ProcessGroups.KillAndWaitEmptyAsync(unfinished.Group, next.Limit is null ? Grace : TimeSpan.Zero, DeathLimit, CancellationToken.None))
                 return $"an earlier {unfinished.Work.ToString().ToLowerInvariant()} of it is still at work, and process group {unfinished.Group.Id} does not die";
         }
-        return "";
+        return null;
     }
 
     private static async Task WaitAsync(ProcessGroup group, TimeSpan patience, CancellationToken cancellationToken)

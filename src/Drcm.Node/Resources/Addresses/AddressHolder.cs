@@ -95,14 +95,14 @@ internal sealed class AddressHolder
     }
 
     /// <summary>Removes the address from the interfaces of its row, also if they were renamed. An equal address on another interface belongs to the host.</summary>
-    /// <returns>Empty: the address is on none of them. Otherwise the reason why it still is.</returns>
-    public async Task<string> StopAsync(IpAddressDefinition ip)
+    /// <returns>Null: the address is on none of them. Otherwise the reason why it still is.</returns>
+    public async Task<string?> StopAsync(IpAddressDefinition ip)
     {
         try
         {
-            return await _turns.TakeAsync<string>(turn =>
+            return await _turns.TakeAsync<string?>(turn =>
             {
-                var problem = "";
+                string? problem = null;
                 foreach (var held in turn.Of(ip))
                 {
                     Remove(turn, held, result =>
@@ -185,7 +185,8 @@ internal sealed class AddressHolder
     });
 
     /// <returns>The place for the address, and the answer of the neighbours. They are not asked for an address on loopback or one that is already here.</returns>
-    private Func<(PlacedAddress? Place, Task<byte[]?> Answer, string Problem)> Plan(AddressTurn turn, IpAddressDefinition ip, CancellationToken cancellationToken)
+    private Func<(PlacedAddress? Place, Task<byte[]?> Answer, string? Problem)> Plan(
+        AddressTurn turn, IpAddressDefinition ip, CancellationToken cancellationToken)
     {
         var place = AddressPlace.Of(turn.Link, ip, out var link, out var problem);
         if (place is { } found) Secondaries.Keep(link!.Name, found.Address);
@@ -194,7 +195,8 @@ internal sealed class AddressHolder
         return () => (place, answer, problem);
     }
 
-    private Func<string> Put(AddressTurn turn, IpAddressDefinition ip, PlacedAddress place, CancellationToken cancellationToken)
+    private Func<string?> Put(
+        AddressTurn turn, IpAddressDefinition ip, PlacedAddress place, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested) return () => EndedBefore;
         if (IsLeaseOver(out var rest)) return () => $"the lease ended before {place.Address} was put there";
@@ -207,7 +209,7 @@ internal sealed class AddressHolder
         }
         place = WithoutSharedRoute(place, turn.All);
         var lifetime = LifetimeOf(place.Scoped, rest);
-        var problem = "";
+        string? problem = null;
         turn.Change(isHere ? AddressChange.Refresh(place, lifetime) : AddressChange.Add(place, lifetime), result =>
         {
             if (!result.IsDone && !result.WasThere) problem = $"{place.Address} could not be put on its interface: {result}";

@@ -12,7 +12,8 @@ internal static class AddressPlace
     /// <summary>Null if the row gives no place; the last argument then has the problem and its remedy.</summary>
     /// <param name="links">Finds an interface by its name.</param>
     /// <exception cref="IOException">The kernel did not answer.</exception>
-    internal static PlacedAddress? Of(Func<string, LinkState?> links, IpAddressDefinition ip, out LinkState? link, out string problem)
+    internal static PlacedAddress? Of(
+        Func<string, LinkState?> links, IpAddressDefinition ip, out LinkState? link, out string? problem)
     {
         link = null;
         problem = $"{ip.Address} is not an IP address; correct its row in cm.cfg";
@@ -27,7 +28,7 @@ internal static class AddressPlace
             problem = $"none of the interfaces {ip.Interface} exists; correct its row in cm.cfg";
             return null;
         }
-        (link, problem) = (chosen, "");
+        (link, problem) = (chosen, null);
         var isLabelled = address.AddressFamily == AddressFamily.InterNetwork && label.Length <= PlacedAddress.LabelCharsMax;
         return new PlacedAddress(chosen.Index, address, prefix) { Label = isLabelled ? label : "" };
     }

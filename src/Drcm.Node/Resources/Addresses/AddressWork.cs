@@ -23,11 +23,12 @@ internal sealed class AddressWork(IpAddressDefinition ip, AddressHolder holder, 
         return action == ScriptAction.Start ? await holder.StartAsync(ip, cancellationToken) : new WorkStep(await holder.StopAsync(ip));
     }
 
-    public override async Task<string> AnnounceAsync(CancellationToken cancellationToken) => (await announcer.AnnounceAsync(ip, cancellationToken)).Warning;
+    public override async Task<string?> AnnounceAsync(CancellationToken cancellationToken) =>
+        (await announcer.AnnounceAsync(ip, cancellationToken)).Warning;
 
     /// <summary>An address that was removed and is back must be announced to the neighbours again. A custom script may have removed it itself, so only the
     /// built-in script is judged by this.</summary>
-    public override string WhyRemoved(ProbeResult seen)
+    public override string? WhyRemoved(ProbeResult seen)
     {
         var (device, isAbsent) = (takeRemoval(ip), seen.State == ProbeState.Absent);
         // The address may be on its interface, and a provider sends it elsewhere.
@@ -35,6 +36,6 @@ internal sealed class AddressWork(IpAddressDefinition ip, AddressHolder holder, 
         if (isAbsent) device ??= ip.Devices.FirstOrDefault();
         return device is not null && (isAbsent || (seen.State == ProbeState.Active && BuiltInScript.Is(ip)))
             ? $"{ip.Address} was removed from {device}, not by drcm{NetworkPrograms.Hint(device)}"
-            : "";
+            : null;
     }
 }

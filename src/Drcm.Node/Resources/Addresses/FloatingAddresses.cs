@@ -69,14 +69,17 @@ internal sealed class FloatingAddresses : IDisposable
     /// <summary>Receives all floating addresses that this host has as its own, whenever they have changed; on any thread.</summary>
     public Action<ImmutableArray<AddressReport>>? OwnAddressesSeen { get; set; }
 
-    /// <summary>Why the kernel gate does not cover the addresses; empty: it does; null: this node has no address to gate.</summary>
-    public string? GateProblem
+    /// <summary>Whether this node has an address to gate.</summary>
+    public bool NeedsGate
     {
         get
         {
-            lock (_lock) return _gated.IsEmpty ? null : _gate.Problem ?? "it is not set up yet";
+            lock (_lock) return !_gated.IsEmpty;
         }
     }
+
+    /// <summary>Why the kernel gate does not cover the addresses; null: it does.</summary>
+    public string? GateProblem => _gate.Problem;
 
     /// <param name="adopted">The resources that the previous incarnation left running, under <paramref name="leaseEnd"/>.</param>
     /// <param name="announceInterval">Zero: an address is announced only when it starts here.</param>

@@ -25,7 +25,7 @@ internal sealed partial class LinkMonitor : IDisposable
     private readonly LinkQuestions _questions = new();
     private volatile Needs _needs;
     private ImmutableArray<SeenLink> _told = [];
-    private string _lastProblem = "";
+    private string? _lastProblem;
     private volatile bool _isEnding;
 
     public LinkMonitor(NodeId self, ClusterDefinition definition, ILogger<LinkMonitor> logger)

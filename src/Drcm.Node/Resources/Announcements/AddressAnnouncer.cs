@@ -127,7 +127,7 @@ internal sealed class AddressAnnouncer
         {
             if (device is null || cancellationToken.IsCancellationRequested)
             {
-                End("");
+                End(warning: null);
                 return;
             }
             try
@@ -135,7 +135,7 @@ internal sealed class AddressAnnouncer
                 if (!sockets.TryGetValue(device, out var socket)) sockets[device] = socket = PacketSocket.Open(device);
                 foreach (var frame in AnnouncementFrames.For(address, socket.Mac)) socket.Send(frame);
                 _sent++;
-                if (++_next == schedule.Length) End("");
+                if (++_next == schedule.Length) End(warning: null);
             }
             catch (IOException e)
             {
@@ -152,11 +152,11 @@ internal sealed class AddressAnnouncer
         private void Fail(IOException why) =>
             End($"{address} was not announced to the neighbours ({why.Message}); clients on its link may take longer to find it");
 
-        private void End(string warning) => Result.TrySetResult(new AnnouncementResult(_sent, warning));
+        private void End(string? warning) => Result.TrySetResult(new AnnouncementResult(_sent, warning));
     }
 }
 
 /// <summary>Result of an announcement.</summary>
 /// <param name="Rounds">How many rounds went out, at most four.</param>
-/// <param name="Warning">Why some rounds were not sent, for the log; empty: no problem.</param>
-internal readonly record struct AnnouncementResult(int Rounds, string Warning);
+/// <param name="Warning">Why some rounds were not sent, for the log; null: no problem.</param>
+internal readonly record struct AnnouncementResult(int Rounds, string? Warning);

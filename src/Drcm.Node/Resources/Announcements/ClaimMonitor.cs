@@ -28,7 +28,7 @@ internal sealed partial class ClaimMonitor : IDisposable
     /// <summary>Held addresses that count only on certain interfaces.</summary>
     private volatile HashSet<IPAddress> _limited = [];
     private long _leaseEndTicks;
-    private string _lastProblem = "";
+    private string? _lastProblem;
     private volatile bool _isEnding;
 
     /// <param name="announce">Sends one round of announcements; called on the monitor's thread.</param>

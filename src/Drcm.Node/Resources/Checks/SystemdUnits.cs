@@ -13,7 +13,7 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
 
     private readonly SemaphoreSlim _turn = new(1);
     private DBusConnection? _bus;
-    private string _problem = "";
+    private string? _problem;
 
     /// <summary>Follows a unit until the connection ends.</summary>
     /// <param name="name">With its suffix.</param>

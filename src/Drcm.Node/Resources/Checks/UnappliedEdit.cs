@@ -10,13 +10,14 @@ namespace Drcm.Node.Resources.Checks;
 /// <summary>Describes how this node's cm.cfg differs from the configuration in force, for the status of all nodes.</summary>
 internal static class UnappliedEdit
 {
-    /// <param name="unwritten">Why the file could not be written; empty: it could.</param>
-    public static ImmutableArray<UnfitReport> Of(ClusterState state, string configFile, string unwritten)
+    /// <param name="unwritten">Why the file could not be written; null: it could.</param>
+    public static ImmutableArray<UnfitReport> Of(ClusterState state, string configFile, string? unwritten)
     {
         if (state.Definition is not { } inForce) return [];
         var file = OwnFile.Of(OwnFile.Text(configFile));
         if (file.Definition is { } same && ConfigDigest.Of(same) == ConfigDigest.OfText(state.DefinitionText)) return [];
-        if (unwritten.Length > 0) return [new UnfitReport(new HostFault(HostFaultKind.Unwritten).ToString(), unwritten)];
+        if (unwritten is not null)
+            return [new UnfitReport(new HostFault(HostFaultKind.Unwritten).ToString(), unwritten)];
         var why = file.Definition is { } own ? string.Join("; ", DefinitionChanges.Between(inForce, own)) : "it has errors";
         if (why.Length == 0) return [];
         // The log keeps the first reason of a finding, so each edit has a name of its own.

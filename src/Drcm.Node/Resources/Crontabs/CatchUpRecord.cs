@@ -23,16 +23,17 @@ internal static class CatchUpRecord
     /// <summary>Begins the catch-up. True once for each token, and only if runs were missed under it.</summary>
     /// <param name="template">The crontab as it is now.</param>
     /// <param name="lines">Line numbers, ascending.</param>
-    /// <param name="whyNot">Why missed runs are not caught up, as one sentence; empty: there was nothing to run.</param>
+    /// <param name="whyNot">Why missed runs are not caught up, as one sentence; null: there was nothing to run.</param>
     public static bool TryBegin(
-        string runDir, ResourceId resource, LogIndex token, string template, out ImmutableArray<int> lines, out string whyNot)
+        string runDir, ResourceId resource, LogIndex token, string template, out ImmutableArray<int> lines,
+        out string? whyNot)
     {
-        (lines, whyNot) = ([], "");
+        (lines, whyNot) = ([], null);
         if (!IsOwed(runDir, resource, token) || OwedWords(runDir, resource) is not [_, var digest, var listed]) return false;
         RunFile.Replace(BegunPath(runDir, resource), $"{token}\n");
         if (digest != Digest(template)) whyNot = "the template has changed since the runs were missed";
         else lines = [.. listed.Split(',').Select(l => (int)Number(l))];
-        return whyNot.Length == 0;
+        return whyNot is null;
     }
 
     private static string[] OwedWords(string runDir, ResourceId resource) => File.ReadAllText(OwedPath(runDir, resource)).TrimEnd('\n').Split(' ');

@@ -22,7 +22,8 @@ internal sealed class CatchUpRunner(string runDir, string bootId, NodeId self, S
     /// <returns>Null: there was nothing to run, or it was begun before.</returns>
     public async Task<CatchUpResult?> RunAsync(CrontabDefinition crontab, LogIndex token, CancellationToken cancellationToken)
     {
-        if (Begin(crontab, token, out var whyNot) is not { } jobs) return whyNot.Length == 0 ? null : new CatchUpResult(0, whyNot);
+        if (Begin(crontab, token, out var whyNot) is not { } jobs)
+            return whyNot is null ? null : new CatchUpResult(0, whyNot);
         var ends = new string[jobs.Length];
         await Parallel.ForEachAsync(
             Enumerable.Range(0, jobs.Length), new ParallelOptions { MaxDegreeOfParallelism = AtOnceMax },
@@ -31,9 +32,9 @@ internal sealed class CatchUpRunner(string runDir, string bootId, NodeId self, S
     }
 
     /// <summary>The lines to run. Null: none; the last argument then has the reason, if there is one to report.</summary>
-    private ImmutableArray<CronJob>? Begin(CrontabDefinition crontab, LogIndex token, out string whyNot)
+    private ImmutableArray<CronJob>? Begin(CrontabDefinition crontab, LogIndex token, out string? whyNot)
     {
-        whyNot = "";
+        whyNot = null;
         try
         {
             // Checked first: a catch-up that an earlier run of the daemon began is not reported again.

@@ -18,16 +18,21 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Mounting over a directory hides what a process writes there, and the next stop would cut off that process.</summary>
-    public override string WhyNotStart()
+    public override string? WhyNotStart()
     {
         if (MountEntry.At(filesystem.Target) is { } mount)
-            return IsOther(mount) ? $"{filesystem.Target} is mounted from {mount.Source}, not from {filesystem.Source}; umount {filesystem.Target}" : "";
-        return OpenFiles.Below(KernelPath.Of(filesystem.Target, [.. MountEntry.All()])) is { } process ? $"{process} has files open in {filesystem.Target}, which the mount would hide; stop it first" : "";
+            return IsOther(mount)
+                ? $"{filesystem.Target} is mounted from {mount.Source}, not from {filesystem.Source}; "
+                    + $"umount {filesystem.Target}"
+                : null;
+        return OpenFiles.Below(KernelPath.Of(filesystem.Target, [.. MountEntry.All()])) is { } process
+            ? $"{process} has files open in {filesystem.Target}, which the mount would hide; stop it first"
+            : null;
     }
 
     /// <summary>A file system that is already mounted in its place stays mounted. Mounting it again would show an empty tmpfs, or hide the files of a
     /// disk.</summary>
-    public override string WhyStarted() => Probe().State == ProbeState.Active ? "it was mounted already" : "";
+    public override string? WhyStarted() => Probe().State == ProbeState.Active ? "it was mounted already" : null;
 
     public override ProbeResult Probe() => FilesystemProbe.Of(filesystem);
 
@@ -37,9 +42,9 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
     }
 
     /// <summary>After a lazy unmount, processes may still write to the file system.</summary>
-    public override async Task<string> WhyNotGoneAsync(CancellationToken cancellationToken)
+    public override async Task<string?> WhyNotGoneAsync(CancellationToken cancellationToken)
     {
-        if (record.Of(filesystem.Id) is not { } number) return "";
+        if (record.Of(filesystem.Id) is not { } number) return null;
         // The kernel reuses the number of a mount only when that mount is gone.
         if (!MountEntry.All().Any(m => m.Id == number) && OpenFiles.On(number) is { } process)
             return $"{process} still has files open on it: it was only detached from its directory; end that process";
@@ -49,7 +54,7 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
             await Task.Delay(LookInterval, cancellationToken);
         }
         record.Set(filesystem.Id, null);
-        return "";
+        return null;
     }
 
     private bool IsOther(MountEntry mount) =>

@@ -52,7 +52,7 @@ internal sealed class FailedStopHandler
         var help = request.Command == ControlProtocol.ResourceStopped ? StopHelp.IsStopped : StopHelp.WithNewRow;
         var by = OperatorCommands.By(actor, request.Reason);
         var whyNot = await _loop.AskAsync((core, now) => core.HelpStop(now, resource, help, by)).WaitAsync(cancellationToken);
-        if (whyNot.Length > 0) return Refused(whyNot);
+        if (whyNot is not null) return Refused(whyNot);
         return new CommandAnswer(
             CommandOutcome.Committed, 0, [help == StopHelp.IsStopped ? $"{resource} counts as stopped on {_self}" : $"{_self} stops {resource} with its new row; drcm status shows the result"]);
     }

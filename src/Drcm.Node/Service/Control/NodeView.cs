@@ -53,7 +53,7 @@ internal sealed class NodeView(
             MissingAddresses = [.. udp.Missing.Select(a => a.ToString())],
             LogTrouble = log.Trouble,
             LogWaiting = log.Waiting,
-            Trouble = seen.Trouble.Length > 0 ? seen.Trouble : null,
+            Trouble = seen.Trouble,
             Unstopped = [.. seen.Unstopped.Select(u => new UnstoppedLine(u.Resource.ToString(), u.Detail, u.HasNewRow))],
             Protection = facts.Lines(definition, identity.Id),
             Without = RefusalLine.Of(facts.Refused, definition, identity.Id),

@@ -36,12 +36,10 @@ internal sealed class RecoveryHandler
     public async Task<RecoveryPlan> PlanAsync(CancellationToken cancellationToken)
     {
         var (outlook, state) = await _loop.AskAsync((core, now) => (core.RecoveryAt(now), core.State)).WaitAsync(cancellationToken);
-        var (whyNot, remedy) = (outlook.WhyNot, outlook.Remedy);
-        if (whyNot.Length == 0 && _log.Figures.EffectiveIndex > state.Version.Value)
-            (whyNot, remedy) = ($"this node is still reading its log: {state.Version} of {_log.Figures.EffectiveIndex} entries", "ask again in a moment");
-        if (whyNot.Length == 0) (whyNot, remedy) = await WhyNotHereAsync(outlook.Remaining, cancellationToken);
+        var refusal = outlook.Refusal ?? WhyNotYet(state.Version)
+            ?? await WhyNotHereAsync(outlook.Remaining, cancellationToken);
         return new RecoveryPlan(
-            _identity.Id.Value, whyNot, remedy,
+            _identity.Id.Value, refusal?.WhyNot ?? "", refusal?.Remedy ?? "",
             [.. outlook.Lost.Select(l => new MissingLine(l.Node.Value, l.SilentFor is { } silence ? Math.Round(silence.TotalMilliseconds, 1) : null, l.DownSince, l.HasNewSpool))],
             [.. outlook.Remaining.Select(n => n.Value)],
             [.. outlook.Starts.Select(s => s.ToString())],
@@ -60,8 +58,14 @@ internal sealed class RecoveryHandler
         return answer.Outcome == CommandOutcome.Committed ? answer with { Lines = [.. answer.Lines, .. RecoveryText.Afterwards(plan)] } : answer;
     }
 
+    private (string WhyNot, string Remedy)? WhyNotYet(LogIndex applied) =>
+        _log.Figures.EffectiveIndex is var stored && stored > applied.Value
+            ? ($"this node is still reading its log: {applied} of {stored} entries", "ask again in a moment")
+            : null;
+
     /// <summary>Refuses if another remaining node has a newer log, or may have one: its entries would be lost if the cluster continued from here.</summary>
-    private async Task<(string WhyNot, string Remedy)> WhyNotHereAsync(ImmutableArray<NodeId> remaining, CancellationToken cancellationToken)
+    private async Task<(string WhyNot, string Remedy)?> WhyNotHereAsync(
+        ImmutableArray<NodeId> remaining, CancellationToken cancellationToken)
     {
         var own = _log.Tip;
         var tips = await Task.WhenAll(remaining.Where(n => n != _identity.Id).Select(async n => (Node: n, Tip: await TipOfAsync(n, cancellationToken))));
@@ -70,7 +74,10 @@ internal sealed class RecoveryHandler
             if (tip is null) return ($"{node} is reachable by keep-alives, and does not answer over TCP: its log may be newer", $"open tcpport to {node} (docs/installing.md), or switch {node} off");
         }
         var (best, newest) = tips.Append((Node: _identity.Id, Tip: ((long, long)?)own)).MaxBy(t => t.Tip!.Value);
-        return newest!.Value.CompareTo(own) > 0 ? ($"{best} has a newer log than this node", $"run it there: drcm cluster recover on {best}; this node joins it by itself") : ("", "");
+        return newest!.Value.CompareTo(own) > 0
+            ? ($"{best} has a newer log than this node",
+                $"run it there: drcm cluster recover on {best}; this node joins it by itself")
+            : null;
     }
 
     private async Task<(long Term, long Index)?> TipOfAsync(NodeId node, CancellationToken cancellationToken)

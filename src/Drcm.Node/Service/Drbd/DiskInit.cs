@@ -47,8 +47,8 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         return host with { Problem = problem ?? "" };
     }
 
-    /// <returns>Why it failed; empty: it did not.</returns>
-    public async Task<string> CreateAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
+    /// <returns>Why it failed; null: it did not.</returns>
+    public async Task<string?> CreateAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
     {
         if (await EmptyDisk.WhyNotAsync(DiskOf(setup), programs, cancellationToken) is { } whyNot) return whyNot;
         try
@@ -64,26 +64,27 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         if (!IsFirst(setup)) _ = StayBehindAsync(run, setup);
         return await DoAsync(MetadataCommand(setup.Name, await VersionAsync(cancellationToken)), cancellationToken)
             ?? await DoAsync(["drbdadm", "up", setup.Name], cancellationToken)
-            ?? (Directory.Exists("/run/systemd/system") ? await DoAsync(["systemctl", "enable", "drbd"], cancellationToken) : null)
-            ?? "";
+            ?? (Directory.Exists("/run/systemd/system")
+                ? await DoAsync(["systemctl", "enable", "drbd"], cancellationToken)
+                : null);
     }
 
-    /// <returns>Why it failed; empty: it did not.</returns>
-    public async Task<string> UndoAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
+    /// <returns>Why it failed; null: it did not.</returns>
+    public async Task<string?> UndoAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
     {
-        if (_created != run) return "";
+        if (_created != run) return null;
         _created = "";
         // The first host is asked first. It keeps the resource once it has written to it.
         if (!IsFirst(setup) && await programs.StateAsync(setup.Name, cancellationToken) is { Peers: [{ IsCurrent: true }] })
-            return "";
+            return null;
         var problem = await DoAsync(["drbdadm", "down", setup.Name], cancellationToken)
             ?? await DoAsync(["wipefs", "--all", "--types", "drbd", DiskOf(setup)], cancellationToken);
         if (problem is not null) return $"{problem}; {Undoing(setup, DiskOf(setup))}";
-        return BestEffort.Do(() => File.Delete(setup.File)) ? "" : $"{setup.File} could not be removed";
+        return BestEffort.Do(() => File.Delete(setup.File)) ? null : $"{setup.File} could not be removed";
     }
 
-    /// <returns>Why it failed; empty: it did not.</returns>
-    public async Task<string> BeginAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
+    /// <returns>Why it failed; null: it did not.</returns>
+    public async Task<string?> BeginAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
     {
         if (_created != run) return $"{setup.Name} was not created by this command";
         if (!await IsConnectedAsync(setup.Name, cancellationToken))
@@ -95,7 +96,10 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
             var problem = await DoAsync(["drbdadm", "primary", "--force", setup.Name], cancellationToken)
                 ?? await DoAsync([$"mkfs.{setup.Type}", setup.Device], cancellationToken)
                 ?? await DemoteAsync(setup.Name, cancellationToken);
-            return problem is null ? "" : $"{problem}; {setup.Name} is there, so do the rest by hand: drbdadm primary {setup.Name}; mkfs.{setup.Type} {setup.Device}; drbdadm secondary {setup.Name}";
+            return problem is null
+                ? null
+                : $"{problem}; {setup.Name} is there, so do the rest by hand: drbdadm primary {setup.Name}; "
+                    + $"mkfs.{setup.Type} {setup.Device}; drbdadm secondary {setup.Name}";
         }
         finally
         {

@@ -14,7 +14,7 @@ internal sealed class DiskInitHandler
     private readonly Lock _lock = new();
     private readonly IPeerRequests _peers;
     private readonly DiskInit _init;
-    private (string Run, DiskStep Step, Task<string> Work) _newest = ("", default, Task.FromResult(""));
+    private (string Run, DiskStep Step, Task<string?> Work) _newest = ("", default, Task.FromResult<string?>(null));
 
     public DiskInitHandler(IPeerRequests peers, DiskInit init)
     {
@@ -40,11 +40,12 @@ internal sealed class DiskInitHandler
         if (!DrbdSetup.IsType(order.Setup.Type)) return new DiskHost(_init.Node, $"'{order.Setup.Type}' is not a type of file systems");
         if (order.Step == DiskStep.Look) return await _init.InspectAsync(order.Setup, cancellationToken);
         if (order.Step == DiskStep.Progress) return await _init.ProgressAsync(order.Setup, cancellationToken);
-        return !TryWorkOn(order, out var work) ? new DiskHost(_init.Node, "another drcm drbd init is at work there") : new DiskHost(_init.Node, work.IsCompleted ? await work : "") { IsDone = work.IsCompleted };
+        return !TryWorkOn(order, out var work) ? new DiskHost(_init.Node, "another drcm drbd init is at work there")
+            : new DiskHost(_init.Node, work.IsCompleted ? await work ?? "" : "") { IsDone = work.IsCompleted };
     }
 
     /// <returns>False: the step of another run is not over.</returns>
-    private bool TryWorkOn(DiskOrder order, out Task<string> work)
+    private bool TryWorkOn(DiskOrder order, out Task<string?> work)
     {
         lock (_lock)
         {

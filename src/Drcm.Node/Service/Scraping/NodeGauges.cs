@@ -104,7 +104,8 @@ internal sealed class NodeGauges : IDisposable
         Gauge("drcm_quorum_margin", "", "Voters that this node reaches, itself included, less the majority; below 0: no quorum.", f => f.VotersConnected - f.VotersNeeded);
         Gauge("drcm_maintenance", "", "1: nothing is started, moved or stopped.", f => Bit(f.Seen.State.InMaintenance));
         Gauge("drcm_maintenance_parts", "", "Nodes, resources and groups that are in maintenance by name.", f => f.Seen.State.Maintained.Count);
-        Gauge("drcm_trouble", "", "1: this node cannot write its disk, and hands its slots over.", f => Bit(f.Seen.Trouble.Length > 0));
+        Gauge("drcm_trouble", "", "1: this node cannot write its disk, and hands its slots over.",
+            f => Bit(f.Seen.Trouble is not null));
         Gauges("drcm_protection_in_force", "", "1: this protection of the node is active.", f => f.Protection.Select(p => Of(Bit(p.State == ProtectionState.InForce), "by", StatusReport.Word(p.By))));
         Gauges("drcm_protection_missing", "", "1: this protection of the node is configured but missing.", f => f.Protection.Select(p => Of(Bit(p.State == ProtectionState.Missing), "by", StatusReport.Word(p.By))));
     }

@@ -133,13 +133,13 @@ internal static class ReportProgram
         }
     }
 
-    private static (PartFetcher? Fetcher, string WhyNot) Fetcher(ReportPlace place, Secrets secrets)
+    private static (PartFetcher? Fetcher, string? WhyNot) Fetcher(ReportPlace place, Secrets secrets)
     {
         try
         {
             var keyedBy = AuthKeyRules.KeyedBy(place.ConfigFile, File.Exists);
             var ring = new KeyRing(new AuthKeyStore(keyedBy, File.ReadAllBytes(AuthKeyRules.KeyPathOf(keyedBy))));
-            return (new PartFetcher(ring.Transport, secrets), "");
+            return (new PartFetcher(ring.Transport, secrets), null);
         }
         catch (Exception e) when (e is IOException or ArgumentException)
         {

@@ -21,8 +21,8 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     private readonly Lock _lock = new();
     private volatile Refused? _refused;
 
-    /// <summary>Why cm.cfg is still the former one; empty: it is not.</summary>
-    public string Problem => _refused?.Why ?? "";
+    /// <summary>Why cm.cfg is still the former one; null: it is not.</summary>
+    public string? Problem => _refused?.Why;
 
     /// <summary>Called when there is a new <see cref="Problem"/>.</summary>
     public Action? Failed { get; set; }
@@ -37,10 +37,10 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     {
         lock (_lock)
         {
-            var (former, problem) = (_refused, "");
+            var (former, problem) = (_refused, default(string));
             if (file.Length > 0) BestEffort.Do(() => KeepFile(index, definition, file), why => problem = why);
-            _refused = problem.Length > 0 ? new Refused(index, definition, file, problem) : null;
-            if (problem.Length > 0 && former?.Index != index)
+            _refused = problem is not null ? new Refused(index, definition, file, problem) : null;
+            if (problem is not null && former?.Index != index)
             {
                 LogNotKept(configFile, index.Value, problem);
                 Failed?.Invoke();

@@ -53,8 +53,8 @@ public interface IHostFacts
 
     /// <summary>Has an OCF agent check its parameters on this host; changes nothing.</summary>
     /// <param name="environment"><c>NAME=value</c>.</param>
-    /// <returns>What is wrong; empty if nothing is.</returns>
-    string Validate(string path, ImmutableArray<string> environment);
+    /// <returns>What is wrong; null if nothing is.</returns>
+    string? Validate(string path, ImmutableArray<string> environment);
 }
 
 /// <param name="IsDirectory">False for a file of any kind.</param>

@@ -31,7 +31,7 @@ internal static class ReplicatedDatabases
         {
             var view = ViewOf(state, command.View, slot);
             var (accepted, whyNot) = AcceptedLoss.Of(database, view, command.Node, command.HeardBy);
-            if (accepted is null) plan.Refuse(whyNot, slot.Id);
+            if (accepted is null) plan.Refuse(whyNot!, slot.Id);
             else
             {
                 plan.EmitTold(accepted.Event, accepted.Reason);

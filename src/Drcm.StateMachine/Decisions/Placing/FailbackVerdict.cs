@@ -52,13 +52,13 @@ internal sealed record FailbackVerdict(
     public static FailbackVerdict Of(ClusterState state, Board board, SlotTopology topology, SlotState slot) =>
         slot.IsPlaced ? Of(state, LeaderView.Blind, board, Running.With(state, topology, slot)) : new FailbackVerdict(Cause: null);
 
-    /// <summary>What follows "it stays on n2"; empty: nobody has to know, because the configuration says so.</summary>
-    public string WhyNot(Running running) => Apart is not null ? $", apart from {Apart}, which is on {running.Home}"
+    /// <summary>What follows "it stays on n2"; null: nobody has to know, because the configuration says so.</summary>
+    public string? WhyNot(Running running) => Apart is not null ? $", apart from {Apart}, which is on {running.Home}"
         : Check is not null ? $" until {Check} is good on {running.Home}"
         : Unsteady is not null ? $" until {Unsteady} has stayed good on {running.Home}"
         : IsHomeUnstable ? $" until {running.Home}, which {Deaths.Often}, {Deaths.Quiet}"
         : Awaited is not null ? $" until {Awaited}"
-        : "";
+        : null;
 
     private static bool IsDue(LeaderView view, SlotTopology slot) => slot.Resource.Failback switch
     {

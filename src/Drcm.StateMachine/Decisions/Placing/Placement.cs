@@ -169,6 +169,6 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
 
 /// <param name="Node">The node that should run it; null: none can now.</param>
 /// <param name="Why">For a slot that runs nowhere: a sentence. For one that runs: what follows "it stays on n1", or
-/// empty if there is no reason to leave.</param>
+/// null if there is no reason to leave.</param>
 /// <param name="Cause">Why it leaves the node that runs it; null: it stays there, or runs nowhere.</param>
-internal readonly record struct Placed(NodeId? Node, string Why = "", Cause? Cause = null);
+internal readonly record struct Placed(NodeId? Node, string? Why = null, Cause? Cause = null);

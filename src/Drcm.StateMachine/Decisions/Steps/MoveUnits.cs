@@ -25,6 +25,7 @@ internal static class MoveUnits
     {
         var placed = placement.OfRunning(running);
         if (placed.Cause is { } cause) plan.Revoke([.. running.Slots.Select(s => plan.State.Slots[s.Id])], cause, running.Names);
-        else if (placed.Why.Length > 0) plan.Refuse($"{running.Stay} on {running.Owner}{placed.Why}", [.. running.Slots.Select(s => s.Id)]);
+        else if (placed.Why is not null)
+            plan.Refuse($"{running.Stay} on {running.Owner}{placed.Why}", [.. running.Slots.Select(s => s.Id)]);
     }
 }

@@ -51,7 +51,7 @@ internal static class StartSlots
     private static void Start(Plan plan, Pass pass, SlotTopology topology, SlotState slot)
     {
         var placed = new Placement(plan.State, pass.View, pass.Board).OfFree(topology, slot);
-        if (placed.Node is not { } node) plan.Refuse(placed.Why, slot.Id);
+        if (placed.Node is not { } node) plan.Refuse(placed.Why!, slot.Id);
         else if (Companions.Missing(plan.State, topology, node) is { } missing)
         {
             if (pass.Early is not null) pass.Early.Add(slot.Id);
@@ -61,7 +61,7 @@ internal static class StartSlots
         else if (pass.Board.Outsiders.Against(topology, node) is { } outsider && outsider.Node != node) Occupy(plan, slot, outsider);
         else if (slot.IsOccupied && slot.Owner != node) plan.Refuse(WhyStuck(plan.State, slot), slot.Id);
         else if (!pass.Board.Replicas.HandsOverBeforeStart(plan, topology, node))
-            plan.Emit(new SlotAssigned(slot.Id, node), placed.Why);
+            plan.Emit(new SlotAssigned(slot.Id, node), placed.Why!);
     }
 
     /// <summary>A file system that another node has mounted without drcm goes to no other node, even after that node has become unreachable: its slot is

@@ -24,9 +24,10 @@ internal static class SoloObstacles
     /// <param name="arbitrators">Addresses of the arbitrators.</param>
     /// <param name="needed">How long the other node must be silent before this one is sure.</param>
     /// <returns>A clause, followed by a semicolon and the remedy if there is one.</returns>
-    public static string Words(SoloObstacle obstacle, NodeId peer, string arbitrators, TimeSpan needed) => obstacle switch
+    public static string? Words(SoloObstacle obstacle, NodeId peer, string arbitrators, TimeSpan needed) =>
+        obstacle switch
     {
-        SoloObstacle.None => "",
+        SoloObstacle.None => null,
         SoloObstacle.Changing => "it is about to change generations",
         SoloObstacle.NotArmed => $"the log does not show yet that both nodes know the voters; bring {peer} back",
         SoloObstacle.Heard => $"{peer} is reachable",

@@ -38,7 +38,8 @@ public sealed record FenceLine(string Node, string Agent, string Means, string P
 
     private static FenceLine Of(ClusterDefinition definition, FenceMeans means, FenceTries tries, DateTimeOffset at)
     {
-        var finding = means.Findings(definition).FirstOrDefault(f => f.Severity == Severity.Error || means.Agent.Problem.Length > 0);
+        var finding = means.Findings(definition)
+            .FirstOrDefault(f => f.Severity == Severity.Error || means.Agent.Problem is not null);
         return new FenceLine(means.Node.Value, means.Fence.Agent, means.Words, finding?.What ?? "", finding?.Remedy ?? "")
         {
             Failed = tries.Failed > 0 ? new FailedFenceLine(tries.Failed, at - tries.SinceFirst, tries.Why) : null,

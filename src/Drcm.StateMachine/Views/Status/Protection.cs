@@ -44,20 +44,23 @@ public sealed record ProtectionLine(Protector By, ProtectionState State, string 
 /// <summary>What a daemon knows about the protection of its node.</summary>
 public sealed record ProtectionFacts
 {
-    /// <summary>Why the node has no guard; empty if it has one.</summary>
-    public required string GuardProblem { get; init; }
+    /// <summary>Why the node has no guard; null if it has one.</summary>
+    public required string? GuardProblem { get; init; }
 
     /// <summary>How to give the node a guard; empty if nothing has to be done for that.</summary>
     public required string GuardRemedy { get; init; }
 
-    /// <summary>Why the kernel does not gate the floating addresses; empty if it does; null if this node has none to gate.</summary>
+    /// <summary>True if this node has floating addresses to gate.</summary>
+    public required bool NeedsGate { get; init; }
+
+    /// <summary>Why the kernel does not gate the floating addresses; null if it does.</summary>
     public required string? GateProblem { get; init; }
 
     /// <summary>True if installed crontab lines check the lease (<c>cron_guard</c>).</summary>
     public required bool GuardsCrontabs { get; init; }
 
-    /// <summary>Why <c>self_fence</c> cannot work on this host; empty if it can, or if it is not configured.</summary>
-    public required string FenceProblem { get; init; }
+    /// <summary>Why <c>self_fence</c> cannot work on this host; null if it can, or if it is not configured.</summary>
+    public required string? FenceProblem { get; init; }
 
     /// <summary>Privileges that the host refuses to daemon and guard.</summary>
     public Privileges Refused { get; init; }
@@ -75,14 +78,14 @@ public sealed record ProtectionFacts
 
     private ProtectionLine Guard(bool isNeeded)
     {
-        if (GuardProblem.Length == 0) return ProtectionLine.InForce(Protector.Guard);
+        if (GuardProblem is null) return ProtectionLine.InForce(Protector.Guard);
         return isNeeded ? ProtectionLine.Missing(Protector.Guard, GuardProblem, GuardRemedy) : ProtectionLine.NotNeeded(Protector.Guard);
     }
 
     private ProtectionLine Gate() => GateProblem switch
     {
-        null => ProtectionLine.NotNeeded(Protector.Gate),
-        "" => ProtectionLine.InForce(Protector.Gate),
+        _ when !NeedsGate => ProtectionLine.NotNeeded(Protector.Gate),
+        null => ProtectionLine.InForce(Protector.Gate),
         _ => ProtectionLine.Missing(Protector.Gate, GateProblem, "install libnftables on a kernel with nftables, and run drcmd as root"),
     };
 
@@ -97,7 +100,7 @@ public sealed record ProtectionFacts
     private ProtectionLine SelfFence(SelfFence asked)
     {
         if (asked == Configuration.Model.SelfFence.Off) return ProtectionLine.NotNeeded(Protector.SelfFence);
-        return FenceProblem.Length == 0
+        return FenceProblem is null
             ? ProtectionLine.InForce(Protector.SelfFence)
             : ProtectionLine.Missing(Protector.SelfFence, FenceProblem, "give the host its watchdog or sysrq, or set self_fence = off");
     }

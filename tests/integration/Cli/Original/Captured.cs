@@ -66,6 +66,6 @@ internal static class Captured
 
         public OcfMetadata AskOcf(string path) => OcfMetadata.None("is none");
 
-        public string Validate(string path, ImmutableArray<string> environment) => "";
+        public string? Validate(string path, ImmutableArray<string> environment) => null;
     }
 }

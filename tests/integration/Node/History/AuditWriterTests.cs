@@ -133,13 +133,13 @@ public sealed class AuditWriterTests : IDisposable
         _log.Add(_history.Entries);
         using (var writer = Start(disk.Path))
         {
-            await UntilAsync(writer, () => writer.Trouble.Length > 0);
+            await UntilAsync(writer, () => writer.Trouble is not null);
             for (var i = 0; i < 20; i++) writer.Ran(Call(ScriptAction.Stop), Result(1, "busy\n"));
             var readings = _log.Readings;
             await UntilAsync(writer, () => _log.Readings > readings + 1); // A try that had them, and failed.
             await disk.EnlargeAsync(Token);
             await UntilAsync(writer, () => writer.Applied == Newest);
-            Assert.Equal("", writer.Trouble);
+            Assert.Null(writer.Trouble);
             using var file = new AuditFile(disk.Path);
             Assert.Equal("20", file.Query("select count(*) from script_runs").Single());
             Assert.True((await writer.VerifyAsync(_history.State, Token)).IsSound);

@@ -19,7 +19,7 @@ public sealed class EventHistoryTests
     {
         var happened = new ReasonedEvent(new NodeUp(new NodeId("n1"), new Incarnation(1)), "it is reachable");
         var batch = new EventBatch(DateTimeOffset.UnixEpoch, "node:n1", [.. Enumerable.Repeat(happened, eventsInEach)]);
-        ImmutableArray<AppliedEvent> events = [.. batch.Events.Select(e => new AppliedEvent(e, IsEffective: true, ""))];
+        ImmutableArray<AppliedEvent> events = [.. batch.Events.Select(e => new AppliedEvent(e, WhyNot: null))];
         var history = new EventHistory();
 
         for (var index = 1; index <= Entries; index++) history.Add(new LogIndex(index), new Term(1), batch, events);

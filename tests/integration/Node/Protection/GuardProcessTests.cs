@@ -189,7 +189,7 @@ public sealed class GuardProcessTests : IDisposable
     public async Task PackagedGuard_Started_IsTheSmallProgramWithTheNameOfTheDaemon()
     {
         Assert.SkipUnless(TestPrograms.ArePackaged, "needs the programs of `make` in DRCM_PROGRAMS");
-        Assert.Empty(GuardStarter.Start(TestPrograms.Daemon, _run.RunDir));
+        Assert.Null(GuardStarter.Start(TestPrograms.Daemon, _run.RunDir));
         await _run.UntilAsync("the guard is there", () => _run.IsGuardAlive, Test);
         var program = new FileInfo(File.ResolveLinkTarget($"/proc/{_run.GuardId}/exe", returnFinalTarget: false)!.FullName);
         Assert.InRange(program.Length, 1, new FileInfo(TestPrograms.Daemon).Length / 10);

@@ -49,7 +49,7 @@ internal sealed class GuardRun : IDisposable
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var problem = GuardStarter.Start(_program, RunDir);
-        if (problem.Length > 0) throw new InvalidOperationException(problem);
+        if (problem is not null) throw new InvalidOperationException(problem);
         await UntilAsync("the guard is there", () => IsGuardAlive, cancellationToken);
     }
 

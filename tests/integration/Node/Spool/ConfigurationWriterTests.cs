@@ -22,7 +22,7 @@ public sealed class ConfigurationWriterTests
         Assert.Equal(("# old\n", "another hostname"), (File.ReadAllText(file), writer.Problem));
 
         writer.Keep(new LogIndex(8), "", "# new\n");
-        Assert.Equal(("# new\n", ""), (File.ReadAllText(file), writer.Problem));
+        Assert.Equal(("# new\n", null), (File.ReadAllText(file), writer.Problem));
     }
 
     [Fact]
@@ -36,10 +36,10 @@ public sealed class ConfigurationWriterTests
 
         writer.Keep(new LogIndex(7), "", "# new\n");
         writer.TryAgain();
-        Assert.Equal(("# old\n", true), (File.ReadAllText(file), writer.Problem.Length > 0));
+        Assert.Equal(("# old\n", true), (File.ReadAllText(file), writer.Problem is not null));
 
         obstacle.Delete();
         writer.TryAgain();
-        Assert.Equal(("# new\n", ""), (File.ReadAllText(file), writer.Problem));
+        Assert.Equal(("# new\n", null), (File.ReadAllText(file), writer.Problem));
     }
 }

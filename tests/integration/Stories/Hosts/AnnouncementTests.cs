@@ -82,7 +82,7 @@ public sealed class AnnouncementTests
     {
         var announcer = new AddressAnnouncer();
         var result = await announcer.AnnounceAsync(Node.Host.Scripts.Sample.Ip("10.88.0.199", "24", "eth0"), Test);
-        Assert.Equal(new AnnouncementResult(0, ""), result);
+        Assert.Equal(new AnnouncementResult(0, null), result);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class AgentMetadataTests
     {
         var read = AgentMetadata.Read("fence_x", 0, $"SyntaxWarning: invalid escape sequence\n{Metadata("<action name='off'/>")}\nclosing <stdin>\n");
 
-        Assert.Equal(("", FenceReach.Power), (read.Problem, read.Facts!.Reach));
+        Assert.Equal((null, FenceReach.Power), (read.Problem, read.Facts!.Reach));
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class AgentMetadataTests
     {
         var read = AgentMetadata.Read("/etc/drcm/plug", 0, "");
 
-        Assert.Equal(("", FenceReach.Power, true), (read.Problem, read.Facts!.Reach, read.Facts.Knows("reboot")));
+        Assert.Equal((null, FenceReach.Power, true), (read.Problem, read.Facts!.Reach, read.Facts.Knows("reboot")));
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class OcfMetadataTests
     {
         var metadata = OcfMetadata.Read(0, Database);
 
-        Assert.Equal(("", "1.2", "Manages a database"), (metadata.Problem, metadata.Version, metadata.Short));
+        Assert.Equal((null, "1.2", "Manages a database"), (metadata.Problem, metadata.Version, metadata.Short));
         Assert.Equal("Manages a database, as one instance.\n\nNeeds:\n- a directory\n- an account", metadata.Long);
         Assert.Equal(
             [new OcfParameter("pgdata", "string", "", IsRequired: true, "data directory", "Where the data & the logs are."), new OcfParameter("port", "integer", "5432", IsRequired: false, "port", "")],

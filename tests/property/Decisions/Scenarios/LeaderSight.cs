@@ -29,7 +29,7 @@ internal static class LeaderSight
         var file = ConfigDigest.OfText(state.DefinitionText);
         var heard = view.Reports.ToImmutableSortedDictionary(r => r.Key, r => new HeardNode(
             r.Value.Report with { ConfigDigest = file }, r.Value.IsFresh ? TimeSpan.Zero : TimeSpan.FromHours(1)));
-        return new NodeSnapshot(state, TimeSpan.FromSeconds(1), heard, new LeaseCounters(), file, "", "")
+        return new NodeSnapshot(state, TimeSpan.FromSeconds(1), heard, new LeaseCounters(), file, null, null)
         {
             Reported = CurrentReports.OfSlots(state, view.Reports),
             Outsiders = new Outsiders(state, view),
@@ -45,7 +45,7 @@ internal static class LeaderSight
     /// <summary>A leader that has no reports.</summary>
     public static NodeSnapshot Of(ClusterState state) => new(
         state, TimeSpan.FromSeconds(1), ImmutableSortedDictionary<NodeId, HeardNode>.Empty, new LeaseCounters(),
-        ConfigDigest.OfText(state.DefinitionText), "", "");
+        ConfigDigest.OfText(state.DefinitionText), null, null);
 
     public static ClusterStatus Status(StoryRun run, NodeSnapshot seen) => Status(seen, run.Cluster.Leader);
 

@@ -215,7 +215,8 @@ public sealed class AlertScheduleTests
         for (var i = 0; i < 3; i++)
         {
             var death = new ReasonedEvent(new NodeDown(N1, LogIndex.None, []), "");
-            detector.Apply(new EventBatch(_world.Wall + TimeSpan.FromMinutes(i), "node:n2", [death]), [new AppliedEvent(death, true, "")]);
+            detector.Apply(new EventBatch(_world.Wall + TimeSpan.FromMinutes(i), "node:n2", [death]),
+                [new AppliedEvent(death, WhyNot: null)]);
         }
 
         var flap = Assert.Single(detector.At(_world.Wall + TimeSpan.FromMinutes(5)));
@@ -243,7 +244,7 @@ public sealed class AlertScheduleTests
         var lost = new Generation(1, N1, new Incarnation(1));
         var conflict = new ReasonedEvent(new QuorumConflict(lost.Owner, lost.Number, lost.By), "");
         var detector = new FlapDetector();
-        detector.Apply(new EventBatch(_world.Wall, "node:n3", [conflict]), [new AppliedEvent(conflict, true, "")]);
+        detector.Apply(new EventBatch(_world.Wall, "node:n3", [conflict]), [new AppliedEvent(conflict, WhyNot: null)]);
 
         var incident = Assert.Single(After(TimeSpan.FromMinutes(59)));
         Assert.Equal(("conflict:n1", AlertSeverity.Critical, TimeSpan.Zero), (incident.Key, incident.Severity, Incident.HoldOf(incident.Kind)));

@@ -12,11 +12,12 @@ public sealed class ProtectionTests
 
     private static readonly ProtectionFacts AllThere = new()
     {
-        GuardProblem = "",
+        GuardProblem = null,
         GuardRemedy = "",
-        GateProblem = "",
+        NeedsGate = true,
+        GateProblem = null,
         GuardsCrontabs = true,
-        FenceProblem = "",
+        FenceProblem = null,
     };
 
     [Fact]
@@ -46,7 +47,7 @@ public sealed class ProtectionTests
         var definition = Sample.Good(Sample.Text());
 
         Assert.Equal(ProtectionState.Missing, (AllThere with { GateProblem = "no libnftables" }).Lines(definition, A)[1].State);
-        Assert.Equal(ProtectionState.NotNeeded, (AllThere with { GateProblem = null }).Lines(definition, A)[1].State);
+        Assert.Equal(ProtectionState.NotNeeded, (AllThere with { NeedsGate = false }).Lines(definition, A)[1].State);
     }
 
     [Fact]

@@ -40,7 +40,7 @@ internal sealed partial class WorldHost
     public TimeSpan TroubledUntil { get; set; }
 
     /// <summary>The daemon reports trouble of its own, or did so lately.</summary>
-    public bool IsTroubled => _core?.SnapshotAt(Clock).Trouble.Length > 0;
+    public bool IsTroubled => _core?.SnapshotAt(Clock).Trouble is not null;
 
     /// <summary>A fence agent that this daemon started is still running.</summary>
     public bool IsFencing => _fences.Count > 0;

@@ -19,7 +19,7 @@ internal sealed partial class WorldHost
     public bool IsConfirmed { get; private set; }
 
     /// <summary>An operator says that the other host is switched off.</summary>
-    public void ConfirmDown(NodeId peer) => Tell(core => IsConfirmed |= core.ConfirmPeerDown(Clock, peer).Length == 0);
+    public void ConfirmDown(NodeId peer) => Tell(core => IsConfirmed |= core.ConfirmPeerDown(Clock, peer) is null);
 
     void INodeEffects.Sample(long id)
     {

@@ -241,7 +241,7 @@ internal sealed partial class WorldHost : INodeEffects
     /// <summary>The node has sent an answer that only the DataReel Cluster Manager gives.</summary>
     public void HearOriginal(NodeId node) => Tell(core => core.OriginalHeard(Clock, node));
 
-    public void MembersChanged(string whyNot) => Tell(core => core.MembersChanged(Clock, whyNot));
+    public void MembersChanged(string? whyNot) => Tell(core => core.MembersChanged(Clock, whyNot));
 
     /// <summary>Somebody else has stopped the resource; for stories.</summary>
     public void Disturb(ResourceId resource) => Tell(core => core.Notice(Clock, (host, now) => host.Disturbed(now, resource)));
@@ -295,7 +295,7 @@ internal sealed partial class WorldHost : INodeEffects
         ReadSamples();
         if (_core is null || Clock < _core.NextWake) return;
         _core.Tick(Clock);
-        _core?.Trouble(Clock, TroubleNow);
+        _core?.Trouble(Clock, TroubleNow is [_, ..] trouble ? trouble : null);
         LeaveWord();
     }
 

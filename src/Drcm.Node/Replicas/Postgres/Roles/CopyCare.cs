@@ -19,15 +19,16 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     private readonly CopySlots _slots = new();
     private readonly UnappliedCommits _unapplied = new(site);
     private (long At, bool IsPrimary)? _compared;
-    private string _closed = "";
+    private string? _closed;
     private bool _isMasked;
 
     public WalArchive Archive { get; } = new(site);
 
     public DataRemoval Removal { get; } = new();
 
-    /// <summary>A standby: what clients of the primary would miss here, with the remedy; empty: nothing is known.</summary>
-    public string Unlike { get; private set; } = "";
+    /// <summary>A standby: what clients of the primary would miss here, with the remedy; null: nothing is
+    /// known.</summary>
+    public string? Unlike { get; private set; }
 
     /// <summary>A standby: the newest report of its primary; null: none is known.</summary>
     public CopyReport? Primary { get; private set; }
@@ -81,16 +82,17 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         }
         var nodes = site.Nodes();
         var unwritable = order is Follow ? _settings.WhyNotWritable() : null;
-        string[] faults =
+        string?[] found =
         [
-            unwritable ?? "",
-            new ServerFolders(site.Files).WhyNoLog() ?? "",
-            await TlsFiles.FindAsync(session, cancellationToken) ?? "",
+            unwritable,
+            new ServerFolders(site.Files).WhyNoLog(),
+            await TlsFiles.FindAsync(session, cancellationToken),
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
             .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
             .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
             .. order is Serve ? await FaultsOfPrimaryAsync(session, cancellationToken) : [],
         ];
+        string[] faults = [.. found.OfType<string>()];
         IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
         IgnoresSettings = unwritable is not null || faults.Any(f =>
             f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal)
@@ -103,11 +105,11 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         ? Removal.RunAsync(() => site.Folders.Remove(f => f.Until < DateTimeOffset.UtcNow), cancellationToken)
         : Task.CompletedTask;
 
-    private async Task<string[]> FaultsOfPrimaryAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    private async Task<string?[]> FaultsOfPrimaryAsync(DatabaseSession session, CancellationToken cancellationToken) =>
     [
         .. UnreadableFiles.Find(site.Files),
-        await SettingFaults.OfPortAsync(session, site.Database, site.Files.Port, cancellationToken) ?? "",
-        await _unapplied.FindAsync(session, cancellationToken) ?? "",
+        await SettingFaults.OfPortAsync(session, site.Database, site.Files.Port, cancellationToken),
+        await _unapplied.FindAsync(session, cancellationToken),
     ];
 
     /// <summary>A server that was stopped when the database began has not told its unit.</summary>
@@ -120,7 +122,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
 
     private async Task CompareAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
-        if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, "", "");
+        if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, null, null);
         if ((_compared is { } last && Stopwatch.GetElapsedTime(last.At) < CompareInterval) || Postmaster.Of(site.Files) is not { } server) return;
         _compared = (Stopwatch.GetTimestamp(), order is Serve);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -128,7 +130,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         try
         {
             if (order is Follow follow) Unlike = await _likeness.WhyNotAlikeAsync(server, session, site.Addresses(follow.Primary), patience.Token);
-            else _closed = await _likeness.WhyClosedAsync(server, session, patience.Token) ?? "";
+            else _closed = await _likeness.WhyClosedAsync(server, session, patience.Token);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {

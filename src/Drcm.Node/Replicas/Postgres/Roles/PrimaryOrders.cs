@@ -71,8 +71,8 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
 
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
     {
-        if (!own.Running.IsPrimary) throw new DatabaseException(state.FailedPromotion.Length > 0 ? state.FailedPromotion : "PostgreSQL is no primary");
-        (state.Pause, state.FailedPromotion, state.Trouble, state.LastFailure.Reason) = (null, "", "", "");
+        if (!own.Running.IsPrimary) throw new DatabaseException(state.FailedPromotion ?? "PostgreSQL is no primary");
+        (state.Pause, state.FailedPromotion, state.Trouble, state.LastFailure.Reason) = (null, null, null, null);
         // A daemon that was killed during the promotion has not put the file back.
         if (own.Origin.LacksSignal) own.Server.StartsAsStandby();
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
@@ -82,7 +82,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         await ((Task)proof.WaitAsync(ProofPatience, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of standbys; see whether its checkpointer hangs on the disk");
         var since = await proof;
-        state.Trouble = "";
+        state.Trouble = null;
         _former.Forget();
         // Failback waits for the proof of the list, and takes that report as complete.
         await care.Archive.CheckBacklogAsync(session, cancellationToken);

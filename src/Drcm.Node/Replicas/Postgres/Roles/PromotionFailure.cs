@@ -6,13 +6,13 @@ internal sealed class PromotionFailure
     /// <summary>Planned moves avoid the node for the same time.</summary>
     private static readonly TimeSpan ShownFor = TimeSpan.FromMinutes(10);
 
-    private volatile string _reason = "";
+    private volatile string? _reason;
     private long _at;
 
-    /// <summary>Empty: none has failed lately, or the copy has served since.</summary>
-    public string Reason
+    /// <summary>Null: none has failed lately, or the copy has served since.</summary>
+    public string? Reason
     {
-        get => Environment.TickCount64 - Volatile.Read(ref _at) < ShownFor.TotalMilliseconds ? _reason : "";
+        get => Environment.TickCount64 - Volatile.Read(ref _at) < ShownFor.TotalMilliseconds ? _reason : null;
         set
         {
             Volatile.Write(ref _at, Environment.TickCount64);

@@ -56,7 +56,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         hold.MayStart = false;
         await StreamAsync(order, cancellationToken);
         _former.Forget();
-        state.Trouble = "";
+        state.Trouble = null;
         await removal.RunAsync(way.Complete, cancellationToken);
     }
 
@@ -96,9 +96,10 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         var server = own.Running;
         while (await own.Origin.WhyNotComparedAsync(order, site.Addresses(order.Primary), end, cancellationToken) is { } why)
         {
-            state.WaitsFor($"the primary cannot be reached: {why}");
+            var trouble = $"the primary cannot be reached: {why}";
+            state.WaitsFor(trouble);
             await Task.Delay(CompareInterval, cancellationToken);
-            if (own.Running != server) throw new DatabaseException(state.Trouble);
+            if (own.Running != server) throw new DatabaseException(trouble);
         }
     }
 

@@ -17,8 +17,8 @@ internal sealed class StandingReplay(CopySite site)
 
     private (string? Replayed, string? Received, long Since) _first;
 
-    /// <summary>As a clause; empty: it replays.</summary>
-    public string Problem { get; private set; } = "";
+    /// <summary>As a clause; null: it replays.</summary>
+    public string? Problem { get; private set; }
 
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task CheckAsync(DatabaseSession session, CancellationToken cancellationToken)
@@ -28,6 +28,6 @@ internal sealed class StandingReplay(CopySite site)
         // Without more WAL, the replay may only wait for the rest of a record.
         Problem = received != _first.Received && Stopwatch.GetElapsedTime(_first.Since) >= site.HungAfter()
             ? $"its replay stands still, which delays a takeover; see {ServerLog.PathOf(site.Files)}"
-            : "";
+            : null;
     }
 }

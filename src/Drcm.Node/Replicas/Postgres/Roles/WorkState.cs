@@ -17,14 +17,15 @@ internal sealed class WorkState(Action progressed)
         }
     } = new(LogIndex.None);
 
-    /// <summary>Why an order takes so long, or what has to be corrected, with the remedy; empty: nothing is known.</summary>
-    public string Trouble { get; set; } = "";
+    /// <summary>Why an order takes so long, or what has to be corrected, with the remedy; null: nothing is
+    /// known.</summary>
+    public string? Trouble { get; set; }
 
-    /// <summary>Why the last try has failed; empty: it has not, or the next one has come further.</summary>
-    public string Failure { get; set; } = "";
+    /// <summary>Why the last try has failed; null: it has not, or the next one has come further.</summary>
+    public string? Failure { get; set; }
 
     /// <summary>What the last look at the settings has found. Unlike <see cref="Trouble"/>, it lasts through the next order.</summary>
-    public string Faults { get; set; } = "";
+    public string? Faults { get; set; }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
     public double Copied { get; set; }
@@ -32,8 +33,8 @@ internal sealed class WorkState(Action progressed)
     /// <summary>Until when the copy lets others answer first; null: it does not, or the takeover has ended.</summary>
     public (long Since, TimeSpan Time)? Pause { get; set; }
 
-    /// <summary>Why the newest promotion has failed; empty: the copy has served or followed since.</summary>
-    public string FailedPromotion { get; set; } = "";
+    /// <summary>Why the newest promotion has failed; null: the copy has served or followed since.</summary>
+    public string? FailedPromotion { get; set; }
 
     public PromotionFailure LastFailure { get; } = new();
 
@@ -41,6 +42,6 @@ internal sealed class WorkState(Action progressed)
     public void WaitsFor(string why)
     {
         Trouble = why;
-        Failure = "";
+        Failure = null;
     }
 }

@@ -11,8 +11,8 @@ internal sealed class IdleWatch(CopySite site, MaintenanceHold hold)
 
     private readonly DatabaseServer _server = new(site.Files);
 
-    /// <summary>It is set well before the end, so that it is in the log by then; empty: the server works.</summary>
-    public string Problem { get; private set; } = "";
+    /// <summary>It is set well before the end, so that it is in the log by then; null: the server works.</summary>
+    public string? Problem { get; private set; }
 
     /// <summary>The log would withdraw the database if this node gave up.</summary>
     public bool MayGiveUp => site.MayGiveUp() && !hold.IsOn && new FormerServer(site).IsNoted;
@@ -44,7 +44,7 @@ internal sealed class IdleWatch(CopySite site, MaintenanceHold hold)
         }
         finally
         {
-            Problem = "";
+            Problem = null;
         }
     }
 
@@ -65,7 +65,9 @@ internal sealed class IdleWatch(CopySite site, MaintenanceHold hold)
             var (patience, when) = isBeginning ? (site.IdlePatience, "on its way to the primary") : (site.HungAfter(), "in a takeover");
             var isIdle = (isBeginning || MayRestart(first)) && !effort.HasWorked(ServerEffort.WorkersOf(site.Files));
             idle = isIdle ? idle + LookInterval : TimeSpan.Zero;
-            Problem = idle >= patience / 2 ? $"PostgreSQL hangs {when}, without an error; see {ServerLog.PathOf(site.Files)}" : "";
+            Problem = idle >= patience / 2
+                ? $"PostgreSQL hangs {when}, without an error; see {ServerLog.PathOf(site.Files)}"
+                : null;
             if (idle >= patience) return true;
         }
         return false;

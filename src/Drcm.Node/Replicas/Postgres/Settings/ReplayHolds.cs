@@ -16,8 +16,8 @@ internal sealed class ReplayHolds(CopySite site, MaintenanceHold hold)
         where pg_is_in_recovery()
         """;
 
-    /// <summary>What maintenance has left in place, as a clause; empty: nothing.</summary>
-    public string Left { get; private set; } = "";
+    /// <summary>What maintenance has left in place, as a clause; null: nothing.</summary>
+    public string? Left { get; private set; }
 
     /// <summary>Only for a server without a recovery target. At that one, the end of the pause is a
     /// promotion.</summary>
@@ -28,7 +28,7 @@ internal sealed class ReplayHolds(CopySite site, MaintenanceHold hold)
             ? (paused == "t", delayed == "t")
             : (false, false);
         var isLeft = hold.IsOn && (isPaused || isDelayed);
-        Left = isLeft ? $"its replay is {(isPaused ? "paused" : "delayed")} until the maintenance ends" : "";
+        Left = isLeft ? $"its replay is {(isPaused ? "paused" : "delayed")} until the maintenance ends" : null;
         if (isLeft) return;
         if (isPaused)
         {

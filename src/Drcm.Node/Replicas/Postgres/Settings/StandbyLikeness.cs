@@ -31,9 +31,10 @@ internal sealed class StandbyLikeness(CopySite site)
 
     private string[] _lacking = [];
 
-    /// <summary>A clause with the remedy; empty: nothing is known.</summary>
+    /// <summary>A clause with the remedy; null: nothing is known.</summary>
     /// <exception cref="DatabaseException">A server does not answer.</exception>
-    public async Task<string> WhyNotAlikeAsync(Postmaster server, DatabaseSession own, PrimaryAddress primary, CancellationToken cancellationToken)
+    public async Task<string?> WhyNotAlikeAsync(
+        Postmaster server, DatabaseSession own, PrimaryAddress primary, CancellationToken cancellationToken)
     {
         if (await WhyClosedAsync(server, own, cancellationToken) is { } why) return why;
         if (await SettingFaults.OfPortAsync(own, site.Database, site.Files.Port, cancellationToken) is { } port)
@@ -55,7 +56,11 @@ internal sealed class StandbyLikeness(CopySite site)
             return "its pg_hba.conf has a further line, which may keep clients out; make it the same on all nodes";
         var settings = await SettingsAsync(own, cancellationToken);
         settings.SymmetricExceptWith(await SettingsAsync(other, cancellationToken));
-        return settings.Count == 0 ? "" : $"run the same ALTER SYSTEM on both, for {string.Join(", ", settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal))}";
+        return settings.Count == 0
+            ? null
+            : "run the same ALTER SYSTEM on both, for "
+                + string.Join(
+                    ", ", settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal));
     }
 
     /// <summary>A clause with the remedy; null: the host has what sessions need in all databases.</summary>

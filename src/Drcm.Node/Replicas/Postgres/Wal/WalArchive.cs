@@ -38,8 +38,8 @@ internal sealed class WalArchive(CopySite site)
     /// <summary>Read by reports at any time.</summary>
     public ArchiveMark? Mark => _file.Mark;
 
-    /// <summary>A primary: why backups are at risk, with the remedy; empty: they are not.</summary>
-    public string Trouble { get; private set; } = "";
+    /// <summary>A primary: why backups are at risk, with the remedy; null: they are not.</summary>
+    public string? Trouble { get; private set; }
 
     /// <summary>See <see cref="CopyReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL until a move is done.</summary>
     public bool IsBehind { get; private set; }
@@ -53,7 +53,7 @@ internal sealed class WalArchive(CopySite site)
     /// <exception cref="IOException">Not stored.</exception>
     public async Task FollowAsync(CopyOrder order, CancellationToken cancellationToken)
     {
-        (Trouble, IsBehind) = ("", false);
+        (Trouble, IsBehind) = (null, false);
         if (IsWithin(_stoppedAt, LastMarkTime) || await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
         _file.Store(mark);
         _ = _queue.RemoveArchived(mark);
@@ -79,7 +79,7 @@ internal sealed class WalArchive(CopySite site)
     {
         if (order.History is not [.., var own] || await session.AskAsync(Question, cancellationToken) is not [[var refused, { } kept]])
         {
-            (Trouble, IsBehind) = ("", false);
+            (Trouble, IsBehind) = (null, false);
             return;
         }
         var heard = await HeardAsync(cancellationToken);
@@ -169,11 +169,11 @@ internal sealed class WalArchive(CopySite site)
     }
 
     /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
-    private string TroubleOf(ArchiveMark mark, string? refused) =>
+    private string? TroubleOf(ArchiveMark mark, string? refused) =>
         refused is not null ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
         : mark.GapBefore > 0 ? DatabaseRemarks.ArchiveGap
         : IsBehind ? DatabaseRemarks.ArchiveBehind
-        : "";
+        : null;
 
     private bool IsTooLong(string keptBytes) =>
         _queue.Waiting().Length > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.Segments.Bytes);

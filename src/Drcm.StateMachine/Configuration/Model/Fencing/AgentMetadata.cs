@@ -4,9 +4,9 @@ namespace Drcm.StateMachine.Configuration.Model.Fencing;
 
 /// <summary>Result of asking a fence agent for its metadata (<c>AGENT -o metadata</c>).</summary>
 /// <param name="Facts">Null if the agent cannot be used, because it is unknown whether the host still runs after its <c>off</c>.</param>
-/// <param name="Problem">What is wrong with the agent, for example <c>is not installed</c>; empty if nothing is.</param>
+/// <param name="Problem">What is wrong with the agent, for example <c>is not installed</c>; null if nothing is.</param>
 /// <param name="Remedy">An instruction; empty without a problem.</param>
-public sealed record AgentMetadata(AgentFacts? Facts, string Problem, string Remedy)
+public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Remedy)
 {
     public static AgentMetadata Missing { get; } = new(null, "is missing", "install it on every node, or correct its name");
 
@@ -40,7 +40,7 @@ public sealed record AgentMetadata(AgentFacts? Facts, string Problem, string Rem
         if (begin < 0)
         {
             // A program of the site that follows the convention, but has no metadata.
-            if (exitCode == 0) return new(AgentFacts.Undeclared(agent), "", "");
+            if (exitCode == 0) return new(AgentFacts.Undeclared(agent), null, "");
             var last = output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).LastOrDefault();
             return new(AgentFacts.Undeclared(agent), $"prints no metadata (exit {exitCode}{(last is null ? "" : $": {last}")})", remedy);
         }
@@ -48,7 +48,8 @@ public sealed record AgentMetadata(AgentFacts? Facts, string Problem, string Rem
         {
             var end = output.LastIndexOf($"</{Root}>", StringComparison.Ordinal);
             using var reader = XmlReader.Create(new StringReader(end < begin ? output[begin..] : output[begin..(end + Root.Length + 3)]), Settings);
-            return Read(agent, reader) is { } facts ? new(facts, "", "") : new(null, "has neither off nor reboot among its actions", "choose an agent that fences");
+            return Read(agent, reader) is { } facts ? new(facts, null, "")
+                : new(null, "has neither off nor reboot among its actions", "choose an agent that fences");
         }
         catch (XmlException e)
         {

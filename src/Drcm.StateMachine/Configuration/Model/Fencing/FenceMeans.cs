@@ -29,7 +29,8 @@ public sealed record FenceMeans(NodeId Node, FenceDefinition Fence, AgentMetadat
 
     public IEnumerable<FenceFinding> Findings(ClusterDefinition definition)
     {
-        if (Agent.Problem.Length > 0) yield return new(Agent.Facts is null ? Severity.Error : Severity.Warning, $"{Name} {Agent.Problem}", Agent.Remedy);
+        if (Agent.Problem is not null) yield return new(
+            Agent.Facts is null ? Severity.Error : Severity.Warning, $"{Name} {Agent.Problem}", Agent.Remedy);
         if (Agent.Facts is not { } facts) yield break;
         if (!facts.Knows(Action))
             yield return new(Severity.Error, $"{Name} has no action {Action}", Fence.Reboots ? "leave action=reboot out" : "write action=reboot");

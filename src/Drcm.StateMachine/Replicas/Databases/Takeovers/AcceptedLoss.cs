@@ -9,7 +9,7 @@ internal static class AcceptedLoss
     /// <summary>Decides about the wish of an operator.</summary>
     /// <param name="node">The node that is to continue with its copy.</param>
     /// <param name="heardBy">Nodes that receive messages from the last primary.</param>
-    public static (ReasonedEvent? Accepted, string WhyNot) Of(
+    public static (ReasonedEvent? Accepted, string? WhyNot) Of(
         DatabaseState database, DatabaseView view, NodeId node, ImmutableArray<NodeId> heardBy)
     {
         if (WhyNeedless(database, view, heardBy) is { } needless) return (null, needless);
@@ -20,7 +20,9 @@ internal static class AcceptedLoss
             new DatabaseLossAccepted(database.Name, database.Last.At, node, view.Of(node)!.Copy),
             database.IsInDoubt
                 ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged alone: {node} continues with its copy"
-                : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: {node} continues with its copy, which {Lacks(database, view, node)}"), "");
+                : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: "
+                    + $"{node} continues with its copy, which {Lacks(database, view, node)}"),
+            null);
     }
 
     /// <summary>An operator who recovers the cluster without the last primary has given up its rows. The newest of the other copies continues.</summary>

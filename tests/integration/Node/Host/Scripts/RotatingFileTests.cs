@@ -60,7 +60,7 @@ public sealed class RotatingFileTests : IDisposable
         using var file = new RotatingFile(_directory["logs/x.log"], 10, 1);
         file.Append("lost\n");
         Assert.Equal(1, file.LostWrites);
-        Assert.NotEmpty(file.LastProblem);
+        Assert.NotNull(file.LastProblem);
         _directory.Make("logs");
         file.Append("kept\n");
         Assert.Equal("kept\n", File.ReadAllText(_directory["logs/x.log"]));

@@ -26,6 +26,7 @@ public sealed class CopyProblemTests
 
         known.Set();
 
-        await driver.UntilAsync(_ => driver.Problem.StartsWith("the primary cannot be reached", StringComparison.Ordinal));
+        await driver.UntilAsync(
+            _ => driver.Problem?.StartsWith("the primary cannot be reached", StringComparison.Ordinal) == true);
     }
 }

@@ -14,8 +14,8 @@ public sealed class LastingProblemTests
         var told = string.Concat("aa-abcdevwxyzffffff1111112222222-".Select(seen =>
         {
             clock.Now++;
-            _ = problem.See(seen == '-' ? "" : $"{seen} is wrong");
-            return problem.Text.Length == 0 ? '-' : problem.Text[0];
+            _ = problem.See(seen == '-' ? null : $"{seen} is wrong");
+            return problem.Text is null ? '-' : problem.Text[0];
         }));
 
         Assert.Equal("-------eeeeeeeeeeeffffff11111111-", told);

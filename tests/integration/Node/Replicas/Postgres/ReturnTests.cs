@@ -95,7 +95,8 @@ public sealed class ReturnTests
         await next.AskAsync("checkpoint");
         await using var driver = DriverOf(old, next, memory, end);
 
-        await driver.UntilAsync(_ => driver.Problem.StartsWith($"{backups} is a mount point", StringComparison.Ordinal));
+        await driver.UntilAsync(
+            _ => driver.Problem?.StartsWith($"{backups} is a mount point", StringComparison.Ordinal) == true);
 
         Assert.True(File.Exists(dump));
         await disk.DisposeAsync();

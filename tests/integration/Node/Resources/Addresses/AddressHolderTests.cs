@@ -26,18 +26,18 @@ public sealed class AddressHolderTests
         await using var network = await CreateAsync();
         var host = network.Hosts[0];
         var holder = Leased();
-        Assert.Equal("", await StartAsync(host, holder, Sample.Ip("10.88.0.100", "255.255.255.0", "eth0:1")));
-        Assert.Equal("", await StartAsync(host, holder, Sample.Ip("10.88.0.100", "24", "eth0:1")));
-        Assert.Equal("", await StartAsync(host, holder, Sample.Ip("10.88.0.101", "255.255.255.240", "'nosuch0|eth0:2'")));
-        Assert.Equal("", await StartAsync(host, holder, Sample.Ip("fd88::100", "64", "eth0")));
+        Assert.Null(await StartAsync(host, holder, Sample.Ip("10.88.0.100", "255.255.255.0", "eth0:1")));
+        Assert.Null(await StartAsync(host, holder, Sample.Ip("10.88.0.100", "24", "eth0:1")));
+        Assert.Null(await StartAsync(host, holder, Sample.Ip("10.88.0.101", "255.255.255.240", "'nosuch0|eth0:2'")));
+        Assert.Null(await StartAsync(host, holder, Sample.Ip("fd88::100", "64", "eth0")));
         var shown = (await host.RunAsync(["ip", "addr", "show"], Test)).Output;
         Assert.Contains("inet 10.88.0.100/24 brd 10.88.0.255 scope global secondary dynamic eth0:1", shown, StringComparison.Ordinal);
         Assert.Contains("inet 10.88.0.101/28 brd 10.88.0.111 scope global dynamic eth0:2", shown, StringComparison.Ordinal);
         Assert.Contains("inet6 fd88::100/64 scope global nodad deprecated dynamic noprefixroute", shown, StringComparison.Ordinal);
         foreach (var address in new[] { "10.88.0.100", "10.88.0.101", "fd88::100" })
         {
-            Assert.Equal("", await host.Within(() => holder.StopAsync(Sample.Ip(address, "24", "eth0"))));
-            Assert.Equal("", await host.Within(() => holder.StopAsync(Sample.Ip(address, "24", "eth0"))));
+            Assert.Null(await host.Within(() => holder.StopAsync(Sample.Ip(address, "24", "eth0"))));
+            Assert.Null(await host.Within(() => holder.StopAsync(Sample.Ip(address, "24", "eth0"))));
             Assert.False(IsHere(host, address));
         }
         Assert.True(IsHere(host, "10.88.0.11"));
@@ -49,7 +49,7 @@ public sealed class AddressHolderTests
         await using var network = await CreateAsync();
         var host = network.Hosts[0];
         await host.RunAsync(["bash", "-c", "ip link add veth8 type veth peer name veth9; ip addr add 10.88.0.100/24 dev veth8"], Test);
-        Assert.Equal("", await StartAsync(host, Leased(), Sample.Ip("10.88.0.100", "24", "veth8|eth0")));
+        Assert.Null(await StartAsync(host, Leased(), Sample.Ip("10.88.0.100", "24", "veth8|eth0")));
         var held = host.Within(NetlinkAddresses.List).Where(a => a.Address.ToString() == "10.88.0.100");
         Assert.Equal("eth0", Assert.Single(held).Interface);
     }
@@ -89,7 +89,7 @@ public sealed class AddressHolderTests
         await network.Hosts[1].RunAsync(["ip", "addr", "del", "10.88.0.100/24", "dev", "eth0"], Test);
 
         Assert.StartsWith("10.88.0.100 is in use by another host", await StartAsync(network.Hosts[0], holder, ip), StringComparison.Ordinal);
-        Assert.Equal("", await StartAsync(network.Hosts[0], holder, ip));
+        Assert.Null(await StartAsync(network.Hosts[0], holder, ip));
     }
 
     [Fact]
@@ -109,10 +109,10 @@ public sealed class AddressHolderTests
         var host = network.Hosts[0];
         var holder = Leased();
         var ip = Sample.Ip("10.88.0.100", "24", "eth0");
-        Assert.Equal("", await StartAsync(host, holder, ip));
+        Assert.Null(await StartAsync(host, holder, ip));
         await host.Within(() => holder.RefreshAsync([ip]));
         Assert.True(IsHere(host, ip.Address));
-        Assert.Equal("", await host.Within(() => holder.StopAsync(ip)));
+        Assert.Null(await host.Within(() => holder.StopAsync(ip)));
         await host.Within(() => holder.RefreshAsync([ip]));
         Assert.False(IsHere(host, ip.Address));
     }
@@ -131,7 +131,7 @@ public sealed class AddressHolderTests
         holder.IsGated = _ => isGated;
         var ip = Sample.Ip(address, length, "eth0");
         ScopedAddress[] held = [IPAddress.Parse(address)];
-        Assert.Equal("", await StartAsync(host, holder, ip));
+        Assert.Null(await StartAsync(host, holder, ip));
         await host.Within(() => holder.RefreshAsync([ip]));
         Assert.False(Expires());
         Assert.False(holder.IsToRefresh(held));
@@ -153,7 +153,7 @@ public sealed class AddressHolderTests
     {
         await using var network = await CreateAsync();
         var host = network.Hosts[0];
-        Assert.Equal("", await StartAsync(host, Leased(), Sample.Ip("fd88::100", "64", "eth0")));
+        Assert.Null(await StartAsync(host, Leased(), Sample.Ip("fd88::100", "64", "eth0")));
         Assert.Contains(" src fd88::11 ", (await host.RunAsync(["ip", "-6", "route", "get", "fd88::101"], Test)).Output, StringComparison.Ordinal);
     }
 
@@ -167,9 +167,9 @@ public sealed class AddressHolderTests
         var host = network.Hosts[0];
         var ip = Sample.Ip("10.88.0.100", "24", "eth0");
         await host.RunAsync(["bash", "-c", $"for i in all eth0; do echo {promotes} > /proc/sys/net/ipv4/conf/$i/promote_secondaries; done; ip addr del 10.88.0.11/24 dev eth0"], Test);
-        Assert.Equal("", await StartAsync(host, Leased(), ip));
+        Assert.Null(await StartAsync(host, Leased(), ip));
         await host.RunAsync(["bash", "-c", "ip addr add 10.88.0.11/24 dev eth0; ip route add 10.99.0.0/16 via 10.88.0.1"], Test);
-        Assert.Equal("", await host.Within(() => Leased().StopAsync(ip)));
+        Assert.Null(await host.Within(() => Leased().StopAsync(ip)));
         Assert.False(IsHere(host, ip.Address));
         Assert.True(IsHere(host, "10.88.0.11"));
         Assert.Contains("10.99.0.0/16 via 10.88.0.1", (await host.RunAsync(["ip", "route"], Test)).Output, StringComparison.Ordinal);
@@ -188,11 +188,11 @@ public sealed class AddressHolderTests
         var ip = Sample.Ip(address, length, "eth0");
         await host.RunAsync(["ip", "addr", "add", $"{address}/{whole}", "dev", "lo"], Test);
         Assert.Equal(ProbeState.Absent, (await host.Within(() => holder.ProbeAsync(ip))).State);
-        Assert.Equal("", await StartAsync(host, holder, ip));
+        Assert.Null(await StartAsync(host, holder, ip));
         Assert.Equal(ProbeState.Active, (await host.Within(() => holder.ProbeAsync(ip))).State);
         await host.Within(() => holder.RefreshAsync([ip]));
         Assert.Equal([("eth0", true), ("lo", false)], Places());
-        Assert.Equal("", await host.Within(() => holder.StopAsync(ip)));
+        Assert.Null(await host.Within(() => holder.StopAsync(ip)));
         Assert.Equal([("lo", false)], Places());
 
         IEnumerable<(string, bool)> Places() => host.Within(NetlinkAddresses.List).Where(a => a.Address.ToString() == address).Select(a => (a.Interface, a.Expires)).Order();
@@ -210,16 +210,16 @@ public sealed class AddressHolderTests
         var ip = Sample.Ip("10.88.0.100", "24", "eth0");
         host.Within(() => new InterfaceRecord(directory.Root, isSameBoot: false).Record([ip]));
         var holder = new AddressHolder(new NeighbourProbe()) { LeaseEnd = MonotonicClock.Now + TimeSpan.FromMinutes(5), LinksOf = new InterfaceRecord(directory.Root, isSameBoot: true).Of };
-        Assert.Equal("", await StartAsync(host, holder, ip));
+        Assert.Null(await StartAsync(host, holder, ip));
         await host.RunAsync(["bash", "-c", "ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up; ip addr add 10.88.0.100/24 dev lo"], Test);
         if (isNameTaken) await host.RunAsync(["ip", "link", "add", "eth0", "type", "veth", "peer", "name", "veth9"], Test);
 
         var seen = await host.Within(() => holder.ProbeAsync(ip));
         Assert.Equal(isNameTaken ? (ProbeState.Unknown, "10.88.0.100 is on lan0, which was renamed, and not on eth0") : (ProbeState.Active, "10.88.0.100/24 is on lan0"), (seen.State, seen.Why));
         Assert.Equal("lan0", (await host.Within(() => holder.AsNamedNowAsync(ip))).Interface);
-        if (isNameTaken) Assert.Equal("", await StartAsync(host, holder, ip));
+        if (isNameTaken) Assert.Null(await StartAsync(host, holder, ip));
         Assert.Equal(isNameTaken ? ["eth0", "lo"] : ["lan0", "lo"], Places());
-        Assert.Equal("", await host.Within(() => holder.StopAsync(ip)));
+        Assert.Null(await host.Within(() => holder.StopAsync(ip)));
         Assert.Equal(["lo"], Places());
 
         IEnumerable<string> Places() => host.Within(NetlinkAddresses.List).Where(a => a.Address.ToString() == ip.Address).Select(a => a.Interface).Order();
@@ -232,10 +232,10 @@ public sealed class AddressHolderTests
         var host = network.Hosts[0];
         var holder = Leased();
         await host.RunAsync(["bash", "-c", "ip link add veth8 type veth peer name veth9; ip link set veth8 up; ip link set veth9 up; ip addr add fe80::1/64 dev veth9 nodad"], Test);
-        Assert.Equal("", await StartAsync(host, holder, Sample.Ip("fe80::1", "64", "eth0")));
-        Assert.Equal("", await StartAsync(host, holder, Sample.Ip("fe80::1", "64", "veth8")));
+        Assert.Null(await StartAsync(host, holder, Sample.Ip("fe80::1", "64", "eth0")));
+        Assert.Null(await StartAsync(host, holder, Sample.Ip("fe80::1", "64", "veth8")));
         Assert.Equal(["eth0", "veth8", "veth9"], Places());
-        Assert.Equal("", await host.Within(() => holder.StopAsync(Sample.Ip("fe80::1", "64", "eth0"))));
+        Assert.Null(await host.Within(() => holder.StopAsync(Sample.Ip("fe80::1", "64", "eth0"))));
         Assert.Equal(["veth8", "veth9"], Places());
 
         IEnumerable<string> Places() => host.Within(NetlinkAddresses.List).Where(a => a.Address.IsIPv6LinkLocal && a.Scoped.ToString().StartsWith("fe80::1%", StringComparison.Ordinal)).Select(a => a.Interface).Order();
@@ -255,11 +255,11 @@ public sealed class AddressHolderTests
         holder.RoutesLost = (address, gone) => lost.Add($"{address}: {gone}");
         var ip = Sample.Ip("10.88.0.100", "24", "eth0");
         if (isLast) await host.RunAsync(["ip", "addr", "flush", "dev", "eth0"], Test);
-        Assert.Equal("", await StartAsync(host, holder, ip));
+        Assert.Null(await StartAsync(host, holder, ip));
         Assert.Equal(0, (await host.RunAsync(["bash", "-c", $"ip route add {route}"], Test)).ExitCode);
-        Assert.Equal("", await host.Within(() => holder.StopAsync(ip)));
+        Assert.Null(await host.Within(() => holder.StopAsync(ip)));
         Assert.Equal(meanwhile, await RouteAsync());
-        Assert.Equal("", await StartAsync(host, holder, ip));
+        Assert.Null(await StartAsync(host, holder, ip));
         Assert.Equal(route, await RouteAsync());
         Assert.Equal(isLast ? [$"10.88.0.100: {route}"] : [], lost);
 
@@ -283,10 +283,10 @@ public sealed class AddressHolderTests
         await ListeningAsync(host, monitor, removed);
         for (var life = 0; life < 3; life++)
         {
-            Assert.Equal("", await StartAsync(host, holder, ip));
-            Assert.Equal("", await host.Within(() => holder.StopAsync(ip)));
+            Assert.Null(await StartAsync(host, holder, ip));
+            Assert.Null(await host.Within(() => holder.StopAsync(ip)));
         }
-        Assert.Equal("", await StartAsync(host, holder, ip));
+        Assert.Null(await StartAsync(host, holder, ip));
         await host.RunAsync(
             ["bash", "-c", $"ip addr del {address}/{length} dev eth0; ip addr add {address}/{length} dev eth0 nodad valid_lft 300 preferred_lft 300"], Test);
         monitor.CatchUp();
@@ -313,7 +313,7 @@ public sealed class AddressHolderTests
         using var removed = new BlockingCollection<InterfaceAddress>();
         using var monitor = new AddressMonitor(holder, removed.Add, NullLogger<AddressMonitor>.Instance);
         host.Within(monitor.Start);
-        Assert.Equal("", await StartAsync(host, holder, Sample.Ip("10.88.0.100", "24", "eth0")));
+        Assert.Null(await StartAsync(host, holder, Sample.Ip("10.88.0.100", "24", "eth0")));
         monitor.Refresh([Sample.Ip("10.88.0.100", "24", "eth0", Path.Combine(RepositoryScripts.Directory, "ipv4addr.sh"))]);
         Assert.InRange(await LifetimeAsync(host), 1, 310);
         holder.LeaseEnd = MonotonicClock.Now + TimeSpan.FromMinutes(10);
@@ -341,7 +341,8 @@ public sealed class AddressHolderTests
     private static AddressHolder Leased(NeighbourProbe? probe = null) => new(probe ?? new NeighbourProbe()) { LeaseEnd = MonotonicClock.Now + TimeSpan.FromMinutes(5) };
 
     /// <summary>Called within the host's network namespace, because the holder's threads inherit it.</summary>
-    private static async Task<string> StartAsync(TestHost host, AddressHolder holder, IpAddressDefinition ip) => (await host.Within(() => holder.StartAsync(ip, Test))).Problem;
+    private static async Task<string?> StartAsync(TestHost host, AddressHolder holder, IpAddressDefinition ip) =>
+        (await host.Within(() => holder.StartAsync(ip, Test))).Problem;
 
     private static bool IsHere(TestHost host, string address) =>
         host.Within(NetlinkAddresses.List).Exists(a => a.Address.ToString() == address);

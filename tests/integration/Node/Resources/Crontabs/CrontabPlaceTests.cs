@@ -97,7 +97,7 @@ public sealed class CrontabPlaceTests : IDisposable
 
     private static async Task CallAsync(WorkStep step, ScriptAction action)
     {
-        Assert.Equal("", step.Problem);
+        Assert.Null(step.Problem);
         var result = await new ScriptRunner().RunAsync(ResourceCalls.For(step.Script!, action, Sample.Context)!, TestContext.Current.CancellationToken);
         Assert.True(result.Succeeded, result.Summary);
     }

@@ -20,11 +20,12 @@ public static class OcfCheck
         var at = sources.Of(resource.Id, "resource_script");
         if (Missing(agent, host) is { } missing) return [Diagnostic.Error(at, $"the OCF agent {agent} of {resource.Id} is not installed", missing) with { Prevents = resource.Id }];
         var metadata = host.AskOcf(agent.Path);
-        if (metadata.Problem.Length > 0)
+        if (metadata.Problem is not null)
             return [Diagnostic.Error(at, $"the OCF agent {agent} of {resource.Id} {metadata.Problem}", $"run OCF_ROOT={OcfAgent.Root} {agent.Path} {OcfCall.MetaData}, and install what it needs") with { Prevents = resource.Id }];
         if (metadata.NeedsPromotion(agent.Type)) return [Diagnostic.Error(at, NeedsPromotion(agent), "drcm agents list shows what is installed")];
         Diagnostic[] found = [.. Parameters(agent, resource, metadata).Select(f => Diagnostic.Error(at, f.What, f.Remedy))];
-        if (found.Length > 0 || host.Validate(agent.Path, OcfCall.Environment(agent, resource)) is not { Length: > 0 } problem) return found;
+        if (found.Length > 0 || host.Validate(agent.Path, OcfCall.Environment(agent, resource)) is not { } problem)
+            return found;
         // The disk with the files of the resource may be mounted on another node now.
         return
         [

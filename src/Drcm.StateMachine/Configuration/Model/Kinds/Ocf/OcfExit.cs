@@ -38,10 +38,11 @@ public static class OcfExit
     public static string? Reason(string output) =>
         output.Split('\n').LastOrDefault(l => l.StartsWith(ReasonMark, StringComparison.Ordinal))?[ReasonMark.Length..].Trim();
 
-    /// <summary>What <see cref="OcfCall.ValidateAll"/> found; empty if it found nothing, or if the agent cannot check its parameters.</summary>
-    public static string WhyNotValid(int code, string output)
+    /// <summary>What <see cref="OcfCall.ValidateAll"/> found; null if it found nothing, or if the agent cannot check
+    /// its parameters.</summary>
+    public static string? WhyNotValid(int code, string output)
     {
-        if (code is 0 or NoSuchAction) return "";
+        if (code is 0 or NoSuchAction) return null;
         var reason = Reason(output) ?? output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).LastOrDefault() ?? "";
         return string.Join(": ", new[] { Words(code), reason }.Where(w => w.Length > 0).DefaultIfEmpty($"exit {code}"));
     }

@@ -14,8 +14,9 @@ public sealed record OcfParameter(string Name, string Type, string Default, bool
 public sealed record OcfAction(string Name, TimeSpan? Timeout);
 
 /// <summary>What an agent reports about itself (<c>AGENT meta-data</c>).</summary>
-/// <param name="Problem">Why there is no metadata; empty if there is.</param>
-public sealed partial record OcfMetadata(string Version, string Short, string Long, ImmutableArray<OcfParameter> Parameters, ImmutableArray<OcfAction> Actions, string Problem = "")
+/// <param name="Problem">Why there is no metadata; null if there is.</param>
+public sealed partial record OcfMetadata(string Version, string Short, string Long,
+    ImmutableArray<OcfParameter> Parameters, ImmutableArray<OcfAction> Actions, string? Problem = null)
 {
     /// <summary>An agent answers within this time, or counts as broken.</summary>
     public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(10);

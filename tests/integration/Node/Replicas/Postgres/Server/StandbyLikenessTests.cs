@@ -94,7 +94,7 @@ public sealed class StandbyLikenessTests
         _ = database.Settings.WriteAccess();
     }
 
-    private async Task<string> CompareAsync(TestDatabase standby, TestDatabase primary)
+    private async Task<string?> CompareAsync(TestDatabase standby, TestDatabase primary)
     {
         var site = new CopySite("shop", standby.Files, new CopyFile(standby.Beside("copy"), new NodeId("b")), _ => primary.Address, TimeSpan.Zero, _notices.Add);
         await using var session = await standby.OpenAsync();
