@@ -20,6 +20,9 @@ answer_seconds=${DRCM_ANSWER_SECONDS:-10}
 unmount_seconds=5
 # Others may have the disk open for a moment after its unmount: udev reads it.
 demote_seconds=5
+# Between TERM and KILL.
+kill_seconds=2
+drbd_major=147
 # More mounts than these on one target are a mistake that a script must not try to mend.
 mounts_max=8
 
@@ -34,17 +37,22 @@ usage() {
 # Every mount point with its type, from the kernel's own table: looking at the mount point itself would hang on a stale mount. Read without another
 # process, because a takeover waits for it.
 declare -A mounts
+# The source of the uppermost mount at each point, and the device of DRBD that is mounted there, covered or not.
+declare -A sources disks
 read_mounts() {
-    local line point
+    local line point from
     local -a lines
     mapfile -t lines </proc/self/mountinfo
-    mounts=()
+    mounts=() sources=() disks=()
     for line in "${lines[@]}"; do
         point=${line#* * * * }
         # Blanks and backslashes stand there as \040 and \134.
         printf -v point %b "${point%% *}"
         line=${line#* - }
         mounts[$point]=${line%% *}
+        from=${line#* }
+        sources[$point]=${from%% *}
+        [[ $from != /dev/drbd* ]] || disks[$point]=${from%% *}
     done
 }
 
@@ -52,6 +60,9 @@ is_mounted() {
     read_mounts
     [ -n "${mounts[$target]:-}" ]
 }
+
+# After read_mounts: what services write there does not reach the disk of DRBD.
+is_covered() { [ -n "$drbd" ] && [ "${sources[$target]:-}" != "${disks[$target]:-}" ]; }
 
 # Sets target to the path that the kernel's table has: without symbolic links, ".." and needless slashes. Mount points are not looked at, and nothing
 # below a network mount.
@@ -204,7 +215,7 @@ promote() {
 
 # Only the kernel's answer counts: the host is secondary, or the resource is down.
 demote() {
-    local said role why='' end=$((SECONDS + demote_seconds))
+    local said role pid why='' end=$((SECONDS + demote_seconds))
     local -a minors
     while :; do
         if ! look_at_drbd; then
@@ -217,6 +228,8 @@ demote() {
             return 0
         else
             why="is still primary here: $said"
+            unmount_copies
+            for pid in $(holders); do why="is still mounted for $(name_of "$pid"); see: findmnt -N $pid"; done
         fi
         [ "$SECONDS" -lt "$end" ] || fail "$drbd ${why//$'\n'/ }"
         sleep 0.1
@@ -247,25 +260,74 @@ why_busy() {
     done </proc/self/mountinfo
     if [ -n "$below" ]; then
         echo "$target has another mount in it; unmount that first: umount ${below@Q}"
+    elif is_covered; then
+        echo "$target is covered by a mount of ${sources[$target]}, which is in use"
     else
-        echo "$target is in use; see by whom: fuser -vm $target"
+        printf '%s is in use; see by whom: fuser -vm %q\n' "$target" "${disks[$target]:-$target}"
     fi
 }
 
-# Only for a disk of DRBD: fuser finds the users of the whole device, which a bind mount shares with the host.
+# users DEVICE: sets pids. Never the first process of the host, the daemon, or this script.
+users() {
+    local pid
+    pids=()
+    for pid in $(timeout "$answer_seconds" fuser -m "$1" 2>/dev/null); do
+        [[ " 1 $PPID $$ " == *" $pid "* ]] || [ ! -e "/proc/$pid" ] || pids+=("$pid")
+    done
+}
+
+# Asks for the device of DRBD, because the mount point may lead to another disk, even to that of the host.
 # A shell ignores TERM.
 kill_users() {
-    local signal round
+    local signal pid end device=${disks[$target]:-}
+    local -a pids
+    [ -n "$device" ] || return 0
     for signal in TERM KILL; do
-        bounded "$answer_seconds" fuser -v -k "-$signal" -M -m "$target" || return 0
-        for ((round = 0; round < 20; round++)); do
-            bounded "$answer_seconds" fuser -s -M -m "$target" || return 0
-            sleep 0.1
+        users "$device"
+        for pid in "${pids[@]}"; do
+            echo "$me: $signal for $(name_of "$pid"), which uses $target" >&2
+            kill "-$signal" "$pid" 2>/dev/null
+        done
+        end=$((SECONDS + kill_seconds))
+        for pid in "${pids[@]}"; do
+            while [ -e "/proc/$pid/cwd" ] && ((SECONDS <= end)); do sleep 0.1; done
         done
     done
 }
 
+name_of() {
+    local name=''
+    read -r name 2>/dev/null <"/proc/$1/comm"
+    echo "${name:-a process} (pid $1)"
+}
+
+# holders: a process of each mount namespace in which a device of the resource is still mounted, after a look.
+holders() {
+    local minor table pid space
+    local -A seen=()
+    for minor in "${minors[@]}"; do
+        while read -r table; do
+            pid=${table//[^0-9]/}
+            space=$(readlink "/proc/$pid/ns/mnt") || continue
+            [ -z "${seen[$space]:-}" ] || continue
+            seen[$space]=1
+            echo "$pid"
+        done < <(grep -lsE "^[0-9]+ [0-9]+ $drbd_major:$minor " /proc/[0-9]*/mountinfo)
+    done
+}
+
+# A private mount namespace has copied the mount, and does not see the unmount. Only a copy that nobody uses ends here.
+unmount_copies() {
+    local pid top
+    for pid in $(holders); do
+        top=$(nsenter -t "$pid" -m findmnt -fnro MAJ:MIN -d backward -M "$target" 2>/dev/null)
+        [[ $top != "$drbd_major":* ]] || bounded "$unmount_seconds" nsenter -t "$pid" -m umount -- "$target"
+    done
+}
+
 unmount_it() {
+    # After its unmount, a frozen file system would keep its disk, and could not be thawed.
+    [ -z "$drbd" ] || ! is_mounted || is_covered || fsfreeze --unfreeze "$target" 2>/dev/null
     unmount_all
     [ -z "$drbd" ] || demote
 }
@@ -276,6 +338,10 @@ mount_it() {
     local -a arguments=(-t "$type")
     if has_given_up; then
         echo "$me: $target accepts no writes after an error (see dmesg); mounting it again" >&2
+        unmount_all
+    elif is_mounted && is_covered; then
+        [ -n "${disks[$target]:-}" ] || fail "$target is mounted from ${sources[$target]}, not from $source"
+        echo "$me: $target is covered by a mount of ${sources[$target]}; mounting it again" >&2
         unmount_all
     elif is_mounted; then
         answers && return 0
@@ -295,6 +361,7 @@ mount_it() {
 watch_it() {
     if is_own_disk; then
         is_mounted || fail "$target is not mounted"
+        ! is_covered || fail "$target is covered by a mount of ${sources[$target]}"
         ! has_given_up || fail "$target accepts no writes after an error; see dmesg"
         answers || fail "$target does not answer; see dmesg"
         return
@@ -331,7 +398,7 @@ case $3 in
     unmount | umount) unmount_it ;;
     remount) unmount_all && mount_it ;;
     watch) watch_it ;;
-    status) if ! is_mounted || ! answers || has_given_up; then exit 3; fi ;;
+    status) if ! is_mounted || is_covered || ! answers || has_given_up; then exit 3; fi ;;
     *) echo "$me: unknown action $3; use mount, unmount, remount, watch or status" >&2; exit 2 ;;
 esac
 exit 0

@@ -6,8 +6,8 @@
 # The trial ends after the first step that fails, because the copies may be in a split brain then.
 set -euo pipefail
 # In the order in which they run. Each begins and ends with a healthy cluster, and the disk on h1. The last one removes the witness.
-steps=(move shell power-cut cable cut-off full-disk read-only split-brain typing-error accept-loss
-    secondary-disk primary-disk reboot two-nodes)
+steps=(move shell power-cut cable cut-off full-disk read-only covered split-brain typing-error
+    accept-loss secondary-disk primary-disk reboot two-nodes)
 usage="drbd.sh [--steps NAME,...] PACKAGE.deb [MODULES]; the steps are: ${steps[*]}"
 chosen=("${steps[@]}")
 if [[ ${1-} == --steps ]]; then
@@ -235,10 +235,23 @@ step_move() {
 # A shell ignores TERM.
 step_shell() {
     on 1 systemd-run --quiet --working-directory=/srv/data sh -c 'trap "" TERM; exec sleep infinity'
-    ask resource move group:data h2 --wait >&2 || fail "a shell keeps the disk from moving"
+    on 1 systemd-run --quiet unshare --mount sleep infinity
+    ask resource move group:data h2 --wait >&2 || fail "a shell or a mount namespace keeps the disk from moving"
     until_writes 2
     ask resource move group:data --wait >&2
-    row "planned move while a shell has its directory on the disk"
+    row "planned move while a shell has its directory on the disk, and a namespace a copy of the mount"
+}
+
+# What the service writes until drcm has stopped it does not reach the disk.
+step_covered() {
+    local name="another mount covers the disk"
+    on 1 sh -ec 'mkdir -p /var/cover; mount --bind /var/cover /srv/data'
+    until_true "$patience" "the cover is gone" prints '^/dev/drbd0$' on 1 findmnt -no SOURCE /srv/data
+    until_writes 1
+    on 1 sh -c 'grep -aoE "h1-[0-9]+-[0-9]+" /var/cover/blocks || true' >"$work/covered"
+    notes+=("Blocks in the covering mount, which do not count as missing: $(wc -l <"$work/covered").")
+    sort -o "$work/given-up" "$work/given-up" "$work/covered"
+    row "$name"
 }
 
 step_power_cut() {
@@ -334,7 +347,7 @@ step_accept_loss() {
     until_true "$patience" "h2 continues with its older copy" has_more 2 "$before"
     missing_on 2 >"$work/lacking" || { fail "the blocks on h2 cannot be read"; return 0; }
     notes+=("Blocks that accept-loss has given up, which do not count as missing: $(wc -l <"$work/lacking").")
-    mv "$work/lacking" "$work/given-up"
+    sort -o "$work/given-up" "$work/given-up" "$work/lacking"
     power_on 1
     keep 2
     row "\`accept-loss\` of a copy that DRBD has marked, and the return of the lost host"
@@ -423,7 +436,8 @@ client=$("$hosts" client ip -o -4 addr show dev eth0 | awk '{ sub("/.*", "", $4)
 dpkg-deb -R "$package" "$work/package"
 dpkg-deb --root-owner-group -Znone --build "$work/package" "$work/plain.deb" >/dev/null
 # Release fc604ebd does not have that option.
-kill_users=$(grep -rqs --include=nfs.sh -e --kill-users "$work/package" && echo ' --kill-users' || true)
+kill_users=''
+! grep -rqs --include=nfs.sh -e --kill-users "$work/package" || kill_users=' --kill-users'
 mkdir "$work/etc"
 configuration >"$work/etc/cm.cfg"
 "$work/package/usr/lib/drcm/drcm" auth init --config "$work/etc/cm.cfg" >/dev/null

@@ -22,7 +22,9 @@ internal static class SeenMounts
             foreach (var (filesystem, disk) in disks)
             {
                 var isIt = disk is not null ? name.Value is { } mounted && BlockDevice.IsOn(mounted, disk) : mount.IsNetwork ? mount.IsFrom(filesystem.Source) : row == filesystem.Id;
-                if (isIt) seen.Add(new SeenMount(filesystem.Id, mount.Point, row));
+                if (!isIt) continue;
+                var isCovered = Array.FindLast(mounts, m => m.Point == mount.Point)!.Device != mount.Device;
+                seen.Add(new SeenMount(filesystem.Id, mount.Point, row) { IsCovered = isCovered });
             }
         }
         return seen.ToImmutable();

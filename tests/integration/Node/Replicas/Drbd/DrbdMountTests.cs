@@ -84,13 +84,30 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         await using var shell = await scripts.First.StartAsync(
             ["sh", "-c", $"trap '' TERM; cd {Target}; echo there; exec sleep infinity"], Test);
         await Wait.UntilAsync(() => shell.Output.Length > 0, Test);
-        var words = Words("unmount");
 
-        Assert.Equal(1, (await scripts.First.RunAsync(words, Test)).ExitCode);
+        Assert.Equal(1, (await RunAsync(scripts.First, "unmount")).ExitCode);
         Assert.False(shell.HasExited);
-        string[] killing = [.. words[..^3], "--kill-users", .. words[^3..]];
-        Assert.Equal(0, (await scripts.First.RunAsync(killing, Test)).ExitCode);
+        Assert.Equal(0, (await UnmountKillingAsync()).ExitCode);
         Assert.Equal("Secondary", _drbd["node1/role"]);
+    }
+
+    [Fact]
+    public async Task Watch_AnotherMountCoversTheDisk_FailsAndNoUserOfThatOneIsEnded()
+    {
+        await MustAsync(scripts.First, "mount");
+        var unmount = await KillingWordsAsync();
+        await scripts.ShellAsync($"mount -t tmpfs other {Target}");
+        await using (var other = await scripts.First.StartAsync(
+            ["sh", "-c", $"cd {Target}; echo there; exec sleep infinity"], Test))
+        {
+            await Wait.UntilAsync(() => other.Output.Length > 0, Test);
+
+            var watched = await RunAsync(scripts.First, "watch");
+            Assert.Equal($"nfs.sh: {Target} is covered by a mount of other", watched.Output.Trim());
+            Assert.Equal((1, 1), (watched.ExitCode, (await scripts.First.RunAsync(unmount, Test)).ExitCode));
+            Assert.False(other.HasExited);
+        }
+        await MustAsync(scripts.First, "unmount");
     }
 
     [Fact]
@@ -153,6 +170,18 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
             $"mount --rbind /proc /mnt; mount -t tmpfs none /proc; ln -s /mnt/self /proc/self; echo 'version: {version} (api:1)' >/proc/drbd; exec \"$@\"", "sh", .. Words(action),
         ],
         Test);
+
+    private async Task<ToolResult> UnmountKillingAsync() =>
+        await scripts.First.RunAsync(await KillingWordsAsync(), Test);
+
+    /// <summary>Only the device is missing here, so fuser gets a node with the number of the mounted disk.</summary>
+    private async Task<string[]> KillingWordsAsync()
+    {
+        await scripts.ShellAsync($"rm -f /run/drbd0; mknod /run/drbd0 b $(mountpoint -d {Target} | tr : ' ')");
+        ProgramFile.Write(Path.Combine(_drbd.Programs, "fuser"), "#!/bin/sh\nexec /usr/bin/fuser $1 /run/${2#/dev/}\n");
+        var words = Words("unmount");
+        return [.. words[..^3], "--kill-users", .. words[^3..]];
+    }
 
     private async Task MustAsync(TestHost host, string action) => Assert.Equal(new ToolResult(0, ""), await RunAsync(host, action));
 
