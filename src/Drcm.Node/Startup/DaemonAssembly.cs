@@ -27,6 +27,7 @@ using Drcm.Node.Resources.Mounts;
 using Drcm.Node.Service.Alerts;
 using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
+using Drcm.Node.Service.Databases;
 using Drcm.Node.Service.Http;
 using Drcm.Node.Service.Rotation;
 using Drcm.Node.Service.Scraping;
@@ -197,6 +198,8 @@ internal static class DaemonAssembly
         words.AddAlerts(alerts);
         words.AddDirectories(replicator);
         PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>());
+        var jobs = new JobParts(loop, view, commands, forecasts, new CopySteps(identity.Id, log.Requests, databases));
+        new JobHandler(identity.Id, jobs, loggers.CreateLogger<JobHandler>()).AddTo(words.Routes);
         var disks = DrbdAssembly.Assemble(words, () => log.Leadership.IsSelf);
         PartHandler.Open(log.Requests, new ReportPlace(identity.ConfigFile, local), view);
         var control = new ControlServer(

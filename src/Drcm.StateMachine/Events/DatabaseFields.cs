@@ -57,7 +57,11 @@ internal static class DatabaseFields
         Late = f.HasMore(r?.Late.IsEmpty == false) ? Copies(ref f, r?.Late) : [],
         SiteSlots = f.HasMore(r?.SiteSlots.Length > 0) ? f.Text(r?.SiteSlots) : "",
         IgnoresSettings = f.HasMore(r?.IgnoresSettings == true) && f.Flag(r?.IgnoresSettings),
+        Settings = f.HasValue(r?.Settings is not null) ? f.Part(r?.Settings, Settings) : null,
     };
+
+    private static CopySettings Settings(ref StoredFields f, CopySettings? s) => new(
+        f.Text(s?.Used), f.Text(s?.Refused), f.Text(s?.Pending), f.Text(s?.Differing), f.Flag(s?.Lowers));
 
     private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) => new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))
     {

@@ -5,5 +5,7 @@ internal static class PostgresCommand
 {
     public static Command Create() => CommandAction.Family(
         "postgres", "PostgreSQL with streaming standbys ([CM_POSTGRES]): its copies, and what a takeover would lose",
-        PostgresInitCommand.Create(), PostgresRestartCommand.Create(), PostgresStatusCommand.Create(), PostgresAcceptLossCommand.Create());
+        PostgresInitCommand.Create(), PostgresStatusCommand.Create(), PostgresJobCommands.Reload(),
+        PostgresJobCommands.Restart(), PostgresJobCommands.Switchover(), PostgresJobCommands.Reinit(),
+        PostgresAcceptLossCommand.Create());
 }

@@ -21,7 +21,15 @@ internal static class PostgresPage
             select $"{line.Database}: {copy.Node} has last reported WAL up to {copy.Position}.\n");
 
     private static string Of(DatabaseLine line) =>
-        $"{Heading(line)}\n{Promises(line)}\n{PlainTable.Render(Copies(line))}";
+        $"{Heading(line)}\n{Promises(line)}\n{PlainTable.Render(Copies(line))}{string.Concat(Settings(line))}";
+
+    private static IEnumerable<string> Settings(DatabaseLine line)
+    {
+        if (DatabaseFindings.PendingRestart(line) is { } pending)
+            yield return $"{pending}: {DatabaseFindings.RestartOf(line)}\n";
+        foreach (var copy in line.Copies.Where(c => c.Differing is not null))
+            yield return $"{copy.Node} has other values than the primary: {copy.Differing}.\n";
+    }
 
     private static string Heading(DatabaseLine line) => line switch
     {

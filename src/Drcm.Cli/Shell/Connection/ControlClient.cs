@@ -73,6 +73,19 @@ internal sealed class ControlClient(string socketPath)
         string command, SyncRequest request, CancellationToken cancellationToken) =>
         _socket.AskAsync(Request(command) with { Sync = request }, cancellationToken);
 
+    /// <summary>Has the daemon do a job on a database, and waits for its end.</summary>
+    /// <param name="progress">Receives each sentence about it.</param>
+    public async Task<CommandAnswer> JobAsync(
+        ControlRequest request, Action<string> progress, CancellationToken cancellationToken)
+    {
+        await foreach (var answer in _socket.AskAsync(request, cancellationToken))
+        {
+            if (answer.Command is { } result) return result;
+            progress(answer.Text ?? throw _socket.Unreadable());
+        }
+        throw _socket.Unreadable();
+    }
+
     public async IAsyncEnumerable<EventLine> EventsAsync(
         ControlRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -34,6 +34,9 @@ internal static class PeerKind
     /// <summary>A step of <c>drcm drbd init</c>.</summary>
     public const byte DiskInit = 29;
 
+    /// <summary>The part of a node in a job on a database, such as a restart of all its servers.</summary>
+    public const byte DatabaseJob = 30;
+
     /// <summary>A piece of the node's files, for <c>drcm report</c>.</summary>
     public const byte ReportPiece = 32;
 

@@ -43,6 +43,25 @@ internal interface ICopyDriver : IAsyncDisposable
     /// <summary>Why a promotion has failed lately; null: none has.</summary>
     string? PromotionProblem { get; }
 
+    /// <summary>Why the server runs without the settings of cm.cfg; null: it has not refused them.</summary>
+    string? WhySettingsRefused { get; }
+
+    /// <summary>The settings have a lower limit than the server, which only a stop of the primary lowers.</summary>
+    bool Lowers { get; }
+
+    /// <summary>Checks the files of the server with the settings of cm.cfg, and has it read them. Completes only
+    /// while it serves or follows.</summary>
+    /// <returns>Why it keeps its former settings; null: it does not.</returns>
+    Task<string?> ReloadAsync();
+
+    /// <summary>Has the server write what it has in memory, so that its next stop is short.</summary>
+    /// <exception cref="ReplicaException">The server cannot be asked.</exception>
+    Task FlushAsync(CancellationToken cancellationToken);
+
+    /// <summary>At the next <see cref="Take"/>, a standby copies all data again, and keeps those that it has.</summary>
+    /// <returns>Why that has failed; null: it has the new data.</returns>
+    Task<string?> ReplaceAsync();
+
     /// <summary>Replaces the order before. The same order again changes nothing.</summary>
     void Take(CopyOrder order);
 

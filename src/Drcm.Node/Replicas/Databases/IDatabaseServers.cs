@@ -16,4 +16,8 @@ internal interface IDatabaseServers
 
     /// <summary>Ends the server of a row at once, if drcm has started it. The data stay.</summary>
     Task EndAsync(DatabaseDefinition row);
+
+    /// <summary>An operator wants a new copy where the node finds no data any more.</summary>
+    /// <exception cref="IOException">The spool refuses.</exception>
+    void GiveUpCopy(DatabaseDefinition row);
 }

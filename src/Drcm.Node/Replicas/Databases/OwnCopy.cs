@@ -20,6 +20,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <summary>Looks are rarer the longer nothing has changed: this part of the time since then.</summary>
     private const double LookShare = 0.25;
 
+    /// <summary>A server that works is cared for every few seconds.</summary>
+    private static readonly TimeSpan ReloadPatience = TimeSpan.FromSeconds(30);
+
     private readonly NodeId _self;
     private readonly IDatabaseServers _servers;
     private readonly Action _tell;
@@ -126,18 +129,73 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <exception cref="ReplicaException">The log has no order for the copy, or a problem lasts.</exception>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        if (_database is null || _driver is not { } driver)
-            throw new ReplicaException($"{Row.Id} has not begun; see {Row.Id.Kind.Command("status")}");
-        if (IsStopWanted) throw new ReplicaException(WhyStopped);
-        var (former, seen) = (driver.Server, Stopwatch.GetTimestamp());
+        var driver = Ordered();
+        var former = driver.Server;
         driver.EndServer();
-        while (former == _server || Report is not { Receipt: WalReceipt.Streaming })
+        await UntilStreamingAsync(() => former != _server, cancellationToken);
+        CheckSettings();
+    }
+
+    /// <summary>Has the server check and read its settings.</summary>
+    /// <exception cref="ReplicaException">It keeps its former ones.</exception>
+    public async Task ReloadAsync(CancellationToken cancellationToken)
+    {
+        var reloaded = Ordered().ReloadAsync();
+        await ((Task)reloaded.WaitAsync(ReloadPatience, cancellationToken))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!reloaded.IsCompleted) throw new ReplicaException(Problem ?? "its server is not ready");
+        if (await reloaded is { } why) throw new ReplicaException($"it keeps its former settings: {why}");
+    }
+
+    /// <exception cref="ReplicaException">The last start of the server has failed with the settings of
+    /// cm.cfg.</exception>
+    public void CheckSettings()
+    {
+        if (_driver?.WhySettingsRefused is { } why)
+            throw new ReplicaException($"it runs with its former settings, because {why}");
+    }
+
+    /// <summary>See <see cref="ICopyDriver.Lowers"/>.</summary>
+    public bool Lowers => _driver?.Lowers == true;
+
+    /// <summary>See <see cref="ICopyDriver.FlushAsync"/>.</summary>
+    public Task FlushAsync(CancellationToken cancellationToken) => Ordered().FlushAsync(cancellationToken);
+
+    /// <summary>Copies all data of a standby again. Returns when it receives WAL.</summary>
+    /// <exception cref="ReplicaException">The log has no order for the copy, or a problem lasts.</exception>
+    /// <exception cref="IOException">The spool refuses.</exception>
+    public async Task ReplaceAsync(CancellationToken cancellationToken)
+    {
+        var former = Report?.Copy;
+        if (_database is not null && _driver is null) _servers.GiveUpCopy(Row);
+        else
+        {
+            var replaced = Ordered().ReplaceAsync();
+            LookAgain();
+            while (!replaced.IsCompleted && !_running.IsCompleted && !IsStopWanted)
+                await Task.WhenAny(replaced, NextLook, _running).WaitAsync(cancellationToken);
+            if (replaced.IsCompleted && await replaced is { } why) throw new ReplicaException(why);
+        }
+        await UntilStreamingAsync(() => Report?.Copy != former, cancellationToken);
+    }
+
+    private ICopyDriver Ordered() => _database is null || _driver is not { } driver
+        ? throw new ReplicaException(Problem ?? $"{Row.Id} has not begun; see {Row.Id.Kind.Command("status")}")
+        : IsStopWanted ? throw new ReplicaException(WhyStopped)
+        : driver;
+
+    private async Task UntilStreamingAsync(Func<bool> isNew, CancellationToken cancellationToken)
+    {
+        var seen = Stopwatch.GetTimestamp();
+        while (!isNew() || Report is not { Receipt: WalReceipt.Streaming })
         {
             if (IsStopWanted) throw new ReplicaException(WhyStopped);
-            if (driver.Server is not null) seen = Stopwatch.GetTimestamp();
-            else if (Problem is not null && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience)
-                throw new ReplicaException(Problem);
-            await NextLook.WaitAsync(cancellationToken);
+            if (_running.IsCompleted) throw new ReplicaException($"{_self} no longer has a copy of {Row.Id}");
+            if (IsPrimary) throw new ReplicaException($"{_self} has become the primary");
+            if (_driver?.Server is not null || Report?.Copied is not null) seen = Stopwatch.GetTimestamp();
+            else if (Problem is { } problem && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience)
+                throw new ReplicaException(problem);
+            await Task.WhenAny(NextLook, _running).WaitAsync(cancellationToken);
         }
     }
 

@@ -40,6 +40,7 @@ internal sealed class CopyDriver : ICopyDriver
     private readonly ReplayDelay _delay = new();
     private volatile CopyOrder? _done;
     private volatile bool _hasFailedToBegin;
+    private bool _isToRepeat;
     private long? _firstFailure;
 
     /// <summary>The first look that has found no stream since the last one that did, or since the order; 0: none.
@@ -82,6 +83,10 @@ internal sealed class CopyDriver : ICopyDriver
 
     public string? SettingsProblem => (_order is Follow ? _work.ReplayProblem : null) ?? _care.Unlike;
 
+    public string? WhySettingsRefused => _site.Settings.Refused?.Why;
+
+    public bool Lowers => _care.Shared.Report.Lowers;
+
     public bool IsAsking => _watch.IsAsking;
 
     public string? PromotionProblem => _state.LastFailure.Reason;
@@ -99,7 +104,8 @@ internal sealed class CopyDriver : ICopyDriver
 
     public void Take(CopyOrder order)
     {
-        var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType();
+        var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType()
+            && !Interlocked.Exchange(ref _isToRepeat, false);
         if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order))) return;
         if (!isSame) _unconnectedAt = 0;
         _order = order;
@@ -113,6 +119,21 @@ internal sealed class CopyDriver : ICopyDriver
     {
         _hold.MayStart = true;
         _server.End();
+    }
+
+    public Task<string?> ReloadAsync() => _care.Shared.ReloadAsync();
+
+    public async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        await using var own = new LocalSession(_site.Files);
+        _ = await (await own.GetAsync(cancellationToken)).AskAsync("checkpoint", cancellationToken);
+    }
+
+    public Task<string?> ReplaceAsync()
+    {
+        var replaced = _state.AskReplacementAsync();
+        Volatile.Write(ref _isToRepeat, true);
+        return replaced;
     }
 
     /// <summary>The next order is carried out even if it looks like the last one.</summary>
@@ -162,6 +183,7 @@ internal sealed class CopyDriver : ICopyDriver
             Stalled = isPrimary ? _watch.Stalled : [],
             Late = isPrimary ? _watch.Late : [],
             IgnoresSettings = _care.IgnoresSettings,
+            Settings = _care.Settings,
             IsHasty = isPrimary && _care.IsHasty,
             SiteSlots = isPrimary ? _care.SiteSlots : "",
             HasGivenUp = HasGivenUp,

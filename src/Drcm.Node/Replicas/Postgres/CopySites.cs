@@ -60,7 +60,9 @@ internal sealed class CopySites(
             HeardCopies = () => HeardCopies(name),
             Deleted = folder => Deleted(name, folder),
             SetAside = why => SetAside(name, why),
-            Nodes = () => NodesOf(row.Id),
+            Nodes = () => [.. NodesOf(row.Id).SelectMany(node => node.KeepAliveAddresses)],
+            IsOnlyCopy = () => NodesOf(row.Id).All(node => node.Id == self),
+            WantedSettings = () => SharedSettings.Of(configured(), name),
             Clients = () => ClientAddress.Of(configured(), row.Id),
             HasSlots = () => configured().Resources.OfType<PostgresDefinition>().Any(r => r.Id == row.Id && r.SyncCopies > 1),
         };
@@ -75,13 +77,18 @@ internal sealed class CopySites(
             : throw new DatabaseException($"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary");
     }
 
-    /// <summary>All addresses of the nodes that are listed for the database, because the route decides from which one a node connects.</summary>
-    private ImmutableArray<string> NodesOf(ResourceId database)
+    /// <summary>The nodes that are listed for the database. The route decides from which of its addresses a node
+    /// connects.</summary>
+    private IEnumerable<NodeDefinition> NodesOf(ResourceId database)
     {
         var topology = Topology.Of(configured());
         var nodes = topology.SlotsOf(database).SelectMany(s => topology.Slots[s].Candidates).Distinct();
-        return [.. nodes.SelectMany(n => topology.Definition.Nodes[n].KeepAliveAddresses)];
+        return nodes.Select(n => topology.Definition.Nodes[n]);
     }
+
+    /// <summary>The node may copy all data into a directory without its copy.</summary>
+    /// <exception cref="IOException">The spool refuses.</exception>
+    public void GiveUpCopy(string database) => File.Delete(PathOf(database));
 
     private CopyFile Memory(string database) => new(PathOf(database), self);
 

@@ -21,6 +21,7 @@ internal sealed class CopyWork
     private readonly PrimaryOrders _primary;
     private readonly StandingReplay _replay;
     private readonly LostFiles _lost;
+    private bool _hasRun;
 
     public CopyWork(CopySite site, LocalSession local, MaintenanceHold hold, CopyCare care, WorkState state)
     {
@@ -46,13 +47,19 @@ internal sealed class CopyWork
         {
             // A daemon that was killed during a planned move has left the server closed.
             DatabaseServer.LetClientsIn(server.Id);
+            // One that was killed during a trial may have left it with settings that let no session in.
+            if (!_hasRun && server.IsOwn(_site.Files) && BestEffort.Read(_own.Settings.WriteIncluded, false))
+                _own.Server.Reload();
             // In maintenance, the order may be refused before it asks for the session.
             if (server.IsStopping) await _local.DisposeAsync();
         }
         else _own.Origin.IsCompared = false;
+        _hasRun = true;
         await new ForeignServer(_site, _own.Server, _hold).EndAsync(order, cancellationToken);
         // Without new sessions, no list is proven and no handover is made. The stop leads to a takeover.
         if (order is Serve or HandOver && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken)) throw new DatabaseException("PostgreSQL does not run");
+        if (order is Follow && !_hold.IsOn) await _care.Shared.BeginAsync(cancellationToken);
+        if (order is not Follow) _state.TakeReplacement()?.SetResult("the node has got another order meanwhile");
         await (order switch
         {
             Follow follow => _standby.FollowAsync(follow, cancellationToken),
@@ -89,6 +96,8 @@ internal sealed class CopyWork
             await _standby.StreamAsync(follow, cancellationToken);
             await _replay.CheckAsync(await _local.GetAsync(cancellationToken), cancellationToken);
         }
+        if (order is Serve or Follow)
+            await _care.Shared.KeepAsync(order, await _local.GetAsync(cancellationToken), cancellationToken);
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
         string?[] faults =
         [
@@ -108,8 +117,9 @@ internal sealed class CopyWork
 
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {
-        if (_hold.IsOn || _own.Server.Running is null) return;
+        if (_hold.IsOn || _own.Server.Running is not { } server) return;
         await _own.Server.StopAsync(cancellationToken);
+        if (server.IsPrimary && _care.Shared.Report.Lowers) await LimitLowering.RunAsync(_site);
         _care.Archive.NoteStop();
     }
 
@@ -123,6 +133,7 @@ internal sealed class CopyWork
         DatabaseSettings.Remove(_site.Files);
         new FormerServer(_site).Forget();
         _site.Memory.BeginAnew();
+        _site.Settings.Forget();
         if (isPrimary) _site.Notice($"{_site.Database}: this node had the primary; to run it without drcm, remove {_site.Files.StandbySignal}, then unmask and start its unit");
     }
 }

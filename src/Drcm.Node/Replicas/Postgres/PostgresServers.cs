@@ -23,6 +23,7 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
             if (!isMaintained) await new FormerServer(site).PutBackAsync(cancellationToken);
             // What the node remembers is about a former database of that name.
             site.Memory.BeginAnew();
+            site.Settings.Forget();
         }
         if (KeptData.Unrecorded(site) is [_, ..] folders)
         {
@@ -31,6 +32,11 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
         }
         return new CopyDriver(site) { Progressed = progressed, IsMaintained = isMaintained, IsFoundEarly = isEarly };
     }
+
+    /// <summary>Receives the nickname of a database, see <see cref="GiveUpCopy"/>.</summary>
+    public Action<string> GivesUp { get; init; } = _ => { };
+
+    public void GiveUpCopy(DatabaseDefinition row) => GivesUp(row.Id.Nickname);
 
     public async Task EndAsync(DatabaseDefinition row)
     {

@@ -24,10 +24,14 @@ internal sealed record NodeHealth(string Node, [property: JsonPropertyName("ok")
     }
 
     /// <summary>Whether the node could own resources now.</summary>
-    public static NodeHealth Ready(ClusterStatus status)
+    public static NodeHealth Ready(ClusterStatus status) => Unless(status, [.. WhyNotReady(status)]);
+
+    /// <summary>Good unless there is a reason against it.</summary>
+    public static NodeHealth Unless(ClusterStatus status, params IEnumerable<string?> reasons)
     {
-        var whyNot = WhyNotReady(status).ToImmutableArray();
-        return new NodeHealth(status.Cluster.Node, whyNot.IsEmpty, StatusReport.Word(whyNot.IsEmpty ? HealthLevel.Good : HealthLevel.Critical), whyNot);
+        ImmutableArray<string> whyNot = [.. reasons.OfType<string>()];
+        var level = whyNot.IsEmpty ? HealthLevel.Good : HealthLevel.Critical;
+        return new NodeHealth(status.Cluster.Node, whyNot.IsEmpty, StatusReport.Word(level), whyNot);
     }
 
     private static IEnumerable<string> WhyNotReady(ClusterStatus status)

@@ -76,6 +76,9 @@ internal sealed class RequestHandler(
             case "/api/v1/events":
                 await _streams.ServeAsync(context, () => StatusAsync(context.RequestAborted));
                 break;
+            case var path when RoleRoute.Of(path) is { } route:
+                await TellRoleAsync(context, route);
+                break;
             default:
                 await RefuseAsync(
                     context, StatusCodes.Status404NotFound, "there is nothing here", "ask for / (the status page), /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast or /api/v1/events");
@@ -118,6 +121,15 @@ internal sealed class RequestHandler(
             return;
         }
         await WriteAsync(context, "application/json", answer.ToString());
+    }
+
+    private Task TellRoleAsync(HttpContext context, RoleRoute route)
+    {
+        var (asked, delay) = (context.Request.Query["max_delay"].ToString(), RoleRoute.DelayDefault);
+        return asked.Length == 0
+            || double.TryParse(asked, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out delay)
+                ? TellAsync(context, status => route.Judge(status, delay))
+                : RefuseAsync(context, StatusCodes.Status400BadRequest, "'max_delay' is no number", "give seconds");
     }
 
     private async Task TellAsync(HttpContext context, Func<ClusterStatus, NodeHealth> judge)

@@ -61,6 +61,8 @@ public static class ConfigTemplate
         ##haproxy, service haproxy
         ##ready, http://127.0.0.1/ready, {string.Join(", ", KeyTable.Checks.Rows.Select(k => k.Example))}
 
+        {string.Join("\n\n", ServerSection.All.Select(s => $"[{s.Name}]\n# {s.Form}\n# {s.Remark}\n##{s.Example}"))}
+
         [CM_REPLICATION]
         # {KeyTable.Replication.Form}
         # The owner of the resource pushes the directory with rsync over ssh to the other nodes that may own it. mirror deletes there what is gone here.

@@ -39,6 +39,7 @@ public static class DefinitionChanges
         .. Uses(from, to),
         .. Rows(from.Checks, to.Checks, c => c.Name, c => $": {Secrets.Shown(c.Target)}", (_, c) => $": {Secrets.Shown(c.Target)}"),
         .. Rows(from.Replications, to.Replications, r => $"replication {r.Name}", r => $" of {r.Directory} with {r.Follows}", removed: ": pushed no longer; the copies stay where they are"),
+        .. ServerSection.All.SelectMany(section => ServerLines(section, from, to)),
         .. Timing(from, to),
         .. Rows(from.Alerts, to.Alerts, r => $"alerts to {r.Label}", _ => ""),
     ];
@@ -68,6 +69,24 @@ public static class DefinitionChanges
                 from.Resources.RemoveAll(r => renamed.Any(n => n.Former == r.Id)), to.Resources.RemoveAll(r => renamed.Any(n => n.Present == r.Id)),
                 r => r.Id.ToString(), _ => "", WhenItCounts, ": stopped, then gone"),
         ];
+    }
+
+    private static IEnumerable<string> ServerLines(ServerSection section, ClusterDefinition from, ClusterDefinition to)
+    {
+        foreach (var database in to.Resources.Select(r => r.Id).Where(id => id.Kind == section.Kind))
+        {
+            var (before, after) = (section.LinesOf(from, database.Nickname), section.LinesOf(to, database.Nickname));
+            foreach (var line in after.Except(before, StringComparer.Ordinal))
+            {
+                yield return before.FirstOrDefault(l => section.Subject(l) == section.Subject(line)) is { } former
+                    ? $"~ {database}: {Secrets.Shown(former)} -> {Secrets.Shown(line)}"
+                    : $"+ {database}: {Secrets.Shown(line)}";
+            }
+            foreach (var line in before.ExceptBy(after.Select(section.Subject), section.Subject))
+                yield return $"- {database}: {Secrets.Shown(line)}";
+            if (section.IsOrdered && !before.Where(after.Contains).SequenceEqual(after.Where(before.Contains)))
+                yield return $"~ {database}: another order in [{section.Name}]";
+        }
     }
 
     private static string Members(GroupDefinition group) => string.Join(", ", group.Members);

@@ -40,6 +40,7 @@ public static class SecretFiles
         definition.Nodes.Any(n => n.Fence?.Options.Any(IsPassword) == true) ? "a fence agent"
         : definition.Resources.FirstOrDefault(r => r.Columns.Any(IsPassword))?.Id.ToString()
             ?? definition.Checks.FirstOrDefault(c => IsPassword(c.Target))?.Name
+            ?? definition.ServerLines.FirstOrDefault(l => IsPassword(l.Text))?.Section
             ?? definition.Alerts.FirstOrDefault(a => IsPassword(a.Url))?.Label;
 
     /// <summary>A value such as that of <c>key=/root/.ssh/id</c> only names a file.</summary>

@@ -57,6 +57,9 @@ public sealed record ClusterDefinition
     /// <summary><c>[CM_CHECKS]</c>, in file order.</summary>
     public ImmutableArray<CheckDefinition> Checks { get; init; } = [];
 
+    /// <summary>The rows of each <see cref="ServerSection"/>, in file order.</summary>
+    public ImmutableArray<ServerLine> ServerLines { get; init; } = [];
+
     /// <summary>Not a key of cm.cfg: the cluster keeps the rule under which the configuration was applied.</summary>
     public UseRule UseRule { get; init; } = UseRule.First;
 

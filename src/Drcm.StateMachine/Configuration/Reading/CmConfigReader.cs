@@ -45,6 +45,7 @@ public static class CmConfigReader
             Resources = resources,
             Groups = groupLists.Housed,
             Checks = checks.All,
+            ServerLines = ServerRows.Read(sorted, resources, bag),
             Alerts = alerts.Rows,
         };
         definition = new UseReader(options, sorted.Resources, groups, checks, bag).Read(definition);

@@ -11,7 +11,11 @@ internal sealed class SectionSorter(DiagnosticBag bag)
     private const string AlertsName = "CM_ALERTS";
 
     private static readonly ImmutableArray<string> Names =
-        [ServerName, NodeName, OptionsName, AlertsName, CheckDefinition.Section, GroupDefinition.Section, ReplicationDefinition.Section, .. KindLayout.All.Select(k => k.Section)];
+    [
+        ServerName, NodeName, OptionsName, AlertsName, CheckDefinition.Section, GroupDefinition.Section,
+        ReplicationDefinition.Section, .. KindLayout.All.Select(k => k.Section),
+        .. ServerSection.All.Select(s => s.Name),
+    ];
 
     private readonly List<KeyValues> _nodes = [];
     private readonly List<CmLine> _options = [];
@@ -19,6 +23,7 @@ internal sealed class SectionSorter(DiagnosticBag bag)
     private readonly List<CmLine> _checks = [];
     private readonly List<CmLine> _replications = [];
     private readonly List<CmLine> _alerts = [];
+    private readonly List<CmSection> _ofServers = [];
     private KeyValues? _server;
 
     public ResourceRows Resources { get; } = new(bag);
@@ -40,6 +45,10 @@ internal sealed class SectionSorter(DiagnosticBag bag)
     public IReadOnlyList<KeyValues> Nodes => _nodes;
 
     public KeyValues Server => _server ??= new KeyValues(KeyTable.Server, default, bag);
+
+    /// <summary>Read after all resource rows.</summary>
+    public IEnumerable<CmLine> LinesOf(ServerSection section) =>
+        _ofServers.Where(s => s.Name.Text == section.Name).SelectMany(s => s.Lines);
 
     public void Take(CmSection section)
     {
@@ -76,6 +85,9 @@ internal sealed class SectionSorter(DiagnosticBag bag)
                 break;
             case AlertsName:
                 _alerts.AddRange(section.Lines);
+                break;
+            case var _ when ServerSection.All.Any(s => s.Name == name):
+                _ofServers.Add(section);
                 break;
             default:
                 foreach (var line in section.Lines) Resources.Add(KindLayout.All.First(k => k.Section == name), line);

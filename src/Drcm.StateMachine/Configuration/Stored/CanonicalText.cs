@@ -43,6 +43,8 @@ public static class CanonicalText
         if (!definition.Resources.IsEmpty) OptionRows(text, KindLayout.All.SelectMany(k => definition.Resources.Where(r => r.Id.Kind == k.Kind)));
         RowsOf(text, GroupDefinition.Section, definition.Groups.Select(g => g.Values));
         RowsOf(text, CheckDefinition.Section, definition.Checks.Select(c => c.Values));
+        foreach (var lines in definition.ServerLines.GroupBy(l => l.Section))
+            RowsOf(text, lines.Key, lines.Select(l => (string[])[l.Database, l.Text]));
         RowsOf(text, ReplicationDefinition.Section, definition.Replications.Select(r => r.Values));
         RowsOf(text, "CM_ALERTS", definition.Alerts.Select(r => r.Values));
         foreach (var node in definition.Nodes) Pairs(text.Append("\n[CM_NODE]\n"), NodeKeys.All, local is null ? node : node with { Fence = node.Fence?.WithoutSecrets() });

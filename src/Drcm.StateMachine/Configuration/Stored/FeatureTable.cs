@@ -54,6 +54,8 @@ public static class FeatureTable
         new(FeatureLevel.Fourth, "copies that are replaced when the last primary continues after an accepted loss"),
         new(FeatureLevel.Fourth, "the first minute whose jobs the former owner of a crontab has not run"),
         .. KindLayout.All.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
+        .. ServerSection.All.Select(s =>
+            new Feature(s.Level, $"[{s.Name}]", d => d.ServerLines.Any(line => line.Section == s.Name))),
         .. Keys(KeyTable.Server, ClusterKeys.All, d => [d]),
         .. Keys(KeyTable.Node, NodeKeys.All, d => d.Nodes),
         .. Keys(KeyTable.Options, OptionKeys.All, d => d.Resources),

@@ -17,6 +17,10 @@ internal static class StoredRows
         return CheckKeys.All.ReadStored(StoredPairs.Of(line, rest), new CheckDefinition { Nickname = nickname, Target = target });
     }
 
+    public static ServerLine OfServer(string section, StoredLine line) => line.Values() is [var database, var text]
+        ? new ServerLine(section, database, text)
+        : throw line.Damaged("a row has not two values");
+
     public static ReplicationDefinition Replication(StoredLine line)
     {
         if (line.Values() is not [var name, var resource, var directory, var mode, .. var rest]) throw line.Damaged("a row is too short");

@@ -19,6 +19,7 @@ public static class StoredText
         var nodes = ImmutableArray.CreateBuilder<NodeDefinition>();
         var (replications, alerts) = (ImmutableArray<ReplicationDefinition>.Empty, ImmutableArray<AlertRow>.Empty);
         var (groups, checks) = (ImmutableArray<GroupDefinition>.Empty, ImmutableArray<CheckDefinition>.Empty);
+        var serverLines = ImmutableArray.CreateBuilder<ServerLine>();
         StoredPairs? server = null;
         foreach (var section in StoredSection.Cut(text))
         {
@@ -42,6 +43,9 @@ public static class StoredText
                 case "CM_ALERTS":
                     alerts = [.. section.Lines.Select(StoredRows.Alert)];
                     break;
+                case var name when ServerSection.All.Any(s => s.Name == name):
+                    serverLines.AddRange(section.Lines.Select(line => StoredRows.OfServer(name, line)));
+                    break;
                 default:
                     if (!resources.Take(section)) throw section.Header.Unknown($"unknown section {section.Name}");
                     break;
@@ -52,6 +56,7 @@ public static class StoredText
         return ClusterKeys.All.ReadStored(server, ClusterKeys.Blank) with
         {
             UseRule = rule, Nodes = nodes.ToImmutable(), Resources = resources.Read(), Groups = groups, Checks = checks, Replications = replications, Alerts = alerts,
+            ServerLines = serverLines.ToImmutable(),
         };
     }
 

@@ -45,6 +45,16 @@ public readonly record struct CmLine(string Raw, SourcePosition At)
         return values.RemoveAll(v => v.Text.Length == 0);
     }
 
+    /// <summary>The line split at its first comma, so that the rest needs no quotes; null if it has none.</summary>
+    public (CmToken First, CmToken Text)? FirstAndRest()
+    {
+        var comma = Raw.IndexOf(',', StringComparison.Ordinal);
+        if (comma < 0) return null;
+        var rest = Cut(comma + 1, Raw.Length);
+        var isQuoted = QuotedValue.End(rest.Text, 0) == rest.Text.Length;
+        return (Cut(0, comma), isQuoted ? rest with { Text = QuotedValue.Remove(rest.Text).Trim() } : rest);
+    }
+
     private CmToken Cut(int start, int end)
     {
         while (start < end && char.IsWhiteSpace(Raw[start])) start++;

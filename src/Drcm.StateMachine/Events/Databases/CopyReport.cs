@@ -74,6 +74,9 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>A primary: the site's own replication slots, as a list for people; empty: it has none.</summary>
     public string SiteSlots { get; init; } = "";
 
+    /// <summary>Null: cm.cfg has no settings for the server, and its own need no attention.</summary>
+    public CopySettings? Settings { get; init; }
+
     /// <summary>End of the WAL that queries see; 0: PostgreSQL does not show it.</summary>
     public long Replayed { get; init; }
 
@@ -97,7 +100,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
             == (other.IsSilent, other.IsUnable, other.Receipt, other.IsInForce, other.InForceSince)
         && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
         && (IsHasty, HasGivenUp, Archive, IsArchiveBehind) == (other.IsHasty, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
-        && (SiteSlots, IgnoresSettings) == (other.SiteSlots, other.IgnoresSettings)
+        && (SiteSlots, IgnoresSettings, Settings) == (other.SiteSlots, other.IgnoresSettings, other.Settings)
         && IsLate == other.IsLate && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 

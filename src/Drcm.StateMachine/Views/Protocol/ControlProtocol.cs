@@ -118,6 +118,12 @@ public static class ControlProtocol
     /// <summary>Restarts the PostgreSQL of the node that is asked, which has a standby.</summary>
     public const string PostgresRestart = "postgres_restart";
 
+    /// <summary>Has the daemon do a job on a database, in several steps. It continues if the client leaves.</summary>
+    public const string DatabaseJob = "database_job";
+
+    /// <summary>Names the steps of <see cref="DatabaseJob"/>, and changes nothing.</summary>
+    public const string DatabaseJobPlan = "database_job_plan";
+
     /// <summary>Between nodes only: a node that has the data of a PostgreSQL asks the leader to begin the database with it.</summary>
     public const string PostgresBegin = "postgres_begin";
 
@@ -174,7 +180,7 @@ public static class ControlProtocol
     public static TimeSpan? PatienceFor(ControlRequest request) => request.Command switch
     {
         // A push takes as long as its files need, and PostgreSQL first writes what it has in memory.
-        SyncRun or PostgresRestart or AuditVerify or AuditRebuild or AuditReport => null,
+        SyncRun or PostgresRestart or DatabaseJob or AuditVerify or AuditRebuild or AuditReport => null,
         Events when request.Follow => null,
         // A daemon that works answers these within milliseconds, even if it is busy.
         Status or Ping or VersionCommand or State or Events or Why or ConfigPreview or SyncStatus
@@ -212,7 +218,7 @@ public static class ControlProtocol
 /// <param name="Until">events: only events stamped at or before this. alerts_silence: end of the silence; if null, the silence is removed. *_until: when it
 /// ends.</param>
 /// <param name="Type">events: only those with this stored name, or of this family (<c>node</c>, <c>slot</c>, …). forecast: the command whose effect is
-/// asked for; the other fields are its own.</param>
+/// asked for; the other fields are its own. database_job*: one of <see cref="DatabaseJobs"/>.</param>
 /// <param name="File">config_apply, config_preview: the text of the file.</param>
 /// <param name="Reason">node_confirm_down, cluster_recover: why the operator is sure, for the log.</param>
 /// <param name="Words">postgres_begin: name and timeline of the copy. postgres_deleted: the folder. events: the members of the group that <paramref name="Resource"/> names. audit_report: the options of <c>drcm audit</c>.

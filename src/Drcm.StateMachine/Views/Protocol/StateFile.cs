@@ -42,6 +42,7 @@ public sealed record StateFile(
         {
             Nodes = [.. definition.Nodes.Select(n => n with { Fence = n.Fence?.WithoutSecrets() })],
             Alerts = [],
+            ServerLines = [],
         };
         return state with
         {

@@ -80,6 +80,15 @@ public sealed record CopyLine(
     int? Copied,
     string Note)
 {
+    /// <summary>The settings that wait for a restart of its server, as a list for people; null if none does.</summary>
+    public string? PendingRestart { get; init; }
+
+    /// <summary>True if one of them is a limit that only a stop of the primary lowers.</summary>
+    public bool Lowers { get; init; }
+
+    /// <summary>The settings whose values differ from those of the primary; null if none is known.</summary>
+    public string? Differing { get; init; }
+
     internal static CopyLine Of(DatabaseOutlook seen, NodeId node, ClusterState state)
     {
         var report = seen.View.Up.Contains(node) ? seen.View.Of(node) : null;
@@ -87,7 +96,12 @@ public sealed record CopyLine(
             node.Value, report?.Copy, report?.Role, report is not null && seen.State?.List.Copies.Contains(report.Copy) == true,
             report is { End.Timeline: > 0 } ? report.End.ToString() : "", seen.BehindOf(node),
             report is { Replayed: > 0 } ? Math.Max(0, report.End.Position - report.Replayed) : 0,
-            report?.DelayMs, report?.Copied, NoteOn(seen, node, state));
+            report?.DelayMs, report?.Copied, NoteOn(seen, node, state))
+        {
+            PendingRestart = report?.Settings?.Pending is [_, ..] pending ? pending : null,
+            Lowers = report?.Settings?.Lowers == true,
+            Differing = report?.Settings?.Differing is [_, ..] differing ? differing : null,
+        };
     }
 
     private static string NoteOn(DatabaseOutlook seen, NodeId node, ClusterState state)

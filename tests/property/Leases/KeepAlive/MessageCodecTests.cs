@@ -294,6 +294,7 @@ public sealed class MessageCodecTests
         DelayMs = random.Chance(0.5) ? AnyNumber(random) : null,
         Copied = random.Chance(0.5) ? random.Below(101) : null,
         SiteSlots = AnyText(random, 9),
+        Settings = new CopySettings(AnyText(random, 9), "", AnyText(random, 9), AnyText(random, 9), Lowers: true),
         IgnoresSettings = random.Chance(0.5),
     };
 

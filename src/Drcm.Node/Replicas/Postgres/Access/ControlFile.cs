@@ -9,12 +9,16 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
 {
     private const int StatePlace = 16;
     private const int CheckpointPlace = 32;
+    private const int Stopped = 1;
     private const int StoppedInRecovery = 2;
     private const int InRecovery = 5;
     private const int InProduction = 6;
 
     /// <summary>The server has ended its recovery, and runs or has crashed.</summary>
     public bool IsPrimary => State == InProduction;
+
+    /// <summary>The server was a primary, and has stopped in order.</summary>
+    public bool IsStoppedPrimary => State == Stopped;
 
     /// <summary>The server was a standby when it ran last.</summary>
     public bool IsStandby => State is StoppedInRecovery or InRecovery;

@@ -15,6 +15,9 @@ internal sealed record DatabaseFiles(
     /// <summary>Read by PostgreSQL as its <c>config_file</c>.</summary>
     public string OwnSettings => Path.Combine(Data, "drcm.conf");
 
+    /// <summary>Has the settings of cm.cfg.</summary>
+    public string SharedSettings => Path.Combine(Data, "drcm_cluster.conf");
+
     /// <summary>The administrator's <c>pg_hba.conf</c>, which drcm never changes.</summary>
     public string Access { get; init; } = "";
 

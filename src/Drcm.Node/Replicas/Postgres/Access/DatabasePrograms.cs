@@ -39,6 +39,24 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
             result.Output.Split('\n', '\r').FirstOrDefault(l => l.StartsWith($"{program}: error: ", StringComparison.Ordinal)) ?? $"{program}: {result.Summary}");
     }
 
+    /// <summary>Reads a setting as a start by drcm would, and so checks the names and values in all files.</summary>
+    /// <exception cref="DatabaseException">A file has an error. The message is PostgreSQL's first one.</exception>
+    public async Task<string> ReadOwnSettingAsync(string name, CancellationToken cancellationToken)
+    {
+        ImmutableArray<string> words =
+        [
+            .. As(files.Owner), Path.Combine(files.Programs, "postgres"), "-C", name,
+            "-D", Path.GetDirectoryName(files.Settings)!, "-c", $"config_file={files.OwnSettings}",
+        ];
+        var result = await Runner.RunAsync(Call(words, ReadPatience), cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        var lines = result.Output.TrimEnd().Split('\n');
+        if (result.Succeeded) return lines[^1];
+        var said = lines.Select(line => line.Split(["LOG:  ", "HINT:  ", "DETAIL:  "], 2, StringSplitOptions.None))
+            .Where(parts => parts.Length == 2).Select(parts => parts[1].TrimEnd('.')).Take(2).ToArray();
+        throw new DatabaseException(said.Length > 0 ? string.Join("; ", said) : result.Summary);
+    }
+
     /// <summary>Runs a program as the account of the daemon.</summary>
     /// <returns>Its output.</returns>
     /// <exception cref="DatabaseException">The program failed. The message has its last line.</exception>

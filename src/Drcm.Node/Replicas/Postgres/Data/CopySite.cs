@@ -1,6 +1,5 @@
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Server;
-using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 
@@ -18,6 +17,15 @@ internal sealed record CopySite(
     public NodeId Self { get; init; }
 
     public OwnFolders Folders => LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@folders", Files.Owner, Tell));
+
+    public SettingsMemory Settings =>
+        LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@settings"));
+
+    /// <summary>The lines that cm.cfg has for the server now.</summary>
+    public Func<SharedSettings> WantedSettings { get; init; } = () => SharedSettings.None;
+
+    /// <summary>No other node is listed for the database.</summary>
+    public Func<bool> IsOnlyCopy { get; init; } = () => true;
 
     /// <summary>See <see cref="DistributionUnit.Of"/>.</summary>
     public string? Unit { get; init; }

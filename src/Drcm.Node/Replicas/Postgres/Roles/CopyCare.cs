@@ -14,15 +14,20 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     /// <summary>Each comparison is a session on the primary.</summary>
     private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(30);
 
-    private readonly DatabaseSettings _settings = new(site.Files, site.Nodes);
+    private readonly DatabaseSettings _settings = new(site.Files, site.Nodes, site.Settings);
     private readonly StandbyLikeness _likeness = new(site);
     private readonly CopySlots _slots = new();
     private readonly UnappliedCommits _unapplied = new(site);
-    private (long At, bool IsPrimary)? _compared;
+    private (long At, bool IsPrimary, CopySettings Own, CopySettings? OfPrimary)? _compared;
     private string? _closed;
     private bool _isMasked;
 
     public WalArchive Archive { get; } = new(site);
+
+    public SettingsCare Shared { get; } = new(site, hold);
+
+    /// <summary>See <see cref="CopyReport.Settings"/>.</summary>
+    public CopySettings? Settings { get; private set; }
 
     public DataRemoval Removal { get; } = new();
 
@@ -48,7 +53,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     public async Task<string?> KeepAccessAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         var (hasChanged, why) = (false, default(string));
-        _ = BestEffort.Do(() => hasChanged = _settings.WriteAccess(), reason => why = reason);
+        _ = BestEffort.Do(() => hasChanged = _settings.WriteIncluded(), reason => why = reason);
         if (hasChanged) await DatabaseSettings.ReloadAsync(session, cancellationToken);
         return why is null ? null : $"changes of pg_hba.conf have no effect: {why.TrimEnd('.')}";
     }
@@ -78,6 +83,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         if (order is Serve or Follow)
         {
             await CompareAsync(order, session, cancellationToken);
+            var differing = CopySettings.ListOf(order is Follow ? _likeness.Differing : []);
+            var settings = Shared.Report with { Differing = differing };
+            Settings = settings == CopySettings.None ? null : settings;
             await MaskAsync(cancellationToken);
         }
         var nodes = site.Nodes();
@@ -85,6 +93,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         string?[] found =
         [
             unwritable,
+            Shared.Fault,
             new ServerFolders(site.Files).WhyNoLog(),
             await TlsFiles.FindAsync(session, cancellationToken),
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
@@ -123,8 +132,14 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     private async Task CompareAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, null, null);
-        if ((_compared is { } last && Stopwatch.GetElapsedTime(last.At) < CompareInterval) || Postmaster.Of(site.Files) is not { } server) return;
-        _compared = (Stopwatch.GetTimestamp(), order is Serve);
+        var (own, ofPrimary) = (Shared.Report, Primary?.Settings);
+        // The two get new lines of cm.cfg one after the other.
+        var other = ofPrimary ?? CopySettings.None;
+        if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", "")) return;
+        var isFresh = _compared is { } last && (last.Own, last.OfPrimary) == (own, ofPrimary)
+            && Stopwatch.GetElapsedTime(last.At) < CompareInterval;
+        if (isFresh || Postmaster.Of(site.Files) is not { } server) return;
+        _compared = (Stopwatch.GetTimestamp(), order is Serve, own, ofPrimary);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(site.LostAfter);
         try

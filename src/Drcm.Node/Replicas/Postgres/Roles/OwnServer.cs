@@ -12,7 +12,10 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
 {
     public const string Incomplete = "the copy is not complete yet; it needs a primary";
 
-    public DatabaseServer Server { get; } = new(site.Files, text => site.Notice($"{site.Database}: {text}"));
+    public DatabaseServer Server { get; } = new(site.Files, text => site.Notice($"{site.Database}: {text}"))
+    {
+        StartOtherwise = new SettingsTrial(site).StartWithFormerAsync,
+    };
 
     public CopyOrigin Origin { get; } = new(site, hold);
 
@@ -20,7 +23,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
 
     public ReplayHolds Holds { get; } = new(site, hold);
 
-    public DatabaseSettings Settings { get; } = new(site.Files, site.Nodes);
+    public DatabaseSettings Settings { get; } = new(site.Files, site.Nodes, site.Settings);
 
     public RewindMark Rewound { get; } = new(site.Files);
 

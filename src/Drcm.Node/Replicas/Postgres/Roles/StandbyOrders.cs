@@ -18,7 +18,11 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         var primary = site.Addresses(order.Primary);
         var way = Return();
         if (own.Server.Running is null) hold.RefuseStart();
-        if (way.IsDamaged || (way.IsNew && IsGivenUp(order)))
+        if (state.TakeReplacement() is { } asked)
+        {
+            await ReplaceAsAskedAsync(way, primary, asked, cancellationToken);
+        }
+        else if (way.IsDamaged || (way.IsNew && IsGivenUp(order)))
         {
             BeginReturn();
             await way.ReplaceAsync(primary, isKept: true, cancellationToken);
@@ -58,6 +62,24 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         _former.Forget();
         state.Trouble = null;
         await removal.RunAsync(way.Complete, cancellationToken);
+    }
+
+    /// <summary>Is tried once: after a failure, the copy follows with the data that it has.</summary>
+    private async Task ReplaceAsAskedAsync(
+        CopyReturn way, PrimaryAddress primary, TaskCompletionSource<string?> asked,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            BeginReturn();
+            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+            asked.SetResult(null);
+        }
+        catch (Exception e)
+        {
+            asked.SetResult(e is OperationCanceledException ? "the node has got another order meanwhile" : e.Message);
+            throw;
+        }
     }
 
     /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator asks for it, by removing the file

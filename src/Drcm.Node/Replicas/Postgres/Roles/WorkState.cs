@@ -6,6 +6,8 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <param name="progressed">Called when <see cref="Progress"/> has changed.</param>
 internal sealed class WorkState(Action progressed)
 {
+    private TaskCompletionSource<string?>? _replacement;
+
     /// <summary>Read by reports at any time.</summary>
     public CopyProgress Progress
     {
@@ -37,6 +39,14 @@ internal sealed class WorkState(Action progressed)
     public string? FailedPromotion { get; set; }
 
     public PromotionFailure LastFailure { get; } = new();
+
+    /// <summary>An operator wants all data copied again. The next try of an order takes the request.</summary>
+    /// <returns>Why the data were not replaced; null: they were.</returns>
+    public Task<string?> AskReplacementAsync() =>
+        (_replacement ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+    /// <returns>Null: there is no request.</returns>
+    public TaskCompletionSource<string?>? TakeReplacement() => Interlocked.Exchange(ref _replacement, null);
 
     /// <summary>The present try waits, so the failure of the one before is out of date.</summary>
     public void WaitsFor(string why)

@@ -31,6 +31,10 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     private readonly DatabasePrograms _programs = new(files);
 
+    /// <summary>Receives why a start has failed, and a way to repeat it. Returns whether it has started the server
+    /// with other settings.</summary>
+    public Func<string, Func<Task>, Task<bool>>? StartOtherwise { get; init; }
+
     public Postmaster? Running => Postmaster.Of(files);
 
     /// <summary>Starts the server as a standby, and waits until it accepts sessions or is a <see cref="ClosedStandby"/>.
@@ -49,6 +53,19 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
         StartsAsStandby();
         _ = OverridingSettings.Remove(files, notice);
+        try
+        {
+            await StartWithNeedsAsync(settings, cancellationToken);
+        }
+        catch (DatabaseException e) when (StartOtherwise is not null)
+        {
+            if (!await StartOtherwise(e.Message, () => StartWithNeedsAsync(settings, cancellationToken))) throw;
+        }
+    }
+
+    /// <summary>Makes the folders and raises the limits without which the server does not start.</summary>
+    private async Task StartWithNeedsAsync(string[] settings, CancellationToken cancellationToken)
+    {
         var folders = new ServerFolders(files);
         folders.MakeLog();
         string[] raised = [];

@@ -1,4 +1,6 @@
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
@@ -6,7 +8,9 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <summary>The settings that drcm decides, in a file of its own in the data directory. PostgreSQL reads it as its
 /// <c>config_file</c>. It includes the administrator's file, which stays as it is.</summary>
 /// <param name="nodes">Addresses of the nodes that copy the data; null: none.</param>
-internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<string>>? nodes = null)
+/// <param name="shared">Has the lines of cm.cfg; null: there are none.</param>
+internal sealed class DatabaseSettings(
+    DatabaseFiles files, Func<ImmutableArray<string>>? nodes = null, SettingsMemory? shared = null)
 {
     /// <summary>Not on any server: a member of <see cref="MarkedList"/>.</summary>
     private const string Mark = "drcm_mark";
@@ -40,7 +44,8 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     /// <exception cref="IOException">Not all are removed.</exception>
     public static void Remove(DatabaseFiles files) => files.Owner.Do(() =>
     {
-        foreach (var path in (string[])[files.OwnSettings, files.OwnPassword, files.OwnAccess]) File.Delete(path);
+        foreach (var path in (string[])[files.OwnSettings, files.OwnPassword, files.OwnAccess, files.SharedSettings])
+            File.Delete(path);
     });
 
     /// <summary>Makes the server read its settings. Its processes do that one after the other.</summary>
@@ -48,10 +53,17 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     public static Task ReloadAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         session.AskAsync("select pg_reload_conf()", cancellationToken);
 
-    /// <summary>Follows changes of the nodes, and of the administrator's file.</summary>
+    /// <summary>Stores the lines of cm.cfg, and who may log in. That follows changes of the nodes, and of the
+    /// administrator's file.</summary>
     /// <returns>Whether the server has to read its settings again.</returns>
     /// <exception cref="IOException">Not stored.</exception>
-    public bool WriteAccess() => new HostAccess(files).Write(nodes?.Invoke() ?? []);
+    public bool WriteIncluded()
+    {
+        var lines = shared?.Present ?? SharedSettings.None;
+        var isOther = files.Owner.TextOf(files.SharedSettings) != lines.FileText;
+        if (isOther) files.Owner.Store(files.SharedSettings, lines.FileText);
+        return new HostAccess(files).Write(nodes?.Invoke() ?? [], lines.Access) || isOther;
+    }
 
     /// <summary>A standby streams on with a disk that has no room or inode left, but could not take over.</summary>
     /// <returns>A clause with the remedy; null: a file can be made.</returns>
@@ -76,7 +88,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
     private void Write(string text)
     {
         // A takeover must not wait for a pg_hba.conf that cannot be read. The status names it.
-        _ = File.Exists(files.OwnAccess) ? BestEffort.Do(() => WriteAccess()) : WriteAccess();
+        _ = File.Exists(files.OwnAccess) ? BestEffort.Do(() => WriteIncluded()) : WriteIncluded();
         try
         {
             files.Owner.Store(files.OwnSettings, text);
@@ -106,6 +118,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
         listen_addresses = '*'
         wal_keep_size = '1GB'{(list.Copies.Any(CopyName.HasSlot) ? "\nmax_slot_wal_keep_size = '1GB'" : "")}
         include {Quote(files.Settings)}
+        include_if_exists {Quote(files.SharedSettings)}
         hba_file = {Quote(files.OwnAccess)}
         hot_standby = on
         update_process_title = on
@@ -114,7 +127,7 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
         wal_retrieve_retry_interval = '100ms'
         recovery_target_timeline = 'latest'{(files.Version < FirstWithoutTrigger ? "\npromote_trigger_file = ''" : "")}
         {ReplayHolds.Delay} = 0
-        {string.Join('\n', OverridingSettings.OfRestores.Select(name => $"{name} = ''"))}
+        {string.Join('\n', PostgresSections.OfRestores.Select(name => $"{name} = ''"))}
         primary_conninfo = {Quote(primary)}
         primary_slot_name = {Quote(slot)}
         synchronous_standby_names = {Quote(names)}
@@ -125,6 +138,5 @@ internal sealed class DatabaseSettings(DatabaseFiles files, Func<ImmutableArray<
 
     private static string Names(SyncList list) => string.Join(", ", list.Copies.Select(c => $"\"{c}\""));
 
-    private static string Quote(string value) =>
-        $"'{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";
+    private static string Quote(string value) => PostgresSections.Quote(value);
 }

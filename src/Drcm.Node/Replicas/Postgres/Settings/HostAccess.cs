@@ -2,11 +2,12 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
 /// <summary>Who may log in: drcm's own file in the data directory, which PostgreSQL reads as its <c>hba_file</c>. The lines for drcm come
-/// first, then those of the administrator's file, which stays as it is.</summary>
+/// first, then those of cm.cfg and of the administrator's file, which stays as it is.</summary>
 internal sealed partial class HostAccess(DatabaseFiles files)
 {
     /// <summary>From this version on, the file can include the administrator's.</summary>
@@ -14,21 +15,23 @@ internal sealed partial class HostAccess(DatabaseFiles files)
 
     /// <summary>A query: how many lines stand before a copy of the administrator's file.</summary>
     public const string OwnLines = $"""
-        select 3 + count(*) from pg_hba_file_rules
+        select 3 + count(*) + coalesce(current_setting('{SharedSettings.AccessCountName}', true), '0')::int
+        from pg_hba_file_rules
         where user_name = array['{PrimaryAddress.Role}'] and database = array['postgres', 'replication']
         """;
 
     /// <summary>Stores the file if it has to change. PostgreSQL uses it after its next start or a reload.</summary>
     /// <param name="nodes">Addresses of the nodes that copy the data.</param>
+    /// <param name="shared">The lines of cm.cfg.</param>
     /// <returns>Whether it has changed.</returns>
     /// <exception cref="IOException">Not stored, or the administrator's file cannot be read.</exception>
-    public bool Write(ImmutableArray<string> nodes)
+    public bool Write(ImmutableArray<string> nodes, IEnumerable<string> shared)
     {
         var text = $"""
             # Written by drcm. Changes here are lost: make yours in {files.Access}
             local postgres,replication "{files.Owner.Name}" peer
             {string.Concat(nodes.Select(n => $"host postgres,replication {PrimaryAddress.Role} {RangeOf(n)} scram-sha-256\n"))}
-            {Others()}
+            {string.Concat(shared.Select(line => $"{line}\n"))}{Others()}
 
             """;
         if (files.Owner.TextOf(files.OwnAccess) == text) return false;

@@ -1,4 +1,5 @@
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
@@ -9,24 +10,12 @@ internal static class OverridingSettings
     private const string FileName = "postgresql.auto.conf";
     private const string Comment = "# drcm decides this: ";
 
-    /// <summary>Left by a restore, and ignored by a primary. But drcm starts each server as a standby, which would stop at the target, or take WAL
-    /// from an archive in the middle of a takeover (rule 4), or clean up an archive that backups need.</summary>
-    public static ImmutableArray<string> OfRestores { get; } =
-    [
-        "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid", "restore_command", "archive_cleanup_command",
-        "recovery_end_command",
-    ];
+    public static ImmutableArray<string> Names => PostgresSections.OfDrcm;
 
-    public static ImmutableArray<string> Names { get; } =
-    [
-        "primary_conninfo", "primary_slot_name", "synchronous_standby_names", "restart_after_crash", "wal_log_hints", "hot_standby", "hba_file",
-        "recovery_target_timeline", "wal_retrieve_retry_interval", "promote_trigger_file", "update_process_title",
-        ReplayHolds.Delay, .. OfRestores,
-    ];
-
-    /// <summary>Whether a server runs with one of <see cref="OfRestores"/>, as a query.</summary>
+    /// <summary>Whether a server runs with one of <see cref="PostgresSections.OfRestores"/>, as a query.</summary>
     public static string IsRestoring { get; } =
-        $"select 1 where {string.Join(" || ", OfRestores.Select(n => $"current_setting('{n}')"))} <> ''";
+        "select 1 where '' <> "
+        + string.Join(" || ", PostgresSections.OfRestores.Select(n => $"current_setting('{n}')"));
 
     /// <summary>A condition for the rows of <c>pg_settings</c>.</summary>
     public static string Condition { get; } =

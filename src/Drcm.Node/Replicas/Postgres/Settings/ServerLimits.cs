@@ -21,7 +21,8 @@ internal sealed class ServerLimits(DatabaseFiles files)
     /// <returns><c>NAME=VALUE</c> for each setting whose value in the files is too low.</returns>
     /// <exception cref="DatabaseException">The files cannot be read.</exception>
     public Task<string[]> TooLowAsync(CancellationToken cancellationToken) => BelowAsync(
-        async name => await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, name, cancellationToken, files.Owner), cancellationToken);
+        async name => await new DatabasePrograms(files).ReadOwnSettingAsync(name, cancellationToken),
+        cancellationToken);
 
     /// <summary>Whether the server has paused its replay until it is started with higher values.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>

@@ -65,10 +65,17 @@ internal static class SettingFaults
     /// <summary>A standby needs at least the values of its WAL, and drcm starts each server as a standby.</summary>
     private static readonly string Lowered = $"""
         select 'set ' || f.name || ' to at least ' || s.setting || ' in ' || f.sourcefile || ':' || f.sourceline
-          || ': drcm cannot lower it'
+          || ', or lower it on all nodes with drcm postgres restart --all'
         from (select distinct on (name) * from pg_file_settings order by name, seqno desc) f
         join pg_settings s using (name)
         where name in {ServerLimits.Names} and case when f.setting ~ '^[0-9]+$' then f.setting::numeric < s.setting::int end
+          and f.sourcefile not like '%/drcm_cluster.conf'
+        """;
+
+    private const string Overridden = """
+        select distinct 'run ALTER SYSTEM RESET ' || lower(a.name) || ': it overrides cm.cfg'
+        from pg_file_settings a join pg_file_settings c on lower(a.name) = c.name and a.setting <> c.setting
+        where a.sourcefile like '%/postgresql.auto.conf' and c.sourcefile like '%/drcm_cluster.conf'
         """;
 
     private const string Port = """
@@ -93,6 +100,7 @@ internal static class SettingFaults
         found.Add([await LockedLogin.FindAsync(session, cancellationToken)]);
         found.AddRange(await session.AskAsync(Broken, cancellationToken));
         found.AddRange(await session.AskAsync(Lowered, cancellationToken));
+        found.AddRange(await session.AskAsync(Overridden, cancellationToken));
         found.AddRange(await session.AskAsync(Tablespaces, cancellationToken));
         if (address is not null)
             found.Add([(await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoStandbys(address)]);

@@ -31,6 +31,9 @@ internal sealed class StandbyLikeness(CopySite site)
 
     private string[] _lacking = [];
 
+    /// <summary>What the last comparison has found, see <see cref="DifferingSettings"/>.</summary>
+    public string[] Differing { get; private set; } = [];
+
     /// <summary>A clause with the remedy; null: nothing is known.</summary>
     /// <exception cref="DatabaseException">A server does not answer.</exception>
     public async Task<string?> WhyNotAlikeAsync(
@@ -41,6 +44,7 @@ internal sealed class StandbyLikeness(CopySite site)
             return port;
         if (await WhyNoFunctionsAsync(server, own, cancellationToken) is { } lack) return lack;
         await using var other = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
+        Differing = await DifferingSettings.FindAsync(own, other, cancellationToken);
         if (await own.OneAsync(Archives, cancellationToken) is var mode && await other.OneAsync(Archives, cancellationToken) is var wanted && mode != wanted)
             return $"archive_mode is {mode} there, and {wanted} on the primary; give all nodes the same settings for the archive";
         var (there, here) = (await LinesAsync(other, cancellationToken), await LinesAsync(own, cancellationToken));

@@ -38,7 +38,11 @@ public sealed class KeyTable
     public static KeyTable Alerts { get; } = new("CM_ALERTS", "mail, text, webhook or exec, then key=value, ...", AlertKeys.All);
 
     /// <summary>The tables of all sections except those for resources.</summary>
-    public static ImmutableArray<KeyTable> All { get; } = [Server, Node, Groups, Options, Checks, Replication, Alerts];
+    public static ImmutableArray<KeyTable> All { get; } =
+    [
+        Server, Node, Groups, Options, Checks, Replication, Alerts,
+        .. ServerSection.All.Select(s => new KeyTable(s.Name, s.Form, []) { Remark = s.Remark }),
+    ];
 
     public string Name { get; }
 

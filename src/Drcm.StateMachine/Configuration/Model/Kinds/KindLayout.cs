@@ -83,6 +83,9 @@ public sealed class KindLayout
     /// <summary>For a <see cref="DatabaseDefinition"/>: the name of its server in sentences. Otherwise null.</summary>
     public string? Server { get; init; }
 
+    /// <summary>For a <see cref="DatabaseDefinition"/>: the sections with lines for its servers.</summary>
+    public ImmutableArray<ServerSection> ServerSections { get; init; } = [];
+
     public static KindLayout Of(ResourceKind kind) => All[(int)kind];
 
     /// <summary>Reads a row, in which the last value may be missing; null if it is no row of this kind.</summary>

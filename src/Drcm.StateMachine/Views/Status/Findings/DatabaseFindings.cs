@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 
@@ -27,8 +28,23 @@ public static class DatabaseFindings
             if (WorstOf(status, line, slots) is { } worst) yield return worst;
             if (line.WhyNoPrimary is not null) continue;
             foreach (var doubt in line.Doubts) yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
+            if (PendingRestart(line) is { } pending)
+                yield return new(HealthLevel.Good, "restart-pending", slots, pending, RestartOf(line));
         }
     }
+
+    /// <summary>A sentence without its full stop; null: no setting waits for a restart.</summary>
+    public static string? PendingRestart(DatabaseLine line) =>
+        line.Copies.Where(c => c.PendingRestart is not null).GroupBy(c => c.PendingRestart, c => c.Node).ToArray()
+            is [_, ..] nodes
+            ? $"{line.Database} needs a restart "
+                + string.Join(", and ", nodes.Select(n => $"on {Words.List<string>([.. n])} for {n.Key}"))
+            : null;
+
+    /// <summary>The command that restarts all servers of the database.</summary>
+    public static string RestartOf(DatabaseLine line) => ResourceId.TryParse(line.Database, out var id)
+        ? id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)} --all")
+        : "";
 
     private static Finding? WorstOf(ClusterStatus status, DatabaseLine line, ImmutableArray<string> slots)
     {

@@ -12,6 +12,7 @@ public sealed record PostgresDefinition : DatabaseDefinition
         Remark = "A PostgreSQL primary with standbys on the other nodes. cluster: VERSION/NAME on Debian, otherwise the data directory.",
         Programs = 0,
         Server = "PostgreSQL",
+        ServerSections = [PostgresSections.Settings, PostgresSections.Access],
         IsAlwaysExclusive = true, CanBeSeen = true,
         Fault = v => v[1].StartsWith('/') || (v[1].Split('/') is [{ Length: > 0 } version, { Length: > 0 }] && version.All(char.IsAsciiDigit)) ? null
             : ($"{Diagnostic.Shown(v[1])} is neither VERSION/NAME nor a data directory", "write for example 17/main, or /var/lib/pgsql/data"),

@@ -158,7 +158,7 @@ public sealed class SiteFilesTests
         File.Delete(database.Files.Access);
         File.CreateSymbolicLink(database.Files.Access, secret);
 
-        Assert.Throws<IOException>(() => new HostAccess(database.Files with { Version = 15 }).Write([]));
+        Assert.Throws<IOException>(() => new HostAccess(database.Files with { Version = 15 }).Write([], []));
 
         Assert.False(File.Exists(database.Files.OwnAccess));
     }

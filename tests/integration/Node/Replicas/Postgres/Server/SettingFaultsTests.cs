@@ -189,7 +189,7 @@ public sealed class SettingFaultsTests
         await using var session = await database.OpenAsync();
         File.SetUnixFileMode(database.Files.Access, UnixFileMode.None);
 
-        var refusal = Record.Exception(() => database.Settings.WriteAccess())?.Message;
+        var refusal = Record.Exception(() => database.Settings.WriteIncluded())?.Message;
 
         Assert.Contains(
             database.Files.Access, refusal ?? Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)));
@@ -200,7 +200,7 @@ public sealed class SettingFaultsTests
     {
         await using var database = await TestDatabase.MakePrimaryAsync();
         await File.AppendAllTextAsync(database.Files.Access, "host all all everywhere trust oops\n");
-        database.Settings.WriteAccess();
+        database.Settings.WriteIncluded();
         await using var session = await database.OpenAsync();
 
         var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None));

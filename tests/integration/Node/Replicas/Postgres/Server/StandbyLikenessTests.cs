@@ -91,7 +91,7 @@ public sealed class StandbyLikenessTests
     private static async Task AllowAsync(TestDatabase database, string lines)
     {
         await File.AppendAllTextAsync(database.Files.Access, $"{lines}\n", Test);
-        _ = database.Settings.WriteAccess();
+        _ = database.Settings.WriteIncluded();
     }
 
     private async Task<string?> CompareAsync(TestDatabase standby, TestDatabase primary)

@@ -1,0 +1,105 @@
+using System.Text.Json;
+using Drcm.Cli.Shell.Acting;
+using Drcm.StateMachine.Nodes;
+
+namespace Drcm.Cli.Replicas.Postgres;
+
+/// <summary>The commands of <c>drcm postgres</c> that the daemon carries out in several steps, on any nodes.</summary>
+internal static class PostgresJobCommands
+{
+    private const string Nickname = "NICKNAME", Node = "NODE", DryRun = "--dry-run", Json = "--json", All = "--all";
+
+    public static Command Restart()
+    {
+        var command = Create(
+            DatabaseJobs.Restart,
+            "restart PostgreSQL, for settings that need it or after an update: this node's standby, or all servers");
+        command.Options.Add(new Option<bool>(All)
+        {
+            Description = "the standbys one after the other, then the primary by a planned move",
+        });
+        return command.Asking(async (parsed, client, cancellationToken) =>
+        {
+            if (parsed.GetValue<bool>(All)) return await RunAsync(parsed, client, node: null, cancellationToken);
+            if (parsed.GetValue<bool>(DryRun))
+                throw new ControlException(
+                    $"{DryRun} needs {All}", "without it, only this node restarts", ExitCodes.Usage);
+            var answer = await client.RestartPostgresAsync(NicknameIn(parsed), cancellationToken);
+            return OperatorAction.Report(answer, parsed.GetValue<bool>(Json));
+        });
+    }
+
+    public static Command Reload() => Create(
+        DatabaseJobs.Reload,
+        "check the settings on each node, the standbys first, and have PostgreSQL read them. Ends at the first fault")
+        .Asking((parsed, client, cancellationToken) => RunAsync(parsed, client, node: null, cancellationToken));
+
+    public static Command Switchover() => OfNode(
+        Create(DatabaseJobs.Switchover, "move the primary to a standby. No row is lost, and no request stays behind"),
+        new Argument<string?>(Node) { Description = "default: the first that can", Arity = ArgumentArity.ZeroOrOne });
+
+    public static Command Reinit() => OfNode(
+        Create(DatabaseJobs.Reinit, "have a standby copy all data again. What it has is kept for 7 days"),
+        new Argument<string?>(Node) { Description = "the node of the standby", Arity = ArgumentArity.ExactlyOne });
+
+    private static Command Create(string word, string explanation) => new(word, explanation)
+    {
+        new Argument<string>(Nickname) { Description = "first value of its row in [CM_POSTGRES]" },
+        new Option<bool>(DryRun) { Description = "change nothing; show the steps" },
+        CommonOptions.Json(),
+    };
+
+    private static Command OfNode(Command command, Argument<string?> node)
+    {
+        command.Arguments.Add(node);
+        return command.Asking((parsed, client, stop) => RunAsync(parsed, client, parsed.GetValue(node), stop));
+    }
+
+    private static string NicknameIn(ParseResult parsed) =>
+        parsed.GetRequiredValue<string>(Nickname) is var name
+        && ResourceId.TryParse(name, out var id) && id.Kind == ResourceKind.Postgres
+            ? id.Nickname
+            : name;
+
+    private static async Task<int> RunAsync(
+        ParseResult parsed, ControlClient client, string? node, CancellationToken cancellationToken)
+    {
+        var (isPlan, isJson) = (parsed.GetValue<bool>(DryRun), parsed.GetValue<bool>(Json));
+        var request = ControlClient.Request(isPlan ? ControlProtocol.DatabaseJobPlan : ControlProtocol.DatabaseJob) with
+        {
+            Type = parsed.CommandResult.Command.Name,
+            Resource = new ResourceId(ResourceKind.Postgres, NicknameIn(parsed)).ToString(),
+            Node = node,
+        };
+        var hasBegun = false;
+        void Show(string progress)
+        {
+            hasBegun = true;
+            (isJson ? Console.Error : Console.Out).WriteLine(progress);
+        }
+        try
+        {
+            var answer = await client.JobAsync(request, Show, cancellationToken);
+            if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+            else Print(answer, isPlan, hasBegun);
+            return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
+        }
+        catch (OperationCanceledException) when (hasBegun)
+        {
+            await Console.Error.WriteLineAsync("drcm: the daemon continues; drcm.log of this node has the next steps");
+            return ExitCodes.Interrupted;
+        }
+    }
+
+    private static void Print(CommandAnswer answer, bool isPlan, bool hasBegun)
+    {
+        if (answer.Outcome == CommandOutcome.Committed)
+        {
+            if (isPlan) Console.Out.WriteLine("Nothing has changed. This would happen:");
+            foreach (var line in answer.Lines) Console.Out.WriteLine(isPlan ? $"  {line}" : line);
+            return;
+        }
+        var word = hasBegun ? "ended at that step" : isPlan ? "would be refused" : "refused";
+        foreach (var line in answer.Lines) Console.Error.WriteLine($"drcm: {word}: {line}");
+    }
+}

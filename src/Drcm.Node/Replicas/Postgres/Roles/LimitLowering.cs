@@ -1,0 +1,51 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Settings;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Writes lower <see cref="ServerLimits"/> into <c>pg_control</c> and the WAL. Only a primary does that, but
+/// no server may start as one (rule 1). In single-user mode, no client can connect, and no row is written.</summary>
+internal static class LimitLowering
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    /// <summary>Call when the primary has just stopped. Is not cancelled: the next start would have to recover from a
+    /// crash. If it fails, the limits stay as they are.</summary>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public static async Task RunAsync(CopySite site)
+    {
+        try
+        {
+            if (!ControlFile.Of(site.Files).IsStoppedPrimary) return;
+            if (await new ServerLimits(site.Files).TooLowAsync(CancellationToken.None) is not [_, ..] former) return;
+            await RunAloneAsync(site.Files, site.Memory);
+            site.Notice($"{site.Database}: PostgreSQL no longer needs {string.Join(", ", former)}");
+        }
+        catch (DatabaseException e)
+        {
+            site.Notice($"{site.Database}: the limits of PostgreSQL stay as they are: {e.Message}");
+        }
+    }
+
+    private static async Task RunAloneAsync(DatabaseFiles files, CopyFile memory)
+    {
+        string[] words =
+        [
+            "--single", "-D", Path.GetDirectoryName(files.Settings)!, "-c", $"config_file={files.OwnSettings}",
+            "postgres",
+        ];
+        // After a power cut, the missing file must not look like a start by hand (rule 9).
+        memory.Use(memory.Memory.Used);
+        try
+        {
+            files.Owner.Do(() => File.Delete(files.StandbySignal));
+            _ = await new DatabasePrograms(files).RunAsync("postgres", words, Patience, CancellationToken.None);
+        }
+        finally
+        {
+            files.Owner.Store(files.StandbySignal, "");
+            memory.EndPromotion();
+        }
+    }
+}

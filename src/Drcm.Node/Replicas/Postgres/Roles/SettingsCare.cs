@@ -1,0 +1,113 @@
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Decides when the server of this node gets new lines of cm.cfg: one standby first, and the others when it
+/// reports that they work. Each server tries them itself, so two that begin at once do no harm.</summary>
+internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
+{
+    /// <summary>A standby waits so long for each one before it, which may hang or be in maintenance.</summary>
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(10);
+
+    /// <summary>A limit that drcm has raised on the command line is not marked as pending.</summary>
+    private static readonly string PendingNames = $"""
+        select name, wanted < setting::numeric from (
+          select s.name, s.setting, case when coalesce(f.setting, boot_val) ~ '^[0-9]+$'
+            then coalesce(f.setting, boot_val)::numeric end as wanted
+          from pg_settings s left join (
+            select distinct on (1) lower(name) as name, setting from pg_file_settings order by 1, seqno desc) f
+            using (name)
+          where s.name in {ServerLimits.Names}) l
+        where wanted <> setting::numeric
+        union all
+        select name, false from pg_settings where pending_restart and name not in {ServerLimits.Names}
+        order by 1
+        """;
+
+    private readonly SettingsTrial _trial = new(site);
+    private (string Digest, TimeSpan Since) _wanted = ("", default);
+    private volatile TaskCompletionSource<string?>? _reload;
+
+    /// <summary>As far as it is known without the primary.</summary>
+    public CopySettings Report { get; private set; } = CopySettings.None;
+
+    /// <summary>Why the server lacks the lines of cm.cfg, with the remedy; null: it has them, or gets them
+    /// soon.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>At the next <see cref="KeepAsync"/>, the server tries the lines of cm.cfg with its other files, even if
+    /// no other server has, or if they have failed before.</summary>
+    /// <returns>Why they have failed; null: the server uses them.</returns>
+    public Task<string?> ReloadAsync() =>
+        (_reload ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+    /// <summary>A new copy starts with what the others use, so that it needs no restart for it.</summary>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task BeginAsync(CancellationToken cancellationToken)
+    {
+        var (memory, wanted) = (site.Settings, site.WantedSettings());
+        if (memory.Accepted != SharedSettings.None || wanted == SharedSettings.None || memory.Refused is not null)
+            return;
+        if ((await OthersAsync(cancellationToken)).Any(c => c.Settings?.Used == wanted.Digest))
+            memory.Keep(wanted, memory.Started);
+    }
+
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task KeepAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var (memory, wanted, asked) = (site.Settings, site.WantedSettings(), _reload);
+        if (wanted.Digest != _wanted.Digest) _wanted = (wanted.Digest, MonotonicClock.Now);
+        if (memory.Refused?.Digest != wanted.Digest) memory.Refused = null;
+        var others = wanted == memory.Accepted ? [] : await OthersAsync(cancellationToken);
+        RefusedSettings? refused = null;
+        if (!hold.IsOn && (asked is not null || (wanted != memory.Accepted && IsDue(order, others))))
+        {
+            refused = await _trial.RunAsync(wanted, session, cancellationToken);
+            // Otherwise the administrator's own files have the fault.
+            memory.Refused = wanted == memory.Accepted ? null : refused;
+        }
+        await SeeAsync(session, cancellationToken);
+        Fault = memory.Refused is { } lasting
+            ? $"it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: {lasting.Why}"
+            : wanted != memory.Accepted && order is Serve && !others.Any(IsStandby) && !hold.IsOn
+                ? "no standby can try the settings of cm.cfg; drcm postgres reload tries them on the primary"
+                : null;
+        if (asked is null) return;
+        _reload = null;
+        asked.SetResult(hold.IsOn ? "it is in maintenance" : refused?.Why);
+    }
+
+    private static bool IsStandby(CopyReport copy) => copy is { Role: CopyRole.Standby, Receipt: WalReceipt.Streaming };
+
+    private bool IsDue(CopyOrder order, CopyReport[] others)
+    {
+        var (digest, now) = (_wanted.Digest, MonotonicClock.Now);
+        if (site.Settings.Refused is { } refused) return now >= refused.RetryAt;
+        var known = others.Where(c => c.Role != CopyRole.Down).Select(c => c.Settings ?? CopySettings.None).ToArray();
+        if (digest.Length > 0 && known.Any(s => s.Refused == digest)) return false;
+        if (known.Any(s => s.Used == digest)) return true;
+        if (order is Serve) return site.IsOnlyCopy();
+        var before = others.Count(c => IsStandby(c) && string.CompareOrdinal(c.Copy, site.Memory.Memory.Name) < 0);
+        return now - _wanted.Since >= before * Turn;
+    }
+
+    private async Task SeeAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var memory = site.Settings;
+        var pending = await session.AskAsync(PendingNames, cancellationToken);
+        string[] names = [.. pending.Select(row => row[0]!)];
+        if (await session.OneAsync(SettingsTrial.DigestInUse, cancellationToken) == memory.Accepted.Digest)
+            memory.Keep(memory.Accepted, memory.Accepted.With(memory.Started, names));
+        Report = new CopySettings(
+            memory.Accepted.Digest, memory.Refused?.Digest ?? "", CopySettings.ListOf(names), Differing: "",
+            Lowers: pending.Exists(row => row[1] == "t"));
+    }
+
+    private async Task<CopyReport[]> OthersAsync(CancellationToken cancellationToken) =>
+        [.. (await site.HeardCopies().WaitAsync(cancellationToken)).Where(c => c.Copy != site.Memory.Memory.Name)];
+}

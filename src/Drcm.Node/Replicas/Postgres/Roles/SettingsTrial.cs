@@ -1,0 +1,123 @@
+using System.Diagnostics;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Tries lines of cm.cfg on the server of this node. If they fail, the former ones return.</summary>
+internal sealed class SettingsTrial(CopySite site)
+{
+    /// <summary>Lines that were found wrong without a reload may only have met an error in another file.</summary>
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(30);
+
+    /// <summary>A server reads its files within milliseconds.</summary>
+    private static readonly TimeSpan ReloadPatience = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>A line that can never match has an error, too, but does not keep the file from being used.</summary>
+    private const string BadAccess =
+        "select coalesce(error, 'a line is incomplete') from pg_hba_file_rules where type is null";
+
+    public const string DigestInUse = $"select coalesce(current_setting('{SharedSettings.DigestName}', true), '')";
+
+    private readonly DatabaseSettings _files = new(site.Files, site.Nodes, site.Settings);
+    private readonly DatabaseServer _server = new(site.Files);
+
+    /// <summary>Checks all files with these lines, has the server read them, and opens a new session.</summary>
+    /// <returns>Null: the server uses them.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task<RefusedSettings?> RunAsync(
+        SharedSettings lines, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var (memory, isReloaded) = (site.Settings, false);
+        memory.OnTrial = lines;
+        try
+        {
+            _ = _files.WriteIncluded();
+            if (await WhyNotReadAsync(session, cancellationToken) is { } wrong)
+                return new RefusedSettings(lines.Digest, wrong, MonotonicClock.Now + RetryPause);
+            isReloaded = true;
+            _server.Reload();
+            if (await WhyNoSessionAsync(lines, cancellationToken) is { } why) return new(lines.Digest, why);
+            memory.Keep(lines, memory.Started);
+            return null;
+        }
+        finally
+        {
+            memory.OnTrial = null;
+            if (_files.WriteIncluded() && isReloaded) _server.Reload();
+        }
+    }
+
+    /// <summary>After a start has failed: starts without the values that have waited for it.</summary>
+    /// <returns>False: there are none, or they are not the cause.</returns>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task<bool> StartWithFormerAsync(string why, Func<Task> start)
+    {
+        var memory = site.Settings;
+        var (failed, former) = (memory.Accepted, memory.Started);
+        if (failed == former) return false;
+        memory.OnTrial = former;
+        try
+        {
+            _ = _files.WriteIncluded();
+            await start();
+            memory.Refused = new RefusedSettings(failed.Digest, why);
+            memory.Keep(former, former);
+            site.Notice($"{site.Database}: PostgreSQL runs with its former settings, because {why}");
+            return true;
+        }
+        catch (DatabaseException)
+        {
+            return false;
+        }
+        finally
+        {
+            memory.OnTrial = null;
+            _ = _files.WriteIncluded();
+        }
+    }
+
+    private async Task<string?> WhyNotReadAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await new DatabasePrograms(site.Files).ReadOwnSettingAsync("port", cancellationToken);
+        }
+        catch (DatabaseException e)
+        {
+            // The line in drcm's own file would not help an administrator.
+            return e.Message.Split($" in file \"{site.Files.SharedSettings}\"")[0];
+        }
+        return await session.OneAsync(BadAccess, cancellationToken) is { } error ? $"pg_hba: {error}" : null;
+    }
+
+    private async Task<string?> WhyNoSessionAsync(SharedSettings lines, CancellationToken cancellationToken)
+    {
+        var server = _server.Running ?? throw new DatabaseException("PostgreSQL does not run");
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < ReloadPatience;)
+        {
+            try
+            {
+                await using var session = await DatabaseSession.OpenAsync(server, site.Files.Owner, cancellationToken);
+                if (await session.OneAsync(DigestInUse, cancellationToken) == lines.Digest)
+                {
+                    return await NeededLibraries.OfSessionsAsync(session, cancellationToken)
+                        ?? await TlsFiles.FindAsync(session, cancellationToken);
+                }
+            }
+            // Neither a full server nor one that ends says anything about the lines.
+            catch (DatabaseException e) when (!e.IsFull && !e.IsTimeout && _server.Running == server)
+            {
+                return $"a new session fails: {e.Message}";
+            }
+            await Task.Delay(AskInterval, cancellationToken);
+        }
+        throw new DatabaseException("PostgreSQL does not read its settings");
+    }
+}

@@ -1,0 +1,31 @@
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Compares the settings of two servers. A site may want them to differ, so that is no fault.</summary>
+internal static class DifferingSettings
+{
+    /// <summary>They differ by their nature.</summary>
+    private static readonly ImmutableArray<string> OfOneServer =
+    [
+        "cluster_name", "listen_addresses", "transaction_read_only", "transaction_isolation",
+        "transaction_deferrable", "ident_file", "external_pid_file", .. OverridingSettings.Names,
+    ];
+
+    /// <summary>A text may have a password, and the status can be read without a login.</summary>
+    private const string Values = """
+        select name, case when vartype = 'string' then md5(setting) else current_setting(name) end, vartype = 'string'
+        from pg_settings where context <> 'internal' and source not in ('client', 'session', 'override') order by 1
+        """;
+
+    /// <returns>Each as <c>work_mem (8MB, not 4MB)</c>, or as its name alone.</returns>
+    /// <exception cref="DatabaseException">A server does not answer.</exception>
+    public static async Task<string[]> FindAsync(
+        DatabaseSession own, DatabaseSession primary, CancellationToken cancellationToken) =>
+    [
+        .. from here in await own.AskAsync(Values, cancellationToken)
+           join there in await primary.AskAsync(Values, cancellationToken) on here[0] equals there[0]
+           where here[1] != there[1] && !OfOneServer.Contains(here[0]!)
+           select here[2] == "t" ? here[0]! : $"{here[0]} ({here[1]}, not {there[1]})",
+    ];
+}

@@ -1,0 +1,127 @@
+using System.Diagnostics;
+using System.Text.Json.Serialization;
+using Drcm.Consensus.Transport;
+using Drcm.Node.Peers.Requests;
+using Drcm.Node.Replicas.Databases;
+using Drcm.StateMachine;
+
+namespace Drcm.Node.Service.Databases;
+
+/// <summary>The part of one node in a job on a database. A node serves one job at a time, and a job needs all nodes
+/// that it can reach, so two jobs do not overlap. Thread-safe.</summary>
+internal sealed class CopySteps
+{
+    /// <summary>A job whose daemon has died no longer counts after this time.</summary>
+    public static readonly TimeSpan HoldTime = TimeSpan.FromSeconds(10);
+
+    private static readonly PeerCall<CopyQuestion, CopyAnswer> Call =
+        new(PeerKind.DatabaseJob, JobJson.Default.CopyQuestion, JobJson.Default.CopyAnswer);
+
+    /// <summary>An answer waits so long for the end of a step.</summary>
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<ResourceId, Held> _held = [];
+    private readonly NodeId _self;
+    private readonly IPeerRequests _peers;
+    private readonly OwnCopies _copies;
+
+    public CopySteps(NodeId self, IPeerRequests peers, OwnCopies copies)
+    {
+        (_self, _peers, _copies) = (self, peers, copies);
+        Call.Serve(peers, (_, question, stop) => AnswerAsync(question, stop), why => new CopyAnswer(true, why));
+    }
+
+    /// <summary>The same question again does not repeat the step.</summary>
+    /// <exception cref="PeerUnreachableException">There was no answer.</exception>
+    public Task<CopyAnswer> AskAsync(string node, CopyQuestion question, CancellationToken cancellationToken) =>
+        node == _self.Value
+            ? AnswerAsync(question, cancellationToken)
+            : Call.AskAsync(_peers, node, question, cancellationToken);
+
+    private async Task<CopyAnswer> AnswerAsync(CopyQuestion question, CancellationToken cancellationToken)
+    {
+        if (!ResourceId.TryParse(question.Database, out var id) || _copies.Of(id) is not { } copy)
+            return new CopyAnswer(true, $"it has no copy of {question.Database}");
+        var work = Begin(id, copy, question);
+        await ((Task)work.WaitAsync(AnswerTime, cancellationToken))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return work.IsCompleted ? new CopyAnswer(true, await work, copy.Lowers) : new CopyAnswer(false, null);
+    }
+
+    private Task<string?> Begin(ResourceId id, OwnCopy copy, CopyQuestion question)
+    {
+        lock (_lock)
+        {
+            var held = _held.GetValueOrDefault(id);
+            if (held is not null && held.Newest.Job != question.Job)
+            {
+                if (held.IsInForce) return Task.FromResult<string?>($"{held.Newest.Title} is under way");
+                held = null;
+            }
+            held ??= new Held(question, Task.FromResult<string?>(null));
+            if (question.Step is not (CopyStep.Hold or CopyStep.Release) && question != held.Newest)
+                held = new Held(question, Task.Run(() => RunAsync(copy, question.Step)));
+            _held[id] = held with { SeenAt = question.Step == CopyStep.Release ? null : Stopwatch.GetTimestamp() };
+            return question.Step is CopyStep.Hold or CopyStep.Release ? Task.FromResult<string?>(null) : held.Work;
+        }
+    }
+
+    private static async Task<string?> RunAsync(OwnCopy copy, CopyStep step)
+    {
+        if (copy.IsPrimary && step is CopyStep.Restart or CopyStep.Replace) return "it has become the primary";
+        try
+        {
+            if (step == CopyStep.CheckSettings) copy.CheckSettings();
+            await (step switch
+            {
+                CopyStep.Reload => copy.ReloadAsync(CancellationToken.None),
+                CopyStep.Restart => copy.RestartAsync(CancellationToken.None),
+                CopyStep.Replace => copy.ReplaceAsync(CancellationToken.None),
+                CopyStep.Flush => copy.FlushAsync(CancellationToken.None),
+                CopyStep.Hold or CopyStep.Release or CopyStep.CheckSettings => Task.CompletedTask,
+            });
+            return null;
+        }
+        catch (Exception e) when (e is ReplicaException or IOException)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <param name="Newest">The newest step, whose result <paramref name="Work"/> has.</param>
+    private sealed record Held(CopyQuestion Newest, Task<string?> Work)
+    {
+        /// <summary>When the job has asked last; null: it has ended.</summary>
+        public long? SeenAt { get; init; }
+
+        public bool IsInForce => SeenAt is { } at && Stopwatch.GetElapsedTime(at) < HoldTime;
+    }
+}
+
+/// <summary>Sent as numbers, so new ones go to the end.</summary>
+internal enum CopyStep
+{
+    /// <summary>The node serves no other job, for <see cref="CopySteps.HoldTime"/>.</summary>
+    Hold,
+    Release,
+    Reload,
+    Restart,
+    Replace,
+    Flush,
+    CheckSettings,
+}
+
+/// <param name="Title">Names the job for people.</param>
+/// <param name="Database"><c>kind:nickname</c>.</param>
+/// <param name="Number">Tells two equal steps of a job apart.</param>
+internal sealed record CopyQuestion(Guid Job, string Title, string Database, CopyStep Step, int Number);
+
+/// <param name="Problem">Why the step has failed; null: it has not.</param>
+/// <param name="Lowers">See <see cref="ICopyDriver.Lowers"/>; newer than the status.</param>
+internal sealed record CopyAnswer(bool IsDone, string? Problem, bool Lowers = false);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(CopyQuestion))]
+[JsonSerializable(typeof(CopyAnswer))]
+internal sealed partial class JobJson : JsonSerializerContext;

@@ -1,0 +1,123 @@
+using System.Diagnostics;
+using Drcm.Consensus.Transport;
+using Drcm.Node.Loop;
+using Drcm.Node.Service.Commands;
+using Drcm.Node.Service.Control;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+
+namespace Drcm.Node.Service.Databases;
+
+/// <summary>What the jobs of a daemon work with.</summary>
+internal sealed record JobParts(
+    NodeLoop Loop, INodeView View, CommandForwarder Commands, ForecastHandler Forecasts, CopySteps Copies);
+
+/// <param name="Text">What it does, as a sentence.</param>
+internal sealed record JobStep(string Text, Func<Task> RunAsync);
+
+/// <summary>A job cannot begin, or cannot go on.</summary>
+internal sealed class JobException(RefusalCode code, string message) : Exception(message)
+{
+    public RefusalCode Code => code;
+}
+
+/// <summary>One job on one database: what its steps can do and ask. It gives only commands that an operator could
+/// give, so the rules of the database hold if it ends at any point.</summary>
+/// <param name="actor"><c>operator:NAME</c>.</param>
+/// <param name="title">Names the job for people.</param>
+/// <param name="say">Receives its progress.</param>
+internal sealed class Job(
+    JobParts parts, ResourceId database, string actor, string title, Func<string, Task> say, CancellationToken stop)
+{
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(50);
+
+    private readonly Guid _id = Guid.NewGuid();
+    private int _steps;
+
+    public ResourceId Database => database;
+
+    public ClusterState State => parts.Loop.State;
+
+    public Task SayAsync(string text) => say(text);
+
+    public Task<ClusterStatus> StatusAsync() => parts.View.StatusAsync(stop);
+
+    /// <returns>Null: an operator has stopped the database, or it has left the configuration.</returns>
+    public DatabaseLine? LineIn(ClusterStatus status) =>
+        status.Databases.FirstOrDefault(line => line.Database == database.ToString());
+
+    /// <summary>Has a node do a step, and waits for its end.</summary>
+    /// <param name="meanwhile">Called about once a second.</param>
+    /// <exception cref="JobException">It has failed, or the node does not answer any more.</exception>
+    public async Task<CopyAnswer> OnAsync(string node, CopyStep step, Func<Task>? meanwhile = null)
+    {
+        var question = Question(step) with { Number = Interlocked.Increment(ref _steps) };
+        for (var heard = Stopwatch.GetTimestamp(); ; await Task.Delay(AskInterval, stop))
+        {
+            try
+            {
+                var answer = await parts.Copies.AskAsync(node, question, stop);
+                if (answer.Problem is { } problem) throw new JobException(RefusalCode.CannotRun, $"{node}: {problem}");
+                if (answer.IsDone) return answer;
+                heard = Stopwatch.GetTimestamp();
+                if (meanwhile is not null) await meanwhile();
+            }
+            catch (PeerUnreachableException e)
+            {
+                if (Stopwatch.GetElapsedTime(heard) > CopySteps.HoldTime)
+                    throw new JobException(RefusalCode.NotYet, $"{node} does not answer: {e.Message}");
+            }
+        }
+    }
+
+    /// <summary>Renews or ends the hold of nodes. One that does not answer forgets it by itself.</summary>
+    public Task TellAsync(IEnumerable<string> nodes, CopyStep step) => Task.WhenAll(nodes.Select(async node =>
+    {
+        try
+        {
+            _ = await parts.Copies.AskAsync(node, Question(step), stop);
+        }
+        catch (PeerUnreachableException)
+        {
+            // The next step on that node says so.
+        }
+    }));
+
+    /// <summary>Gives a command. That nothing had to change is no failure.</summary>
+    /// <exception cref="JobException">It was refused, or its result is not known.</exception>
+    public async Task CommandAsync(ControlRequest request)
+    {
+        var answer = await parts.Commands.RunAsync(actor, request, stop)
+            ?? throw new JobException(RefusalCode.NotYet, "there is no leader");
+        if (answer.Outcome != CommandOutcome.Committed && answer.Refusal != RefusalCode.Unchanged.Word())
+            throw new JobException(RefusalCode.CannotRun, string.Join("; ", answer.Lines));
+    }
+
+    /// <exception cref="JobException">There is no forecast.</exception>
+    public async Task<ForecastAnswer> ForecastAsync(ControlRequest request)
+    {
+        var asked = request with { Command = ControlProtocol.Forecast, Type = request.Command };
+        var answer = await parts.Forecasts.RunAsync(actor, asked, stop);
+        return answer.Forecast ?? throw new JobException(RefusalCode.NotYet, answer.Error ?? "there is no forecast");
+    }
+
+    /// <summary>Waits until the status fulfils the condition.</summary>
+    /// <param name="whyNot">Returns what is still missing, as a clause; null: nothing.</param>
+    /// <exception cref="JobException">Not within that time.</exception>
+    public async Task UntilAsync(TimeSpan patience, Func<ClusterStatus, string?> whyNot)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (whyNot(await StatusAsync()) is { } why)
+        {
+            if (Stopwatch.GetElapsedTime(began) > patience)
+                throw new JobException(RefusalCode.NotYet, $"after {Words.Span(patience)}, {why}");
+            await Task.Delay(AskInterval, stop);
+        }
+    }
+
+    private CopyQuestion Question(CopyStep step) => new(_id, title, database.ToString(), step, 0);
+}

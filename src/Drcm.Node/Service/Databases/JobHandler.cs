@@ -1,0 +1,96 @@
+using System.Net.Sockets;
+using Drcm.Node.Service.Control;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status.Findings;
+using Microsoft.Extensions.Logging;
+
+namespace Drcm.Node.Service.Databases;
+
+/// <summary>Runs a job on a database for an operator, who receives its progress and may leave at any time.</summary>
+internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger logger)
+{
+    private static readonly TimeSpan RenewInterval = CopySteps.HoldTime / 5;
+
+    public void AddTo(ControlRoutes routes)
+    {
+        routes.AddCommand(ControlProtocol.DatabaseJob, (call, stop) => AnswerAsync(call, isPlan: false, stop));
+        routes.AddCommand(ControlProtocol.DatabaseJobPlan, (call, stop) => AnswerAsync(call, isPlan: true, stop));
+    }
+
+    private async Task<CommandAnswer?> AnswerAsync(ControlCall call, bool isPlan, CancellationToken stop)
+    {
+        var request = call.Request;
+        if (!ResourceId.TryParse(request.Resource ?? "", out var id) || !id.Kind.IsDatabase())
+            return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a database");
+        var title = $"{id.Kind.Command($"{request.Type} {id.Nickname}")} on {self}";
+        var job = new Job(parts, id, call.Actor, title, text => SayAsync(call, title, text, stop), stop);
+        try
+        {
+            var plans = new JobPlans(job, await job.StatusAsync());
+            var steps = plans.OfAsync(request.Type, request.Node);
+            // What would be refused at any step is refused before the first one.
+            var texts = await steps.SelectMany(step => step.Text.Split('\n')).ToListAsync(stop);
+            if (isPlan) return new CommandAnswer(CommandOutcome.Committed, 0, [.. texts]);
+            await WhileHeldAsync(job, plans.Nodes, steps, stop);
+            return new CommandAnswer(CommandOutcome.Committed, 0, [.. await ResultAsync(job)]);
+        }
+        catch (JobException e)
+        {
+            if (!isPlan) LogProgress(title, $"not done: {e.Message}");
+            return CommandAnswer.Refused(e.Code, e.Message);
+        }
+    }
+
+    private static async Task WhileHeldAsync(
+        Job job, ImmutableArray<string> nodes, IAsyncEnumerable<JobStep> steps, CancellationToken stop)
+    {
+        try
+        {
+            // In the same order for all jobs, so that one of two gets all nodes.
+            foreach (var node in nodes) await job.OnAsync(node, CopyStep.Hold);
+            var work = RunAsync(job, steps);
+            while (await Task.WhenAny(work, Task.Delay(RenewInterval, CancellationToken.None)) != work)
+                await job.TellAsync(nodes, CopyStep.Hold);
+            await work;
+        }
+        finally
+        {
+            if (!stop.IsCancellationRequested) await job.TellAsync(nodes, CopyStep.Release);
+        }
+    }
+
+    private static async Task RunAsync(Job job, IAsyncEnumerable<JobStep> steps)
+    {
+        await foreach (var step in steps)
+        {
+            await job.SayAsync(step.Text);
+            await step.RunAsync();
+        }
+    }
+
+    private static async Task<IEnumerable<string>> ResultAsync(Job job) =>
+        job.LineIn(await job.StatusAsync()) is not { Primary: { } primary } line ? ["Done."]
+        : DatabaseFindings.PendingRestart(line) is { } pending
+            ? [$"Done. {pending}: {DatabaseFindings.RestartOf(line)}"]
+            : [$"Done. {primary} is the primary of {line.Database}."];
+
+    private async Task SayAsync(ControlCall call, string title, string text, CancellationToken stop)
+    {
+        LogProgress(title, text);
+        try
+        {
+            await call.Send(new ControlAnswer(Text: text), stop);
+        }
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
+        {
+            // The operator has left, and finds the progress in the log.
+        }
+    }
+
+    [LoggerMessage(3950, LogLevel.Information, "{Job}: {Text}")]
+    private partial void LogProgress(string job, string text);
+}
