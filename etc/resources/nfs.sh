@@ -39,11 +39,13 @@ usage() {
 declare -A mounts
 # The source of the uppermost mount at each point, and the device of DRBD that is mounted there, covered or not.
 declare -A sources disks
+# A mount point above the target, if it was mounted after the target.
+above=''
 read_mounts() {
     local line point from
     local -a lines
     mapfile -t lines </proc/self/mountinfo
-    mounts=() sources=() disks=()
+    mounts=() sources=() disks=() above=''
     for line in "${lines[@]}"; do
         point=${line#* * * * }
         # Blanks and backslashes stand there as \040 and \134.
@@ -52,6 +54,8 @@ read_mounts() {
         mounts[$point]=${line%% *}
         from=${line#* }
         sources[$point]=${from%% *}
+        [[ $target != "$point" ]] || above=''
+        [[ -z $target || -z ${mounts[$target]:-} || $target != "$point"/* ]] || above=$point
         [[ $from != /dev/drbd* ]] || disks[$point]=${from%% *}
     done
 }
@@ -62,7 +66,11 @@ is_mounted() {
 }
 
 # After read_mounts: what services write there does not reach the disk of DRBD.
-is_covered() { [ -n "$drbd" ] && [ "${sources[$target]:-}" != "${disks[$target]:-}" ]; }
+is_covered() { [ -n "$drbd" ] && [[ -n $above || ${sources[$target]:-} != "${disks[$target]:-}" ]]; }
+
+cover() {
+    if [ -n "$above" ]; then echo "a mount on $above"; else echo "a mount of ${sources[$target]}"; fi
+}
 
 # Sets target to the path that the kernel's table has: without symbolic links, ".." and needless slashes. Mount points are not looked at, and nothing
 # below a network mount.
@@ -228,8 +236,7 @@ demote() {
             return 0
         else
             why="is still primary here: $said"
-            unmount_copies
-            for pid in $(holders); do why="is still mounted for $(name_of "$pid"); see: findmnt -N $pid"; done
+            ! pid=$(holder) || why="is still mounted for $(name_of "$pid"); see: findmnt -N $pid"
         fi
         [ "$SECONDS" -lt "$end" ] || fail "$drbd ${why//$'\n'/ }"
         sleep 0.1
@@ -241,6 +248,7 @@ unmount_all() {
     local round
     for ((round = 0; round < mounts_max; round++)); do
         is_mounted || return 0
+        [[ -z $drbd || -z $above ]] || fail "$(why_busy)"
         [ "${1:-}" = stale ] || ! bounded "$unmount_seconds" umount -- "$target" || continue
         ((kills_users == 0)) || kill_users
         bounded "$unmount_seconds" umount -f -- "$target" 2>/dev/null && continue
@@ -253,7 +261,7 @@ unmount_all() {
 
 # fuser does not show a mount below the target.
 why_busy() {
-    local point below=''
+    local point loop below=''
     while read -r _ _ _ _ point _; do
         printf -v point %b "$point"
         [[ $point != "$target"/* ]] || below=$point
@@ -261,7 +269,10 @@ why_busy() {
     if [ -n "$below" ]; then
         echo "$target has another mount in it; unmount that first: umount ${below@Q}"
     elif is_covered; then
-        echo "$target is covered by a mount of ${sources[$target]}, which is in use"
+        printf '%s is covered by %s; end its users, and run: umount %q\n' "$target" "$(cover)" "${above:-$target}"
+    elif loop=$(grep -lsF "$target/" /sys/block/loop*/loop/backing_file); then
+        loop=${loop#/sys/block/}
+        echo "$target has the file of a loop device; detach that first: losetup -d /dev/${loop%%/*}"
     else
         printf '%s is in use; see by whom: fuser -vm %q\n' "$target" "${disks[$target]:-$target}"
     fi
@@ -301,28 +312,12 @@ name_of() {
     echo "${name:-a process} (pid $1)"
 }
 
-# holders: a process of each mount namespace in which a device of the resource is still mounted, after a look.
-holders() {
-    local minor table pid space
-    local -A seen=()
-    for minor in "${minors[@]}"; do
-        while read -r table; do
-            pid=${table//[^0-9]/}
-            space=$(readlink "/proc/$pid/ns/mnt") || continue
-            [ -z "${seen[$space]:-}" ] || continue
-            seen[$space]=1
-            echo "$pid"
-        done < <(grep -lsE "^[0-9]+ [0-9]+ $drbd_major:$minor " /proc/[0-9]*/mountinfo)
-    done
-}
-
-# A private mount namespace has copied the mount, and does not see the unmount. Only a copy that nobody uses ends here.
-unmount_copies() {
-    local pid top
-    for pid in $(holders); do
-        top=$(nsenter -t "$pid" -m findmnt -fnro MAJ:MIN -d backward -M "$target" 2>/dev/null)
-        [[ $top != "$drbd_major":* ]] || bounded "$unmount_seconds" nsenter -t "$pid" -m umount -- "$target"
-    done
+# After a look: a process for which a device of the resource is still mounted, as in a container. Its mount is not
+# ended here: it would then write to the disk of the host.
+holder() {
+    local IFS='|' table
+    table=$(grep -lsE "^[0-9]+ [0-9]+ $drbd_major:(${minors[*]}) " /proc/[0-9]*/mountinfo | head -n 1)
+    [ -n "$table" ] && echo "${table//[^0-9]/}"
 }
 
 unmount_it() {
@@ -341,7 +336,7 @@ mount_it() {
         unmount_all
     elif is_mounted && is_covered; then
         [ -n "${disks[$target]:-}" ] || fail "$target is mounted from ${sources[$target]}, not from $source"
-        echo "$me: $target is covered by a mount of ${sources[$target]}; mounting it again" >&2
+        echo "$me: $target is covered by $(cover); mounting it again" >&2
         unmount_all
     elif is_mounted; then
         answers && return 0
@@ -361,7 +356,7 @@ mount_it() {
 watch_it() {
     if is_own_disk; then
         is_mounted || fail "$target is not mounted"
-        ! is_covered || fail "$target is covered by a mount of ${sources[$target]}"
+        ! is_covered || fail "$target is covered by $(cover)"
         ! has_given_up || fail "$target accepts no writes after an error; see dmesg"
         answers || fail "$target does not answer; see dmesg"
         return

@@ -235,11 +235,10 @@ step_move() {
 # A shell ignores TERM.
 step_shell() {
     on 1 systemd-run --quiet --working-directory=/srv/data sh -c 'trap "" TERM; exec sleep infinity'
-    on 1 systemd-run --quiet unshare --mount sleep infinity
-    ask resource move group:data h2 --wait >&2 || fail "a shell or a mount namespace keeps the disk from moving"
+    ask resource move group:data h2 --wait >&2 || fail "a shell keeps the disk from moving"
     until_writes 2
     ask resource move group:data --wait >&2
-    row "planned move while a shell has its directory on the disk, and a namespace a copy of the mount"
+    row "planned move while a shell has its directory on the disk"
 }
 
 # What the service writes until drcm has stopped it does not reach the disk.

@@ -46,8 +46,7 @@ internal abstract class Replication
     public virtual string? WhyNotConfigure(ClusterState state, ClusterDefinition next) => null;
 
     /// <summary>Why <c>drcm resource restart</c> is the wrong command for the slot; null: it is not.</summary>
-    /// <param name="named">What the operator has named.</param>
-    public virtual string? WhyNotRestart(SlotId slot, string named) => null;
+    public virtual string? WhyNotRestart(SlotId slot) => null;
 
     /// <summary>What else an operator's stop of the slot means; null: nothing.</summary>
     public virtual string? NoteOnStop(ClusterState state, SlotId slot) => null;

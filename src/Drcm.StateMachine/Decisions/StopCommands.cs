@@ -20,7 +20,7 @@ internal static class StopCommands
         else if (slots.Where(s => Maintenance.Covers(plan.State, s)).ToArray() is [var maintained, ..])
             plan.Refuse(RefusalCode.Maintenance, MaintenanceCommands.WhyRefused(plan.State, maintained));
         else if (command.Kind == SwitchKind.Start) Start(plan, slots, name);
-        else if (command.Kind == SwitchKind.Restart && WhyNotRestart(slots, name) is { } whyNot)
+        else if (command.Kind == SwitchKind.Restart && WhyNotRestart(slots) is { } whyNot)
             plan.Refuse(RefusalCode.Invalid, whyNot);
         else if (command.Resource is { } resource && Running(plan.State, slots).DistinctBy(s => s.Owner).Skip(1).Any())
             RestartInTurn.Begin(plan, resource, Running(plan.State, slots));
@@ -85,8 +85,8 @@ internal static class StopCommands
         if (others.Select(s => s.Id.ToString()).ToArray() is { Length: > 0 } also) plan.Note($"{Words.List<string>([.. also])} {(also.Length == 1 ? "starts" : "start")} after it, and {(also.Length == 1 ? "stops" : "stop")} first");
     }
 
-    private static string? WhyNotRestart(ImmutableArray<SlotId> slots, string name) =>
-        slots.SelectMany(_ => Replication.All, (slot, kind) => kind.WhyNotRestart(slot, name))
+    private static string? WhyNotRestart(ImmutableArray<SlotId> slots) =>
+        slots.SelectMany(_ => Replication.All, (slot, kind) => kind.WhyNotRestart(slot))
             .FirstOrDefault(why => why is not null);
 
     private static void Start(Plan plan, ImmutableArray<SlotId> slots, string name)

@@ -26,6 +26,6 @@ public readonly record struct ReconcilerInput(
 /// <param name="Row">The file system in cm.cfg that is configured for this mount point; null: none.</param>
 public readonly record struct SeenMount(ResourceId Filesystem, string Point, ResourceId? Row)
 {
-    /// <summary>A later mount at the same point hides it.</summary>
+    /// <summary>A later mount at the same point, or above it, hides it.</summary>
     public bool IsCovered { get; init; }
 }

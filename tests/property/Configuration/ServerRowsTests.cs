@@ -42,8 +42,9 @@ public sealed class ServerRowsTests
     [InlineData(Settings + "shop, port = 1", "port differs between hosts, or cannot change under drcm")]
     [InlineData(Settings
         + "shop, synchronous_commit = 'Local'", "with synchronous_commit = local, a takeover loses rows")]
-    [InlineData(Settings + "shop, a = 1\nshop, A = 2", "shop has 'a' twice (line 10)")]
-    [InlineData(Access + "shop, include other", "'include other' is no whole line of pg_hba.conf")]
+    [InlineData(Settings + "shop, fsync = fal", "with fsync = fal, a power cut destroys the data")]
+    [InlineData(Settings + "shop, a = 1\nshop, A = 2", "shop has \"a\" twice (line 10)")]
+    [InlineData(Access + "shop, include other", "\"include other\" is no whole line of pg_hba.conf")]
     public void Read_RowWouldDoHarmOrIsWrong_IsAnError(string rows, string error) =>
         Assert.Equal(error, Assert.Single(Errors(Read(rows))));
 

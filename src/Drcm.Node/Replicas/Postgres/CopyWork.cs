@@ -59,7 +59,7 @@ internal sealed class CopyWork
         // Without new sessions, no list is proven and no handover is made. The stop leads to a takeover.
         if (order is Serve or HandOver && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken)) throw new DatabaseException("PostgreSQL does not run");
         if (order is Follow && !_hold.IsOn) await _care.Shared.BeginAsync(cancellationToken);
-        if (order is not Follow) _state.TakeReplacement()?.SetResult("the node has got another order meanwhile");
+        if (order is not Follow) _state.TakeReplacement()?.SetResult(WorkState.Interrupted);
         await (order switch
         {
             Follow follow => _standby.FollowAsync(follow, cancellationToken),

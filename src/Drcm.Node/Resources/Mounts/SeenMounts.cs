@@ -23,7 +23,8 @@ internal static class SeenMounts
             {
                 var isIt = disk is not null ? name.Value is { } mounted && BlockDevice.IsOn(mounted, disk) : mount.IsNetwork ? mount.IsFrom(filesystem.Source) : row == filesystem.Id;
                 if (!isIt) continue;
-                var isCovered = Array.FindLast(mounts, m => m.Point == mount.Point)!.Device != mount.Device;
+                var isCovered = mounts.SkipWhile(m => m != mount).Any(m => m.Device != mount.Device
+                    && $"{mount.Point}/".StartsWith($"{m.Point}/", StringComparison.Ordinal));
                 seen.Add(new SeenMount(filesystem.Id, mount.Point, row) { IsCovered = isCovered });
             }
         }

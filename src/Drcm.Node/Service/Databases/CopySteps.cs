@@ -42,14 +42,14 @@ internal sealed class CopySteps
     private async Task<CopyAnswer> AnswerAsync(CopyQuestion question, CancellationToken cancellationToken)
     {
         if (!ResourceId.TryParse(question.Database, out var id) || _copies.Of(id) is not { } copy)
-            return new CopyAnswer(true, $"it has no copy of {question.Database}");
-        var work = Begin(id, copy, question);
+            return new CopyAnswer(true, $"its daemon has just started, or has no copy of {question.Database}");
+        var work = WorkAsync(id, copy, question);
         await ((Task)work.WaitAsync(AnswerTime, cancellationToken))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return work.IsCompleted ? new CopyAnswer(true, await work, copy.Lowers) : new CopyAnswer(false, null);
     }
 
-    private Task<string?> Begin(ResourceId id, OwnCopy copy, CopyQuestion question)
+    private Task<string?> WorkAsync(ResourceId id, OwnCopy copy, CopyQuestion question)
     {
         lock (_lock)
         {

@@ -36,7 +36,7 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
             var texts = await steps.SelectMany(step => step.Text.Split('\n')).ToListAsync(stop);
             if (isPlan) return new CommandAnswer(CommandOutcome.Committed, 0, [.. texts]);
             await WhileHeldAsync(job, plans.Nodes, steps, stop);
-            return new CommandAnswer(CommandOutcome.Committed, 0, [.. await ResultAsync(job)]);
+            return new CommandAnswer(CommandOutcome.Committed, 0, [await ResultAsync(job, request.Type)]);
         }
         catch (JobException e)
         {
@@ -72,11 +72,14 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
         }
     }
 
-    private static async Task<IEnumerable<string>> ResultAsync(Job job) =>
-        job.LineIn(await job.StatusAsync()) is not { Primary: { } primary } line ? ["Done."]
-        : DatabaseFindings.PendingRestart(line) is { } pending
-            ? [$"Done. {pending}: {DatabaseFindings.RestartOf(line)}"]
-            : [$"Done. {primary} is the primary of {line.Database}."];
+    private static async Task<string> ResultAsync(Job job, string? word) => job.LineIn(await job.StatusAsync()) switch
+    {
+        { } line when DatabaseFindings.PendingRestart(line) is { } pending =>
+            $"Done. {pending}: {DatabaseFindings.RestartOf(line)}",
+        { Primary: { } primary } line when word is DatabaseJobs.Restart or DatabaseJobs.Switchover =>
+            $"Done. {primary} is the primary of {line.Database}.",
+        _ => "Done.",
+    };
 
     private async Task SayAsync(ControlCall call, string title, string text, CancellationToken stop)
     {

@@ -145,14 +145,14 @@ internal sealed class JobPlans
 
     private JobStep Follows(string node) => new($"{node} follows as a standby.", () => UntilFollowsAsync(node));
 
-    /// <summary>Waits until the node may take over, if it could before the job.</summary>
+    /// <summary>Waits until commits wait for the node again, if they did before the job.</summary>
     private Task UntilFollowsAsync(string node) => _job.UntilAsync(StandbyPatience, status =>
     {
         var line = _job.LineIn(status);
         var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
-        var wasAble = node == _primary || _line.Successors.Contains(node);
+        var wasAwaited = _line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == _primary));
         var follows = copy is { Role: CopyRole.Standby, DelayMs: not null }
-            && (!wasAble || line!.Successors.Contains(node));
+            && (!wasAwaited || (copy.IsAwaited && line!.IsListInForce));
         // With failback, the primary may have returned already.
         return follows || line?.Primary == node ? null : $"{node} does not follow the primary: {copy?.Note}";
     });
@@ -166,7 +166,7 @@ internal sealed class JobPlans
     private string? WhyPending(DatabaseLine line) =>
         DatabaseFindings.PendingRestart(line with { Copies = line.Copies.RemoveAll(c => !Running.Contains(c.Node)) })
             is { } pending
-            ? $"{pending}; a standby needs at least the limits of the primary"
+            ? $"{pending}; repeat the command, if all nodes have the same value"
             : null;
 
     private JobStep Replace(string node)

@@ -27,15 +27,14 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
         var refusals = new List<string>();
         foreach (var target in targets)
         {
-            if (!line.Successors.Contains(target))
+            var forecast = await job.ForecastAsync(Move(target));
+            if (!forecast.Owners.Any(owner => owner.Slot == $"{slot}" && owner.After == target))
             {
                 var note = line.Copies.First(c => c.Node == target).Note;
-                refusals.Add($"{target} cannot take over now{(note.Length > 0 ? $": {note}" : "")}");
+                var other = $"{target} cannot take over now{(note.Length > 0 ? $": {note}" : "")}";
+                refusals.AddRange(forecast.Refused.DefaultIfEmpty(other));
                 continue;
             }
-            var forecast = await job.ForecastAsync(Move(target));
-            refusals.AddRange(forecast.Refused);
-            if (!forecast.Refused.IsEmpty) continue;
             var warnings = forecast.Notes.Where(note => note.StartsWith("warning: ", StringComparison.Ordinal));
             var lines = warnings.Prepend($"The primary moves from {line.Primary} to {target}: writes pause.");
             return new JobStep(string.Join('\n', lines), () => RunMoveAsync(line.Primary!, target));
@@ -56,6 +55,9 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
                 Request(ControlProtocol.ResourceStopUntil, StopPatience), Request(ControlProtocol.ResourceStart),
                 () => job.UntilAsync(StopPatience, _ => IsStopped ? null : "the primary has not stopped"));
             await job.UntilAsync(MovePatience, status => WhyNotServing(status, node: null));
+            if (Record?.Last.Node.Value is { } next && next != primary)
+                throw Failed($"{next} has become the primary instead of {primary}, so repeat the command");
+            await job.OnAsync(primary, CopyStep.CheckSettings);
         });
 
     private bool IsStopped => job.State.Databases.GetValueOrDefault(job.Database.Nickname)?.IsStopped == true;

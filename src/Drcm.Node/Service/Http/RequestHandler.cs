@@ -125,7 +125,8 @@ internal sealed class RequestHandler(
 
     private Task TellRoleAsync(HttpContext context, RoleRoute route)
     {
-        var (asked, delay) = (context.Request.Query["max_delay"].ToString(), RoleRoute.DelayDefault);
+        var asked = route.IsOfPrimary ? "" : context.Request.Query["max_delay"].ToString();
+        var delay = RoleRoute.DelayDefault;
         return asked.Length == 0
             || double.TryParse(asked, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out delay)
                 ? TellAsync(context, status => route.Judge(status, delay))

@@ -19,7 +19,7 @@ internal sealed class RestartHandler(NodeId self, OwnCopies copies)
         if (copy.IsPrimary)
         {
             return CommandAnswer.Refused(
-                RefusalCode.NotYet, $"{self} has the primary of {id}; first move it to another node with drcm resource move --wait {id} NODE");
+                RefusalCode.NotYet, $"{self} has the primary of {id}; add --all, which moves it to another node");
         }
         try
         {

@@ -34,13 +34,12 @@ internal sealed class DatabaseReplication : Replication
     public override string? WhyNotConfigure(ClusterState state, ClusterDefinition next) =>
         Ended(state, next).Concat(Orphaned(state, Topology.Of(next))).FirstOrDefault();
 
-    public override string? WhyNotRestart(SlotId slot, string named)
+    public override string? WhyNotRestart(SlotId slot)
     {
         var id = slot.Resource;
         if (!id.Kind.IsDatabase()) return null;
-        var restart = id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)}");
-        return $"this would not restart {id.Kind.Server()}: run {restart} on each standby, "
-            + $"then drcm resource move {ShellWords.Quoted(named)} NODE";
+        var restart = id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)} --all");
+        return $"this would not restart {id.Kind.Server()}: run {restart}";
     }
 
     public override string? NoteOnStop(ClusterState state, SlotId slot)

@@ -30,6 +30,24 @@ internal static class ReplicatedDisks
         }
     }
 
+    /// <summary>An owner that has lost its lease stops its slot, and may get it again without ever reading of that.
+    /// It cannot report its guard then, and no other node could take over when it is declared dead.</summary>
+    public static void KeepGuards(Plan plan)
+    {
+        // From that level on, an owner reads the options of DRBD again and again.
+        if (plan.Before.Level < FeatureLevel.Fourth || plan.Before.Disks.IsEmpty) return;
+        foreach (var slot in plan.State.NotAtRest.Where(s => s.Phase == SlotPhase.Assigned).ToArray())
+        {
+            if (plan.IsFull) return;
+            if (plan.Before.Slots.GetValueOrDefault(slot.Id) is not { IsPlaced: true, Owner: { } owner } former
+                || owner != slot.Owner || former.Token == slot.Token || former.HeldIdentity != slot.HeldIdentity
+                || plan.Before.Nodes[owner].Incarnation != plan.State.Nodes[owner].Incarnation
+                || DiskRecords.Of(plan.Before, former.HeldIdentity) is not { } disk
+                || disk.GuardedFor != former.Token) continue;
+            Run(plan, new ReportDisk(DiskNews.Guarded, disk.Name, owner, slot.Id, slot.Token));
+        }
+    }
+
     /// <summary>What a node knows about each DRBD resource.</summary>
     public static ImmutableArray<DiskOutlook> Outlooks(ClusterState state, LeaderView view)
     {

@@ -90,6 +90,7 @@ public sealed class EverydayPostgresStories
         await ShopCluster.RunAsync(shop[2], "drcm postgres switchover shop node3");
         var status = await shop.UntilAsync("no move is requested", s => s.Slots.All(l => l.MoveTarget is null));
         Assert.Equal("node3", status.Databases[0].Primary);
+        Assert.All(status.Databases[0].Copies, copy => Assert.Null(copy.Differing));
         Assert.Equal("node3", await GoodOnAsync(shop, "/postgres/shop/primary"));
 
         var refusal = await ShopCluster.RunAsync(shop[2], "! drcm postgres reinit shop node3 2>&1");
@@ -99,6 +100,14 @@ public sealed class EverydayPostgresStories
         Assert.NotEqual(CopyOfFirst(status), CopyOfFirst(await shop[1].Control.StatusAsync(Test)));
         await ShopCluster.RunAsync(shop[1], "test -f $PGDATA.replaced-*/PG_VERSION");
         Assert.Equal("node1 node2", await GoodOnAsync(shop, "/postgres/shop/standby"));
+
+        await shop[1].PowerOffAsync(Test);
+        await shop.UntilAsync("node1 has left the list", s => s.Databases[0] is
+        {
+            IsListInForce: true, Copies: [{ Role: null }, { IsAwaited: true }, _],
+        });
+        await ShopCluster.RunAsync(shop[3], "drcm postgres restart shop --all");
+        Assert.Equal("node2", (await shop[3].Control.StatusAsync(Test)).Databases[0].Primary);
         await shop.NoRowIsLostAsync();
     }
 

@@ -14,6 +14,9 @@ public sealed class ConfigurationPageTests
     /// <summary>Sections without a name for each row.</summary>
     private static readonly KeyTable[] OfNodes = [KeyTable.Server, KeyTable.Node];
 
+    private static IEnumerable<KeyTable> OfResources =>
+        KeyTable.All.Except(OfNodes).Where(table => ServerSection.All.All(s => table.Name != $"[{s.Name}]"));
+
     [Fact]
     public void Page_OfNodes_IsTheOneInDocs() => IsInDocs("configuration.md", OfNodes, $"""
         # Configuration
@@ -32,7 +35,7 @@ public sealed class ConfigurationPageTests
         """);
 
     [Fact]
-    public void Page_OfResources_IsTheOneInDocs() => IsInDocs("configuration-resources.md", KeyTable.All.Except(OfNodes), $"""
+    public void Page_OfResources_IsTheOneInDocs() => IsInDocs("configuration-resources.md", OfResources, $"""
         # Resources and options
 
         The rows of `/etc/drcm/cm.cfg` that describe resources, and what belongs to them. [Configuration](configuration.md) has the settings of the cluster and its nodes. {Counts}
@@ -44,6 +47,7 @@ public sealed class ConfigurationPageTests
         | section and columns | meaning | listed in |
         | --- | --- | --- |
         {string.Join('\n', KindLayout.All.Select(Row))}
+        {string.Join('\n', ServerSection.All.Select(s => $"| `[{s.Name}]` `{s.Form}` | {s.Remark} | |"))}
 
         ```
         {string.Join('\n', KindLayout.All.SelectMany(k => ExampleRows(k.Section).Prepend($"[{k.Section}]")))}

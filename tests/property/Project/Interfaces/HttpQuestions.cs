@@ -11,7 +11,8 @@ internal static class HttpQuestions
     public static async Task<List<string>> AllAsync()
     {
         var found = new List<string>();
-        foreach (var path in ProgramWords.Like("/[a-z0-9/]*"))
+        string[] ofDatabases = ["/postgres/{nickname}/primary", "/postgres/{nickname}/standby"];
+        foreach (var path in ProgramWords.Like("/[a-z0-9/]*").Concat(ofDatabases))
         {
             var asked = new Parameters();
             var context = new DefaultHttpContext();

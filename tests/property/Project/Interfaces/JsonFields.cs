@@ -15,6 +15,7 @@ using Drcm.Node.History.AuditTool;
 using Drcm.Node.History.LogTool;
 using Drcm.Node.Replicas.Directories;
 using Drcm.Node.Resources.Checks;
+using Drcm.Node.Service.Databases;
 using Drcm.Node.Service.Http;
 using Drcm.Node.Service.Rotation;
 using Drcm.Node.Service.Support;
@@ -51,7 +52,10 @@ internal static class JsonFields
         ("drcm postgres accept-loss: --dry-run", ControlJson.Default.ForecastAnswer),
         ("drcm postgres accept-loss: --wait", ControlJson.Default.WaitedAnswer),
         ("drcm postgres init: --dry-run", ControlJson.Default.PostgresPlan),
+        ("drcm postgres reinit", ControlJson.Default.CommandAnswer),
+        ("drcm postgres reload", ControlJson.Default.CommandAnswer),
         ("drcm postgres restart", ControlJson.Default.CommandAnswer),
+        ("drcm postgres switchover", ControlJson.Default.CommandAnswer),
         ("drcm config apply", ControlJson.Default.CommandAnswer),
         ("drcm config rollback", ControlJson.Default.CommandAnswer),
         ("drcm config apply: --dry-run", ControlJson.Default.ForecastAnswer),
@@ -110,6 +114,8 @@ internal static class JsonFields
         ("between nodes: key answer", KeyJson.Default.KeyAnswer),
         ("between nodes: key request", KeyJson.Default.KeyRequest),
         ("between nodes: a copy's needs", ControlJson.Default.PostgresNeeds),
+        ("between nodes: job answer", JobJson.Default.CopyAnswer),
+        ("between nodes: job question", JobJson.Default.CopyQuestion),
         ("between nodes: look now", VisitJson.Default.LookQuestion),
         ("between nodes: visit answer", VisitJson.Default.VisitAnswer),
         ("between nodes: visit question", VisitJson.Default.VisitQuestion),

@@ -1,5 +1,7 @@
+using System.Text;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -25,6 +27,7 @@ internal static class LimitLowering
         catch (DatabaseException e)
         {
             site.Notice($"{site.Database}: the limits of PostgreSQL stay as they are: {e.Message}");
+            site.Settings.Refused = new RefusedSettings(site.Settings.Accepted.Digest, e.Message);
         }
     }
 
@@ -37,10 +40,16 @@ internal static class LimitLowering
         ];
         // After a power cut, the missing file must not look like a start by hand (rule 9).
         memory.Use(memory.Memory.Used);
+        var said = new StringBuilder();
         try
         {
             files.Owner.Do(() => File.Delete(files.StandbySignal));
-            _ = await new DatabasePrograms(files).RunAsync("postgres", words, Patience, CancellationToken.None);
+            _ = await new DatabasePrograms(files).RunAsync(
+                "postgres", words, Patience, CancellationToken.None, text => said.Append(text));
+        }
+        catch (DatabaseException e) when (ServerMessages.Reason(said.ToString().Split('\n')) is { } reason)
+        {
+            throw new DatabaseException(reason, e);
         }
         finally
         {

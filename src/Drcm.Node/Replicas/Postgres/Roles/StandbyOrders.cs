@@ -77,7 +77,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         }
         catch (Exception e)
         {
-            asked.SetResult(e is OperationCanceledException ? "the node has got another order meanwhile" : e.Message);
+            asked.SetResult(e is OperationCanceledException ? WorkState.Interrupted : e.Message);
             throw;
         }
     }

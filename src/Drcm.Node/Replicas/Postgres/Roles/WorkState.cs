@@ -6,6 +6,9 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <param name="progressed">Called when <see cref="Progress"/> has changed.</param>
 internal sealed class WorkState(Action progressed)
 {
+    /// <summary>Why data are not replaced if another order comes.</summary>
+    public const string Interrupted = "the primary has changed or stopped meanwhile; repeat the command";
+
     private TaskCompletionSource<string?>? _replacement;
 
     /// <summary>Read by reports at any time.</summary>

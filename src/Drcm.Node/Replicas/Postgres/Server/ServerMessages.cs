@@ -5,13 +5,19 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// <summary>Reads the lines of a server's log, in each language that <c>lc_messages</c> can choose.</summary>
 internal static partial class ServerMessages
 {
+    private const string Program = "postgres: ";
+
     private const string Ends = "FATAL[ET]?|PANI[CK]O?|ВАЖНО|ПАНИКА|ФАТАЛЬНО|ПАНІКА|치명적오류|손상|致命错误|比致命错误还过分的错误|ფატალური|პანიკა";
 
     /// <returns>The newest message that has ended a process, with its details and its hint; null: there is none.</returns>
     public static string? Reason(string[] lines)
     {
         var last = Array.FindLastIndex(lines, l => Fatal().IsMatch(l) && !Early().IsMatch(l));
-        return last < 0 ? null : string.Join("; ", new[] { Fatal(), Detail(), Hint() }.Select(word => After(word, lines[last..])).OfType<string>());
+        // Settings that contradict each other are named before the log is open.
+        if (last < 0)
+            return Array.FindLast(lines, l => l.StartsWith(Program, StringComparison.Ordinal))?[Program.Length..];
+        Regex[] words = [Fatal(), Detail(), Hint()];
+        return string.Join("; ", words.Select(word => After(word, lines[last..])).OfType<string>());
     }
 
     /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote it from their first text on.</summary>

@@ -12,10 +12,13 @@ internal static class DifferingSettings
         "transaction_deferrable", "ident_file", "external_pid_file", .. OverridingSettings.Names,
     ];
 
-    /// <summary>A text may have a password, and the status can be read without a login.</summary>
+    /// <summary>A text may have a password, and the status can be read without a login. A local session
+    /// shows no values for TCP.</summary>
     private const string Values = """
         select name, case when vartype = 'string' then md5(setting) else current_setting(name) end, vartype = 'string'
-        from pg_settings where context <> 'internal' and source not in ('client', 'session', 'override') order by 1
+        from pg_settings where context <> 'internal' and source not in ('client', 'session', 'override')
+          and not starts_with(name, 'tcp_')
+        order by 1
         """;
 
     /// <returns>Each as <c>work_mem (8MB, not 4MB)</c>, or as its name alone.</returns>

@@ -111,6 +111,21 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
     }
 
     [Fact]
+    public async Task Watch_AnotherMountIsAboveTheDisk_FailsAndTheStopNamesIt()
+    {
+        string[] Below(string action) => [.. Words(action)[..^2], $"{Target}/below", action];
+        Assert.Equal(0, (await scripts.First.RunAsync(Below("mount"), Test)).ExitCode);
+        await scripts.ShellAsync($"mount -t tmpfs other {Target} && mkdir {Target}/below");
+
+        Assert.Equal(1, (await scripts.First.RunAsync(Below("watch"), Test)).ExitCode);
+        var stop = await scripts.First.RunAsync(Below("unmount"), Test);
+
+        Assert.EndsWith($"run: umount {Target}", stop.Output.Trim(), StringComparison.Ordinal);
+        await scripts.ShellAsync($"umount {Target}");
+        Assert.Equal(0, (await scripts.First.RunAsync(Below("unmount"), Test)).ExitCode);
+    }
+
+    [Fact]
     public async Task Unmount_AnotherMountIsInside_NamesIt()
     {
         await MustAsync(scripts.First, "mount");

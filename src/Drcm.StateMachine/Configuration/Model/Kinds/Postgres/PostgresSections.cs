@@ -15,8 +15,6 @@ public static partial class PostgresSections
         "external_pid_file", "include", "include_if_exists", "include_dir",
     ];
 
-    private static readonly ImmutableArray<string> Off = ["off", "of", "false", "f", "no", "n", "0"];
-
     private static readonly ImmutableArray<string> Connections =
         ["local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc"];
 
@@ -85,12 +83,17 @@ public static partial class PostgresSections
 
     private static string? HarmOf(string name, string value) => name switch
     {
-        "synchronous_commit" when Off.Contains(value) || value is "local" or "remote_write" => "a takeover loses rows",
-        "fsync" or "full_page_writes" when Off.Contains(value) => "a power cut destroys the data",
+        "synchronous_commit" when IsOff(value) || value is "local" or "remote_write" => "a takeover loses rows",
+        "fsync" or "full_page_writes" when IsOff(value) => "a power cut destroys the data",
         "wal_level" when value == "minimal" => "no standby connects",
         "max_wal_senders" or "max_replication_slots" when value is "0" or "1" or "2" => "no standby gets a new copy",
+        "max_connections" when value.Length == 1 => "the reserved connections leave hardly any",
         _ => null,
     };
+
+    /// <summary>PostgreSQL also accepts the beginning of a word.</summary>
+    private static bool IsOff(string value) => value is "of" or "off" or "n" or "no" or "0"
+        || (value.Length > 0 && "false".StartsWith(value, StringComparison.Ordinal));
 
     private static (string What, string Remedy)? FaultOfAccess(string line)
     {

@@ -19,21 +19,21 @@ public sealed class StandbyLikenessTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var standby = await primary.MakeStandbyAsync();
-        Assert.Equal("", await CompareAsync(standby, primary));
+        Assert.Null(await CompareAsync(standby, primary));
 
         await primary.AskAsync("alter system set work_mem = '77MB'");
         Assert.EndsWith("ALTER SYSTEM on both, for work_mem", await CompareAsync(standby, primary), StringComparison.Ordinal);
         await standby.AskAsync("alter system set work_mem = '77MB'");
-        Assert.Equal("", await CompareAsync(standby, primary));
+        Assert.Null(await CompareAsync(standby, primary));
 
         await AllowAsync(primary, "host replication other 192.0.2.7/32 trust\nhost all batch 192.0.2.0/24 trust");
         Assert.StartsWith("its pg_hba.conf lacks", await CompareAsync(standby, primary), StringComparison.Ordinal);
         Assert.EndsWith($"primary: {Line}", Assert.Single(_notices), StringComparison.Ordinal);
         await AllowAsync(standby, Line);
-        Assert.Equal("", await CompareAsync(standby, primary));
+        Assert.Null(await CompareAsync(standby, primary));
 
         await AllowAsync(standby, "host all late 192.0.2.0/24 ident");
-        Assert.Equal("", await CompareAsync(standby, primary));
+        Assert.Null(await CompareAsync(standby, primary));
         await AllowAsync(primary, "host all late 192.0.2.0/24 trust");
         await AllowAsync(standby, "host all late 192.0.2.0/24 trust");
         Assert.Contains("has a further line", await CompareAsync(standby, primary), StringComparison.Ordinal);
