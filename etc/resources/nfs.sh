@@ -235,7 +235,7 @@ demote() {
         elif set_role secondary && look_at_drbd && [ "$role" = Secondary ]; then
             return 0
         else
-            why="is still primary here: $said"
+            why="is still primary here: $said; see by whom: fuser -v /dev/drbd${minors[0]:-0}"
             ! pid=$(holder) || why="is still mounted for $(name_of "$pid"); see: findmnt -N $pid"
         fi
         [ "$SECONDS" -lt "$end" ] || fail "$drbd ${why//$'\n'/ }"

@@ -26,8 +26,8 @@ internal sealed class Plan(ClusterState state)
     /// <summary>The state after this plan. Tokens, epochs and rounds are provisional, because the entry may get a greater index.</summary>
     public ClusterState State { get; private set; } = state;
 
-    /// <summary>The state without the events of this decision.</summary>
-    public ClusterState Before { get; } = state;
+    /// <summary>The index that the events of this decision get.</summary>
+    public LogIndex Index => _index;
 
     /// <summary>Which node can take which slot. The nodes are judged again only after one of them has changed.</summary>
     public Board BoardOf(LeaderView view)

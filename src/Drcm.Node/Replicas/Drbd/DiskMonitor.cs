@@ -18,6 +18,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, bool> _isGuarded = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
     /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
@@ -85,14 +86,17 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             var state = State();
             var watch = WatchOf(disk);
             var news = watch.See(state, slot.Id, await programs.StateAsync(disk, cancellationToken), IsLeading(), isDue);
-            var isOwner = state.Slots.GetValueOrDefault(slot.Id)?.IsPlacedOn(self) == true;
             if ((_held.GetValueOrDefault(disk) ?? watch.Fault) is { } why)
                 unfit.Add(new UnfitReport(DiskSource.NameOf(disk), why));
-            if (watch.Seen is not { } seen) continue;
-            reports.Add(ReportOf(disk, seen));
+            if (watch.Seen is not { } seen)
+            {
+                _isGuarded.Remove(disk);
+                continue;
+            }
             if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
             foreach (var report in news) await Tell(report, cancellationToken);
-            if (isOwner && isDue) await TellOfGuardAsync(state, state.Slots[slot.Id], disk, cancellationToken);
+            if (isDue) await CheckGuardAsync(state, slot.Id, disk, cancellationToken);
+            reports.Add(ReportOf(disk, seen) with { IsGuarded = _isGuarded.GetValueOrDefault(disk) });
         }
         var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
         if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit)) return;
@@ -111,11 +115,18 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         lock (_watches) return _watches.TryGetValue(disk, out var watch) ? watch : _watches[disk] = new DiskWatch(self, disk);
     }
 
-    private async Task TellOfGuardAsync(ClusterState state, SlotState slot, string disk, CancellationToken cancellationToken)
+    /// <summary>Asks DRBD again now and then, and while the log lacks the guard of this owner.</summary>
+    private async Task CheckGuardAsync(ClusterState state, SlotId id, string disk, CancellationToken cancellationToken)
     {
-        var wasGuarded = state.Disks.GetValueOrDefault(disk)?.GuardedFor == slot.Token;
-        if (wasGuarded && (state.Level < FeatureLevel.Fourth || _dueLooks % GuardLooks != 0)) return;
-        if (await programs.IsGuardedAsync(disk, cancellationToken) == !wasGuarded)
-            await Tell(new ReportDisk(wasGuarded ? DiskNews.Unguarded : DiskNews.Guarded, disk, self, slot.Id, slot.Token), cancellationToken);
+        var own = state.Slots.GetValueOrDefault(id) is { } slot && slot.IsPlacedOn(self) ? slot : null;
+        var isLogged = own is not null && state.Disks.GetValueOrDefault(disk)?.GuardedFor == own.Token;
+        var isRepeated = state.Level >= FeatureLevel.Fourth
+            && (_dueLooks % GuardLooks == 0 || !_isGuarded.ContainsKey(disk));
+        if (!isRepeated && (own is null || isLogged)) return;
+        var isGuarded = await programs.IsGuardedAsync(disk, cancellationToken);
+        if (state.Level >= FeatureLevel.Fourth) _isGuarded[disk] = isGuarded == true;
+        if (own is null || isGuarded != !isLogged) return;
+        var news = isLogged ? DiskNews.Unguarded : DiskNews.Guarded;
+        await Tell(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);
     }
 }

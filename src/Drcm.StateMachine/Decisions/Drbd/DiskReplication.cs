@@ -22,5 +22,5 @@ internal sealed class DiskReplication : Replication
 
     public override void Decide(Plan plan, LeaderView view) => ReplicatedDisks.Run(plan, view);
 
-    public override void AfterStarts(Plan plan, LeaderView view) => ReplicatedDisks.KeepGuards(plan);
+    public override void AfterStarts(Plan plan, LeaderView view) => ReplicatedDisks.GuardNewOwners(plan, view);
 }

@@ -30,21 +30,20 @@ internal static class ReplicatedDisks
         }
     }
 
-    /// <summary>An owner that has lost its lease stops its slot, and may get it again without ever reading of that.
-    /// It cannot report its guard then, and no other node could take over when it is declared dead.</summary>
-    public static void KeepGuards(Plan plan)
+    /// <summary>The guard comes in the same entry as the slot. If the owner had to report it, and failed before that,
+    /// no other node could take over.</summary>
+    public static void GuardNewOwners(Plan plan, LeaderView view)
     {
-        // From that level on, an owner reads the options of DRBD again and again.
-        if (plan.Before.Level < FeatureLevel.Fourth || plan.Before.Disks.IsEmpty) return;
-        foreach (var slot in plan.State.NotAtRest.Where(s => s.Phase == SlotPhase.Assigned).ToArray())
+        if (plan.State.Level < FeatureLevel.Fourth) return;
+        foreach (var topology in Topology.Of(plan.State.Definition!).Disks)
         {
             if (plan.IsFull) return;
-            if (plan.Before.Slots.GetValueOrDefault(slot.Id) is not { IsPlaced: true, Owner: { } owner } former
-                || owner != slot.Owner || former.Token == slot.Token || former.HeldIdentity != slot.HeldIdentity
-                || plan.Before.Nodes[owner].Incarnation != plan.State.Nodes[owner].Incarnation
-                || DiskRecords.Of(plan.Before, former.HeldIdentity) is not { } disk
-                || disk.GuardedFor != former.Token) continue;
-            Run(plan, new ReportDisk(DiskNews.Guarded, disk.Name, owner, slot.Id, slot.Token));
+            var slot = plan.State.Slots.GetValueOrDefault(topology.Id);
+            if (slot is not { Phase: SlotPhase.Assigned, Owner: { } owner } || slot.Token != plan.Index) continue;
+            var disk = FilesystemDefinition.DiskIn(slot.HeldIdentity);
+            var heard = CurrentReports.Of(view, plan.State.Nodes[owner]);
+            if (heard?.Report.Disks.FirstOrDefault(d => d.Disk == disk) is { IsGuarded: true } copy)
+                Run(plan, new ReportDisk(DiskNews.Guarded, copy.Disk, owner, slot.Id, slot.Token));
         }
     }
 

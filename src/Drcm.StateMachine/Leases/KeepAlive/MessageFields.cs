@@ -112,6 +112,7 @@ internal static class MessageFields
         Size = f.Natural(d?.Size),
         OutOfSync = f.Natural(d?.OutOfSync),
         ChangedAt = f.Time(d?.ChangedAt),
+        IsGuarded = f.HasMore(d?.IsGuarded == true) && f.Flag(d?.IsGuarded),
     };
 
     private static Expiry Expiry(ref StoredFields f, Expiry e) => new(f.Node(e.Node), f.Index(e.Round), f.Flag(e.IsHeard));

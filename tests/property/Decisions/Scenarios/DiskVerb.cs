@@ -20,7 +20,8 @@ internal static class DiskVerb
                 s => s.Owner == run.Node(words[2]) && FilesystemDefinition.DiskIn(s.HeldIdentity) == words[0]),
     };
 
-    /// <summary><c>look r0 on n1 Primary UpToDate Connected Diskless [frozen]</c>: n1 finds its role, its copy, the connection and the other copy like this, and tells the
+    /// <summary><c>look r0 on n1 Primary UpToDate Connected Diskless [frozen|guarded]</c>: n1 finds its role, its copy,
+    /// the connection and the other copy like this, and tells the
     /// leader. In place of its copy, <c>busy</c> is an answer without a disk. After the node, <c>down</c> or <c>silent</c> may stand alone.</summary>
     public static void Look(StoryRun run, string[] words)
     {
@@ -35,7 +36,8 @@ internal static class DiskVerb
         };
         foreach (var report in watch.See(state, slot, seen, isLeading: false)) run.Tell(run.Cluster.Ask(report));
         if (watch.MayThaw) run.Write($"{node} lets its frozen writes continue");
-        if (watch.Seen is { } known) host.Disks[disk] = known.ToReport(disk, run.Cluster.Now);
+        if (watch.Seen is { } known)
+            host.Disks[disk] = known.ToReport(disk, run.Cluster.Now) with { IsGuarded = words is [.., "guarded"] };
         else host.Disks.Remove(disk);
         if (watch.Fault is { } fault) host.Unfit[DiskSource.NameOf(disk)] = fault;
         else host.Unfit.Remove(DiskSource.NameOf(disk));

@@ -275,6 +275,7 @@ public sealed class MessageCodecTests
         Databases = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyCopy(random))],
         Disks = [.. Enumerable.Range(0, random.Below(3)).Select(_ => new DiskReport(AnyText(random, 9), AnyText(random, 9), AnyText(random, 9))
         {
+            IsGuarded = true,
             IsPrimary = random.Chance(0.5), Size = AnyNumber(random), OutOfSync = AnyNumber(random), ChangedAt = DateTimeOffset.UnixEpoch.AddSeconds(random.Below(1000)),
         })],
     };

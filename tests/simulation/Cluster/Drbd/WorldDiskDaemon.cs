@@ -96,7 +96,8 @@ internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
         if (_watch.MayThaw) volume.Continue();
         if (isOwner && isDue && _watch.Seen is not null && DiskCluster.RecordIn(state).GuardedFor != slot.Token)
             news = news.Add(new ReportDisk(DiskNews.Guarded, DiskCluster.Disk, Host.Id, slot.Id, slot.Token));
-        Show(_watch.Seen?.ToReport(DiskCluster.Disk, default), _watch.Fault);
+        Show(_watch.Seen is { } known ? known.ToReport(DiskCluster.Disk, default) with { IsGuarded = true } : null,
+            _watch.Fault);
         if (news.IsEmpty || Leader is not { } leader) return;
         foreach (var report in news.Where(r => world.Rules.TellsOfDisk(Host.Id, r)))
         {

@@ -11,6 +11,9 @@ public sealed record DiskReport(string Disk, string State, string Connection)
 
     public bool IsPrimary { get; init; }
 
+    /// <summary>As a primary, this host would ask the log before it writes alone.</summary>
+    public bool IsGuarded { get; init; }
+
     /// <summary>KiB.</summary>
     public long Size { get; init; }
 
