@@ -192,9 +192,9 @@ internal sealed class OwnCopy : IAsyncDisposable
             if (IsStopWanted) throw new ReplicaException(WhyStopped);
             if (_running.IsCompleted) throw new ReplicaException($"{_self} no longer has a copy of {Row.Id}");
             if (IsPrimary) throw new ReplicaException($"{_self} has become the primary");
-            if (_driver?.Server is not null || Report?.Copied is not null) seen = Stopwatch.GetTimestamp();
-            else if (Problem is { } problem && Stopwatch.GetElapsedTime(seen) > 2 * LastingProblem.Patience)
-                throw new ReplicaException(problem);
+            var patience = _driver?.Server is null ? 2 * LastingProblem.Patience : ReloadPatience;
+            if (Report?.Copied is not null || Problem is not { } problem) seen = Stopwatch.GetTimestamp();
+            else if (Stopwatch.GetElapsedTime(seen) > patience) throw new ReplicaException(problem);
             await Task.WhenAny(NextLook, _running).WaitAsync(cancellationToken);
         }
     }

@@ -7,18 +7,25 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// rewind bring the files of another node. Changed only by the task that carries out the orders.</summary>
 internal sealed class SettingsMemory(string path)
 {
-    private const string AcceptedSetting = "accepted setting ", AcceptedAccess = "accepted hba ";
-    private const string StartedSetting = "started setting ", StartedAccess = "started hba ";
+    private KeptSettings? _kept;
 
-    private Kept? _kept;
+    /// <exception cref="IOException">The file cannot be read; or not stored, and the former memory counts.</exception>
+    public KeptSettings Kept
+    {
+        get => _kept ??= KeptSettings.Parse(File.Exists(path) ? File.ReadAllText(path).Split('\n') : []);
+        set
+        {
+            if (value == Kept) return;
+            DurableFile.Replace(path, Encoding.UTF8.GetBytes(value.Text));
+            _kept = value;
+        }
+    }
 
-    /// <summary>The lines that have passed their trial.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public SharedSettings Accepted => Read().Accepted;
+    public SharedSettings Accepted => Kept.Accepted;
 
-    /// <summary>The same without the values that wait for a restart: only a start shows whether those work.</summary>
-    /// <exception cref="IOException">The file cannot be read.</exception>
-    public SharedSettings Started => Read().Started;
+    /// <summary>The lines of the newest start by this daemon; null: there was none.</summary>
+    public SharedSettings? OfStart { get; set; }
 
     /// <summary>The lines that are being tried; null: none.</summary>
     public SharedSettings? OnTrial { get; set; }
@@ -30,40 +37,33 @@ internal sealed class SettingsMemory(string path)
     /// <summary>The newest lines that have failed; null: none.</summary>
     public RefusedSettings? Refused { get; set; }
 
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void Keep(SharedSettings accepted, SharedSettings started)
-    {
-        var next = new Kept(accepted, started);
-        if (next == Read()) return;
-        string[] lines =
-        [
-            .. accepted.Settings.Select(l => AcceptedSetting + l), .. accepted.Access.Select(l => AcceptedAccess + l),
-            .. started.Settings.Select(l => StartedSetting + l), .. started.Access.Select(l => StartedAccess + l),
-        ];
-        DurableFile.Replace(path, Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => $"{line}\n"))));
-        _kept = next;
-    }
-
     /// <summary>The database has left this node, or begins again.</summary>
     /// <exception cref="IOException">The file is not removed.</exception>
     public void Forget()
     {
         File.Delete(path);
-        (_kept, Refused) = (null, null);
+        (_kept, Refused, OfStart) = (null, null, null);
     }
+}
 
-    private Kept Read()
+/// <param name="Accepted">The lines that have passed their trial.</param>
+/// <param name="Loaded">The same without the values that wait for a restart.</param>
+/// <param name="Started">The lines with which the server has last started, and then accepted a session. A reload
+/// tolerates values with which a start fails.</param>
+internal sealed record KeptSettings(SharedSettings Accepted, SharedSettings Loaded, SharedSettings Started)
+{
+    public string Text => TextOf("accepted", Accepted) + TextOf("loaded", Loaded) + TextOf("started", Started);
+
+    public static KeptSettings Parse(string[] lines)
     {
-        if (_kept is { } kept) return kept;
-        var lines = File.Exists(path) ? File.ReadAllText(path).Split('\n') : [];
         ImmutableArray<string> After(string start) =>
             [.. lines.Where(l => l.StartsWith(start, StringComparison.Ordinal)).Select(l => l[start.Length..])];
-        return _kept = new Kept(
-            new SharedSettings(After(AcceptedSetting), After(AcceptedAccess)),
-            new SharedSettings(After(StartedSetting), After(StartedAccess)));
+        SharedSettings Named(string word) => new(After($"{word} setting "), After($"{word} hba "));
+        return new KeptSettings(Named("accepted"), Named("loaded"), Named("started"));
     }
 
-    private sealed record Kept(SharedSettings Accepted, SharedSettings Started);
+    private static string TextOf(string word, SharedSettings lines) => string.Concat(
+        lines.Settings.Select(l => $"{word} setting {l}\n").Concat(lines.Access.Select(l => $"{word} hba {l}\n")));
 }
 
 /// <param name="Why">PostgreSQL's reason.</param>

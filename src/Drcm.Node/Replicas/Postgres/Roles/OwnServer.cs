@@ -14,7 +14,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
 
     public DatabaseServer Server { get; } = new(site.Files, text => site.Notice($"{site.Database}: {text}"))
     {
-        StartOtherwise = new SettingsTrial(site).StartWithFormerAsync,
+        AroundStart = new SettingsTrial(site).StartAsync,
     };
 
     public CopyOrigin Origin { get; } = new(site, hold);

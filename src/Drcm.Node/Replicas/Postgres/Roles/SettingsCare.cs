@@ -53,7 +53,7 @@ internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
         if (memory.Accepted != SharedSettings.None || wanted == SharedSettings.None || memory.Refused is not null)
             return;
         if ((await OthersAsync(cancellationToken)).Any(c => c.Settings?.Used == wanted.Digest))
-            memory.Keep(wanted, memory.Started);
+            memory.Kept = memory.Kept with { Accepted = wanted };
     }
 
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -102,7 +102,13 @@ internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
         var pending = await session.AskAsync(PendingNames, cancellationToken);
         string[] names = [.. pending.Select(row => row[0]!)];
         if (await session.OneAsync(SettingsTrial.DigestInUse, cancellationToken) == memory.Accepted.Digest)
-            memory.Keep(memory.Accepted, memory.Accepted.With(memory.Started, names));
+        {
+            var kept = memory.Kept;
+            memory.Kept = kept with
+            {
+                Loaded = kept.Accepted.With(kept.Loaded, names), Started = memory.OfStart ?? kept.Started,
+            };
+        }
         Report = new CopySettings(
             memory.Accepted.Digest, memory.Refused?.Digest ?? "", CopySettings.ListOf(names), Differing: "",
             Lowers: pending.Exists(row => row[1] == "t"));

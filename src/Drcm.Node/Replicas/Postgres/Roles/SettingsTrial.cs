@@ -42,9 +42,11 @@ internal sealed class SettingsTrial(CopySite site)
             if (await WhyNotReadAsync(session, cancellationToken) is { } wrong)
                 return new RefusedSettings(lines.Digest, wrong, MonotonicClock.Now + RetryPause);
             isReloaded = true;
+            var log = new ServerLog(site.Files);
             _server.Reload();
-            if (await WhyNoSessionAsync(lines, cancellationToken) is { } why) return new(lines.Digest, why);
-            memory.Keep(lines, memory.Started);
+            if ((await WhyNoSessionAsync(lines, cancellationToken) ?? log.WhyNoTls()) is { } why)
+                return new RefusedSettings(lines.Digest, why);
+            memory.Kept = memory.Kept with { Accepted = lines };
             return null;
         }
         finally
@@ -54,22 +56,43 @@ internal sealed class SettingsTrial(CopySite site)
         }
     }
 
-    /// <summary>After a start has failed: starts without the values that have waited for it.</summary>
-    /// <returns>False: there are none, or they are not the cause.</returns>
+    /// <summary>Starts the server. If that fails, it tries the lines of a corrected cm.cfg, then those without the
+    /// values that have waited for this start, then those of its last start.</summary>
+    /// <exception cref="DatabaseException">It does not start with any of them.</exception>
     /// <exception cref="IOException">The disk refuses.</exception>
-    public async Task<bool> StartWithFormerAsync(string why, Func<Task> start)
+    public async Task StartAsync(Func<Task> start)
     {
         var memory = site.Settings;
-        var (failed, former) = (memory.Accepted, memory.Started);
-        if (failed == former) return false;
-        memory.OnTrial = former;
+        try
+        {
+            await start();
+            memory.OfStart = memory.Accepted;
+        }
+        catch (DatabaseException e)
+        {
+            var (kept, wanted) = (memory.Kept, site.WantedSettings());
+            SharedSettings[] others = [wanted, kept.Loaded, kept.Started with { Access = kept.Accepted.Access }];
+            foreach (var lines in others.Except([kept.Accepted]).Where(l => l.Digest != memory.Refused?.Digest))
+            {
+                if (!await StartsAsync(lines, start)) continue;
+                (memory.Kept, memory.OfStart) = (kept with { Accepted = lines, Loaded = lines }, lines);
+                if (lines == wanted) return;
+                memory.Refused = new RefusedSettings(wanted.Digest, e.Message);
+                site.Notice($"{site.Database}: PostgreSQL runs with its former settings, because {e.Message}");
+                return;
+            }
+            _ = BestEffort.Do(() => _files.WriteIncluded());
+            throw;
+        }
+    }
+
+    private async Task<bool> StartsAsync(SharedSettings lines, Func<Task> start)
+    {
+        site.Settings.OnTrial = lines;
         try
         {
             _ = _files.WriteIncluded();
             await start();
-            memory.Refused = new RefusedSettings(failed.Digest, why);
-            memory.Keep(former, former);
-            site.Notice($"{site.Database}: PostgreSQL runs with its former settings, because {why}");
             return true;
         }
         catch (DatabaseException)
@@ -78,8 +101,7 @@ internal sealed class SettingsTrial(CopySite site)
         }
         finally
         {
-            memory.OnTrial = null;
-            _ = _files.WriteIncluded();
+            site.Settings.OnTrial = null;
         }
     }
 

@@ -31,9 +31,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     private readonly DatabasePrograms _programs = new(files);
 
-    /// <summary>Receives why a start has failed, and a way to repeat it. Returns whether it has started the server
-    /// with other settings.</summary>
-    public Func<string, Func<Task>, Task<bool>>? StartOtherwise { get; init; }
+    /// <summary>Carries out each start, and may repeat it with other settings.</summary>
+    public Func<Func<Task>, Task> AroundStart { get; init; } = start => start();
 
     public Postmaster? Running => Postmaster.Of(files);
 
@@ -53,14 +52,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
         StartsAsStandby();
         _ = OverridingSettings.Remove(files, notice);
-        try
-        {
-            await StartWithNeedsAsync(settings, cancellationToken);
-        }
-        catch (DatabaseException e) when (StartOtherwise is not null)
-        {
-            if (!await StartOtherwise(e.Message, () => StartWithNeedsAsync(settings, cancellationToken))) throw;
-        }
+        await AroundStart(() => StartWithNeedsAsync(settings, cancellationToken));
     }
 
     /// <summary>Makes the folders and raises the limits without which the server does not start.</summary>

@@ -28,16 +28,22 @@ internal sealed class ServerLog
     }
 
     /// <returns>The newest fatal message since then, with its details and its hint; null: there is none.</returns>
-    public string? Reason() => Paths().Select(ReasonIn).FirstOrDefault(r => r is not null);
+    public string? Reason() => Find(ServerMessages.Reason);
+
+    /// <returns>Why a reload since then has left TLS as it was; null: none has. The next start would fail.</returns>
+    public string? WhyNoTls() => Find(ServerMessages.WhyNoTls);
+
+    private string? Find(Func<string[], string?> read) =>
+        Paths().Select(path => FindIn(path, read)).FirstOrDefault(r => r is not null);
 
     private IEnumerable<string> Paths() => new[] { PathOf(_files), _files.Log }.Distinct();
 
-    private string? ReasonIn(string path) => BestEffort.Read(
+    private string? FindIn(string path, Func<string[], string?> read) => BestEffort.Read(
         () =>
         {
             using var log = _files.Owner.Read(() => new StreamReader(path));
             log.BaseStream.Position = Math.Min(_ends.GetValueOrDefault(path), log.BaseStream.Length);
-            return ServerMessages.Reason(log.ReadToEnd().Split('\n'));
+            return read(log.ReadToEnd().Split('\n'));
         },
         null);
 }

@@ -20,6 +20,13 @@ internal static partial class ServerMessages
         return string.Join("; ", words.Select(word => After(word, lines[last..])).OfType<string>());
     }
 
+    /// <summary>Only in English. In another language, the next start finds it.</summary>
+    public static string? WhyNoTls(string[] lines) =>
+        Array.FindIndex(lines, l => l.EndsWith("SSL configuration was not reloaded", StringComparison.Ordinal))
+            is > 0 and var next
+            ? $"TLS: {After(OfServer(), lines[(next - 1)..])}"
+            : null;
+
     /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote it from their first text on.</summary>
     public static IEnumerable<string> WithoutData(string[] lines) =>
         lines.Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l)).Select(l => SecretValue().Replace(SqlText().Replace(l, "***"), " ***"));

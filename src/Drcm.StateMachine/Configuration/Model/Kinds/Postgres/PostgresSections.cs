@@ -11,8 +11,9 @@ public static partial class PostgresSections
 
     private static readonly ImmutableArray<string> OfHosts =
     [
-        "port", "listen_addresses", "unix_socket_directories", "data_directory", "config_file", "ident_file",
-        "external_pid_file", "include", "include_if_exists", "include_dir",
+        "port", "listen_addresses", "unix_socket_directories", "unix_socket_group", "unix_socket_permissions",
+        "data_directory", "config_file", "ident_file", "external_pid_file", "include", "include_if_exists",
+        "include_dir",
     ];
 
     private static readonly ImmutableArray<string> Connections =

@@ -1,0 +1,52 @@
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Roles;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
+
+/// <summary>A reload accepts values with which no server starts. They must not keep it down.</summary>
+[Calm]
+public sealed class SettingsTrialTests
+{
+    private const string Bad = "shared_preload_libraries = none_such";
+
+    [Theory]
+    [InlineData("work_mem = 1MB", "work_mem = 2MB", "1MB", false)]
+    [InlineData(Bad, "work_mem = 2MB", "2MB", true)]
+    [InlineData(Bad, Bad, "3MB", true)]
+    public async Task Start_AcceptedLinesFail_TakesTheNewestThatWork(
+        string wanted, string loaded, string value, bool isRefused)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var memory = new CopyFile(database.Beside("copy"), new NodeId("a"));
+        var site = new CopySite("shop", database.Files, memory, _ => database.Address, TimeSpan.Zero, _ => { })
+        {
+            WantedSettings = () => Of(wanted),
+        };
+        site.Settings.Kept = new KeptSettings(Of(Bad), Of(loaded), Of("work_mem = 3MB"));
+        new DatabaseSettings(site.Files, shared: site.Settings).Write("", SyncList.Closed);
+        var server = new DatabaseServer(site.Files) { AroundStart = new SettingsTrial(site).StartAsync };
+
+        await server.StartAsync(TestContext.Current.CancellationToken);
+
+        await using var session = await database.OpenAsync();
+        Assert.Equal(value, await session.OneAsync("show work_mem", TestContext.Current.CancellationToken));
+        Assert.Equal(isRefused, site.Settings.Refused?.Why.Contains("none_such", StringComparison.Ordinal) == true);
+        Assert.Equal(site.Settings.Kept, new SettingsMemory($"{memory.Path}@settings").Kept);
+    }
+
+    [Fact]
+    public void WhyNoTls_ReloadHasKeptTheFormerCiphers_IsTheLineBefore() => Assert.Equal(
+        "TLS: could not set the cipher list (no valid ciphers available)",
+        ServerMessages.WhyNoTls(
+        [
+            "2026-01-02 03:04:05.006 UTC [7] LOG:  could not set the cipher list (no valid ciphers available)",
+            "2026-01-02 03:04:05.006 UTC [7] LOG:  SSL configuration was not reloaded",
+        ]));
+
+    private static SharedSettings Of(string line) => new([line], []);
+}
