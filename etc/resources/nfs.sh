@@ -335,9 +335,7 @@ mount_it() {
         echo "$me: $target accepts no writes after an error (see dmesg); mounting it again" >&2
         unmount_all
     elif is_mounted && is_covered; then
-        [ -n "${disks[$target]:-}" ] || fail "$target is mounted from ${sources[$target]}, not from $source"
-        echo "$me: $target is covered by $(cover); mounting it again" >&2
-        unmount_all
+        fail "$target is covered by $(cover)"
     elif is_mounted; then
         answers && return 0
         echo "$me: $target is stale; mounting it again" >&2

@@ -245,8 +245,7 @@ step_shell() {
 step_covered() {
     local name="another mount covers the disk"
     on 1 sh -ec 'mkdir -p /var/cover; mount --bind /var/cover /srv/data'
-    until_true "$patience" "the cover is gone" prints '^/dev/drbd0$' on 1 findmnt -no SOURCE /srv/data
-    until_writes 1
+    until_writes 2
     on 1 sh -c 'grep -aoE "h1-[0-9]+-[0-9]+" /var/cover/blocks || true' >"$work/covered"
     notes+=("Blocks in the covering mount, which do not count as missing: $(wc -l <"$work/covered").")
     sort -o "$work/given-up" "$work/given-up" "$work/covered"

@@ -18,7 +18,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, bool> _isGuarded = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (bool IsThere, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
     /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
@@ -90,13 +90,13 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
                 unfit.Add(new UnfitReport(DiskSource.NameOf(disk), why));
             if (watch.Seen is not { } seen)
             {
-                _isGuarded.Remove(disk);
+                _guards.Remove(disk);
                 continue;
             }
             if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
             foreach (var report in news) await Tell(report, cancellationToken);
             if (isDue) await CheckGuardAsync(state, slot.Id, disk, cancellationToken);
-            reports.Add(ReportOf(disk, seen) with { IsGuarded = _isGuarded.GetValueOrDefault(disk) });
+            reports.Add(ReportOf(disk, seen) with { IsGuarded = _guards.GetValueOrDefault(disk).IsThere });
         }
         var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
         if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit)) return;
@@ -115,16 +115,16 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         lock (_watches) return _watches.TryGetValue(disk, out var watch) ? watch : _watches[disk] = new DiskWatch(self, disk);
     }
 
-    /// <summary>Asks DRBD again now and then, and while the log lacks the guard of this owner.</summary>
+    /// <summary>Asks DRBD now and then, for each new token, and while the log lacks the guard of this owner.</summary>
     private async Task CheckGuardAsync(ClusterState state, SlotId id, string disk, CancellationToken cancellationToken)
     {
         var own = state.Slots.GetValueOrDefault(id) is { } slot && slot.IsPlacedOn(self) ? slot : null;
         var isLogged = own is not null && state.Disks.GetValueOrDefault(disk)?.GuardedFor == own.Token;
         var isRepeated = state.Level >= FeatureLevel.Fourth
-            && (_dueLooks % GuardLooks == 0 || !_isGuarded.ContainsKey(disk));
+            && (_dueLooks % GuardLooks == 0 || !_guards.TryGetValue(disk, out var known) || known.Token != own?.Token);
         if (!isRepeated && (own is null || isLogged)) return;
         var isGuarded = await programs.IsGuardedAsync(disk, cancellationToken);
-        if (state.Level >= FeatureLevel.Fourth) _isGuarded[disk] = isGuarded == true;
+        if (state.Level >= FeatureLevel.Fourth) _guards[disk] = (isGuarded == true, own?.Token);
         if (own is null || isGuarded != !isLogged) return;
         var news = isLogged ? DiskNews.Unguarded : DiskNews.Guarded;
         await Tell(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);

@@ -15,7 +15,7 @@ internal sealed partial class HostAccess(DatabaseFiles files)
 
     /// <summary>A query: how many lines stand before a copy of the administrator's file.</summary>
     public const string OwnLines = $"""
-        select 3 + count(*) + coalesce(current_setting('{SharedSettings.AccessCountName}', true), '0')::int
+        select 3 + count(*) + concat('0', current_setting('{SharedSettings.AccessCountName}', true))::int
         from pg_hba_file_rules
         where user_name = array['{PrimaryAddress.Role}'] and database = array['postgres', 'replication']
         """;
