@@ -18,7 +18,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (bool IsThere, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (bool? IsThere, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
     /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
@@ -95,8 +95,8 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             }
             if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
             foreach (var report in news) await Tell(report, cancellationToken);
-            if (isDue) await CheckGuardAsync(state, slot.Id, disk, cancellationToken);
-            reports.Add(ReportOf(disk, seen) with { IsGuarded = _guards.GetValueOrDefault(disk).IsThere });
+            await CheckGuardAsync(state, slot.Id, disk, isDue, cancellationToken);
+            reports.Add(ReportOf(disk, seen) with { IsGuarded = _guards.GetValueOrDefault(disk).IsThere == true });
         }
         var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
         if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit)) return;
@@ -116,15 +116,18 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     }
 
     /// <summary>Asks DRBD now and then, for each new token, and while the log lacks the guard of this owner.</summary>
-    private async Task CheckGuardAsync(ClusterState state, SlotId id, string disk, CancellationToken cancellationToken)
+    private async Task CheckGuardAsync(
+        ClusterState state, SlotId id, string disk, bool isDue, CancellationToken cancellationToken)
     {
         var own = state.Slots.GetValueOrDefault(id) is { } slot && slot.IsPlacedOn(self) ? slot : null;
         var isLogged = own is not null && state.Disks.GetValueOrDefault(disk)?.GuardedFor == own.Token;
-        var isRepeated = state.Level >= FeatureLevel.Fourth
-            && (_dueLooks % GuardLooks == 0 || !_guards.TryGetValue(disk, out var known) || known.Token != own?.Token);
-        if (!isRepeated && (own is null || isLogged)) return;
+        var isNew = state.Level >= FeatureLevel.Fourth;
+        var known = _guards.GetValueOrDefault(disk);
+        var isOld = isNew && (known.IsThere is null || _dueLooks % GuardLooks == 0);
+        var isMissing = own is not null && !isLogged;
+        if (!(isNew && known.Token != own?.Token) && !(isDue && (isOld || isMissing))) return;
         var isGuarded = await programs.IsGuardedAsync(disk, cancellationToken);
-        if (state.Level >= FeatureLevel.Fourth) _guards[disk] = (isGuarded == true, own?.Token);
+        if (isNew) _guards[disk] = (isGuarded, own?.Token);
         if (own is null || isGuarded != !isLogged) return;
         var news = isLogged ? DiskNews.Unguarded : DiskNews.Guarded;
         await Tell(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);

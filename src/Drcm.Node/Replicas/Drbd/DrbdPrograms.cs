@@ -30,7 +30,6 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
     public async Task<bool?> IsGuardedAsync(string resource, CancellationToken cancellationToken) =>
         DrbdFile.Read(await RunAsync([$"{Folder}drbdadm", "-d", "dump-xml", resource], cancellationToken)) switch
         {
-            null => null,
             { IsGuarded: false } => false,
             var file => DrbdKernelOptions.Guard(file, await RunAsync([Setup, "show", resource], cancellationToken)),
         };

@@ -6,7 +6,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Drbd;
 
-/// <summary>Nodes that may not become primary of a DRBD resource, because acknowledged writes may be missing there.</summary>
+/// <summary>Nodes that may not become primary of a DRBD resource, because acknowledged writes may be missing
+/// there.</summary>
 internal sealed class StaleCopies(ClusterState state, LeaderView view) : ReplicaRules
 {
     public override bool MayHaveLostCopy => state.Disks.Values.Any(d => !d.Outdated.IsEmpty);
@@ -44,15 +45,31 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
         // After the start of a daemon, its first look at DRBD may still be due.
         if (view.Reports.GetValueOrDefault(node)?.Report.Unfit.Any(u => u.What == what) == true)
             return $"{node} has not looked at its copy of {disk.Name} yet";
+        if (WithOwnChanges(disk, topology) is [var newer] && newer != node)
+            return $"{newer} has written to {disk.Name} alone, and {node} waits until DRBD has connected";
         return IsUnwatched(state, disk, view.HasWatched)
             ? $"{node} has not watched the other node all the time, which may have written to {disk.Name} alone"
             : null;
     }
 
-    /// <summary>Rule 8 of docs/internals/postgres.md, for disks: one of two nodes that continues alone may have missed that the other one has done so before. It has not
-    /// if its own log calls the other copy outdated. A disk that has been in doubt follows rule 6 of docs/internals/drbd.md instead.</summary>
+    /// <summary>Rule 8 of docs/internals/postgres.md, for disks: one of two nodes that continues alone may have missed
+    /// that the other one has done so before. It has not
+    /// if its own log calls the other copy outdated. A disk that has been in doubt follows rule 6 of
+    /// docs/internals/drbd.md instead.</summary>
     public static bool IsUnwatched(ClusterState state, DiskState disk, bool hasWatched) =>
         state.Pair is { IsSolo: true } && !hasWatched && disk.Outdated.IsEmpty && disk.DoubtAt == LogIndex.None;
+
+    /// <summary>Former owners whose writes the log may not know: without a guard, DRBD has not asked it. A primary
+    /// with a guard has frozen such writes, and must not hold up its takeover.</summary>
+    private NodeId[] WithOwnChanges(DiskState disk, SlotTopology topology) =>
+    [
+        .. from candidate in topology.Candidates
+           let node = state.Definition!.Nodes[candidate].Id
+           where !disk.Outdated.ContainsKey(node)
+           where view.Reports.GetValueOrDefault(node) is { IsFresh: true } heard && heard.Report.Disks.Any(
+               d => d is { HasOwnChanges: true, IsPrimary: false, State: "UpToDate" } && d.Disk == disk.Name)
+           select node,
+    ];
 
     private static string Outdated(string disk, NodeId node) => $"the copy of {disk} on {node} is outdated";
 

@@ -101,7 +101,7 @@ public sealed class EverydayPostgresStories
         await ShopCluster.RunAsync(shop[1], "test -f $PGDATA.replaced-*/PG_VERSION");
         Assert.Equal("node1 node2", await GoodOnAsync(shop, "/postgres/shop/standby"));
 
-        await shop[1].PowerOffAsync(Test);
+        await shop[1].TerminateAsync(Test);
         await shop.UntilAsync("node1 has left the list", s => s.Databases[0] is
         {
             IsListInForce: true, Copies: [{ Role: null }, { IsAwaited: true }, _],

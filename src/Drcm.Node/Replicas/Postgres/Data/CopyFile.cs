@@ -55,7 +55,7 @@ internal sealed class CopyFile(string path, NodeId node)
     /// would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
     public string? WhyMissing(string data, string state) => File.Exists(path) && Memory.Known != default
-        ? $"{data} {state}: mount its disk, or remove {path} for a new copy, as drcm postgres reinit does"
+        ? $"{data} {state}: mount its disk, or run drcm postgres reinit, or remove {path} for a new copy"
         : null;
 
     /// <summary>Stores that the copy has used the promotion.</summary>

@@ -65,9 +65,12 @@ public sealed class DiskMonitorTests : IDisposable
         });
     }
 
-    [Fact]
-    public async Task Run_KernelLosesItsFencingPolicy_WithdrawsTheGuard()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("")]
+    public async Task Run_KernelLosesItsFencingPolicy_WithdrawsTheGuardAlsoBesideATypingError(string? typo)
     {
+        _drbd["typo"] = typo;
         _drbd["config.xml"] = await File.ReadAllTextAsync(Path.Combine(DrbdHosts.TestData, "config.xml"), Test);
 
         var report = await ReportAfterAsync(TimeSpan.FromMilliseconds(50), () => Task.FromResult(_drbd["fencing"] = "dont-care"));

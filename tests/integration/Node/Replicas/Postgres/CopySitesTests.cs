@@ -63,7 +63,8 @@ public sealed class CopySitesTests
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1));
 
-        Assert.StartsWith($"{database.Files.Data} is empty: mount its disk, or remove ", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{database.Files.Data} is empty: mount its disk, or run ", refused.Message,
+            StringComparison.Ordinal);
         Assert.False(Directory.Exists(database.Files.Data));
     }
 
