@@ -31,7 +31,8 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
 
     /// <summary>A clause with the remedy.</summary>
     public static string InDoubt(string disk, NodeId node) =>
-        $"another node may have written to {disk} without {node}, which waits until DRBD has connected (if that node is lost for good: {StaleCopies.AcceptLoss(disk, node.Value)})";
+        $"another node may have written to {disk} without {node}, which waits until DRBD has connected "
+        + $"(if that node is lost for good: {AcceptLoss(disk, node.Value)})";
 
     /// <summary>A clause; null: the node may.</summary>
     public string? On(NodeId node, SlotTopology topology)
