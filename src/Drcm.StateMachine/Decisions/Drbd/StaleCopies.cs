@@ -61,13 +61,14 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
         state.Pair is { IsSolo: true } && !hasWatched && disk.Outdated.IsEmpty && disk.DoubtAt == LogIndex.None;
 
     /// <summary>Former owners whose writes the log may not know: without a guard, DRBD has not asked it. A primary
-    /// with a guard has frozen such writes, and must not hold up its takeover.</summary>
+    /// with a guard has frozen such writes, and must not hold up its takeover. A report counts even if it is not
+    /// fresh, as does the stop in it.</summary>
     private NodeId[] WithOwnChanges(DiskState disk, SlotTopology topology) =>
     [
         .. from candidate in topology.Candidates
            let node = state.Definition!.Nodes[candidate].Id
            where !disk.Outdated.ContainsKey(node)
-           where view.Reports.GetValueOrDefault(node) is { IsFresh: true } heard && heard.Report.Disks.Any(
+           where view.Reports.GetValueOrDefault(node) is { } heard && heard.Report.Disks.Any(
                d => d is { HasOwnChanges: true, IsPrimary: false, State: "UpToDate" } && d.Disk == disk.Name)
            select node,
     ];

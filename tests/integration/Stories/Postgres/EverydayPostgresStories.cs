@@ -100,14 +100,6 @@ public sealed class EverydayPostgresStories
         Assert.NotEqual(CopyOfFirst(status), CopyOfFirst(await shop[1].Control.StatusAsync(Test)));
         await ShopCluster.RunAsync(shop[1], "test -f $PGDATA.replaced-*/PG_VERSION");
         Assert.Equal("node1 node2", await GoodOnAsync(shop, "/postgres/shop/standby"));
-
-        await shop[1].TerminateAsync(Test);
-        await shop.UntilAsync("node1 has left the list", s => s.Databases[0] is
-        {
-            IsListInForce: true, Copies: [{ Role: null }, { IsAwaited: true }, _],
-        });
-        await ShopCluster.RunAsync(shop[3], "drcm postgres restart shop --all");
-        Assert.Equal("node2", (await shop[3].Control.StatusAsync(Test)).Databases[0].Primary);
         await shop.NoRowIsLostAsync();
     }
 

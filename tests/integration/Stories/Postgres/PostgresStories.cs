@@ -44,6 +44,26 @@ public sealed partial class PostgresStories
         Assert.All(moves, m => Assert.Equal((m.Command, 0, m.Happened, m.Happened), (m.Command, m.Exit, m.Forecast, m.Simulated)));
     }
 
+    /// <summary>In a planned move, the former primary goes on voting.</summary>
+    [Full]
+    [Fact]
+    public async Task RestartAll_OneOfThreeHostsIsOff_LeavesItOutAndMovesThePrimary()
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story);
+        await shop.BeginAsync();
+        await shop.UntilRowAsync();
+        await shop[3].PowerOffAsync(TestContext.Current.CancellationToken);
+        await shop.UntilAsync("node3 has left the list", s => s.Databases[0] is
+        {
+            IsListInForce: true, Copies: [_, { IsAwaited: true }, { Role: null }],
+        });
+
+        var said = await ShopCluster.RunAsync(shop[1], "drcm postgres restart shop --all");
+
+        Assert.EndsWith("node2 is the primary of postgres:shop.", said, StringComparison.Ordinal);
+        await shop.NoRowIsLostAsync();
+    }
+
     [GeneratedRegex(@"drcm_database_\w+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex DatabaseMetric();
 }
