@@ -16,6 +16,9 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <summary>Periodic looks from one reading of a guarded resource's options to the next. DRBD has no event for their change.</summary>
     private const int GuardLooks = 10;
 
+    /// <summary>How long a look waits for the leader's answer to its report.</summary>
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(500);
+
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (bool? IsThere, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
@@ -23,6 +26,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
     private long _dueLooks;
+    private Task _telling = Task.CompletedTask;
 
     /// <summary>Time between two looks without an event of DRBD. They repeat reports, follow the log, and find what the events have missed.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
@@ -94,7 +98,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
                 continue;
             }
             if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
-            foreach (var report in news) await Tell(report, cancellationToken);
+            foreach (var report in news) await TellAsync(report, cancellationToken);
             await CheckGuardAsync(state, slot.Id, disk, isDue, cancellationToken);
             reports.Add(ReportOf(disk, seen) with { IsGuarded = _guards.GetValueOrDefault(disk).IsThere == true });
         }
@@ -102,6 +106,18 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit)) return;
         _told = all;
         Changed?.Invoke(all.Reports, all.Unfit);
+    }
+
+    /// <summary>One report at a time; a later look repeats the others. The looks go on without an answer: a node that
+    /// was cut off returns with its newest look, and the leader decides with that.</summary>
+    private async Task TellAsync(ReportDisk report, CancellationToken cancellationToken)
+    {
+        if (!_telling.IsCompleted) return;
+        // Throws if the former report has failed.
+        await _telling;
+        _telling = Tell(report, cancellationToken);
+        await _telling.WaitAsync(AnswerWithin, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private DiskReport ReportOf(string disk, DrbdState seen)
@@ -130,6 +146,6 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         if (isNew) _guards[disk] = (isGuarded, own?.Token);
         if (own is null || isGuarded != !isLogged) return;
         var news = isLogged ? DiskNews.Unguarded : DiskNews.Guarded;
-        await Tell(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);
+        await TellAsync(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);
     }
 }

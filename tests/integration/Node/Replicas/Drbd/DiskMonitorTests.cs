@@ -78,6 +78,30 @@ public sealed class DiskMonitorTests : IDisposable
         Assert.Equal(DiskNews.Unguarded, report.News);
     }
 
+    /// <summary>An owner that was cut off has to return with the news that it is secondary.</summary>
+    [Fact]
+    public async Task Run_NoLeaderAnswersAReport_GoesOnLooking()
+    {
+        (_drbd[$"{Own}/role"], _drbd[$"{Peer}/disk"]) = ("Primary", "Diskless");
+        var (asked, isSecondary) = (0, false);
+        var monitor = MonitorOf(TimeSpan.FromMilliseconds(50));
+        monitor.Changed = (reports, _) => Volatile.Write(ref isSecondary, reports is [{ IsPrimary: false }]);
+        monitor.Tell = (_, cancellationToken) =>
+        {
+            Interlocked.Increment(ref asked);
+            return new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+        };
+
+        await WhileRunningAsync(monitor, async () =>
+        {
+            await Wait.UntilAsync(() => Volatile.Read(ref asked) > 0, Test);
+            _drbd[$"{Own}/role"] = "Secondary";
+            await Wait.UntilAsync(() => Volatile.Read(ref isSecondary), Test);
+        });
+
+        Assert.Equal(1, asked);
+    }
+
     /// <summary>A pipe breaks only if no process can read it. Otherwise each killed daemon would leave a <c>drbdsetup</c> behind.</summary>
     [Fact]
     public async Task Follow_ItsOutput_IsOpenForWritingOnly()
@@ -95,21 +119,35 @@ public sealed class DiskMonitorTests : IDisposable
     private async Task<ReportDisk> ReportAfterAsync(TimeSpan interval, Func<Task> change)
     {
         _drbd[$"{Own}/role"] = "Primary";
-        var (self, state) = (new NodeId("n1"), PredictedView.AfterStart(CmConfigReader.Read(Configuration).Definition!));
-        var (told, hasLooked) = (Channel.CreateUnbounded<ReportDisk>(), false);
-        var monitor = new DiskMonitor(self, new DrbdPrograms(self, new ScriptRunner()) { Folder = $"{_drbd.Programs}/" })
-        {
-            Interval = interval, State = () => state, Changed = (reports, _) => Volatile.Write(ref hasLooked, !reports.IsEmpty),
-            Tell = (report, cancellationToken) => told.Writer.WriteAsync(report, cancellationToken).AsTask(),
-        };
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Test);
-        var run = monitor.RunAsync(stop.Token);
-        try
+        var (told, hasLooked, monitor) = (Channel.CreateUnbounded<ReportDisk>(), false, MonitorOf(interval));
+        monitor.Changed = (reports, _) => Volatile.Write(ref hasLooked, !reports.IsEmpty);
+        monitor.Tell = (report, cancellationToken) => told.Writer.WriteAsync(report, cancellationToken).AsTask();
+        await WhileRunningAsync(monitor, async () =>
         {
             await Wait.UntilAsync(() => Volatile.Read(ref hasLooked), Test);
             await change();
             await Wait.UntilAsync(() => told.Reader.TryPeek(out _), Test);
-            return await told.Reader.ReadAsync(Test);
+        });
+        return await told.Reader.ReadAsync(Test);
+    }
+
+    private DiskMonitor MonitorOf(TimeSpan interval)
+    {
+        var self = new NodeId("n1");
+        var state = PredictedView.AfterStart(CmConfigReader.Read(Configuration).Definition!);
+        return new DiskMonitor(self, new DrbdPrograms(self, new ScriptRunner()) { Folder = $"{_drbd.Programs}/" })
+        {
+            Interval = interval, State = () => state,
+        };
+    }
+
+    private static async Task WhileRunningAsync(DiskMonitor monitor, Func<Task> story)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Test);
+        var run = monitor.RunAsync(stop.Token);
+        try
+        {
+            await story();
         }
         finally
         {
