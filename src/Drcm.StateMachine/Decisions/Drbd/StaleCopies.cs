@@ -1,7 +1,6 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -62,17 +61,16 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
         state.Pair is { IsSolo: true } && !hasWatched && disk.Outdated.IsEmpty && disk.DoubtAt == LogIndex.None;
 
     /// <summary>Former owners whose writes the log may not know: without a guard, DRBD has not asked it. A primary
-    /// with a guard has frozen such writes, and must not hold up its takeover. One that reports its stop is no primary
-    /// any more, also if its look at DRBD is older.</summary>
+    /// with a guard has frozen such writes, and must not hold up its takeover. Once the log has its stop, it counts also
+    /// if its newest look at DRBD is still that of a primary.</summary>
     private NodeId[] WithOwnChanges(DiskState disk, SlotTopology topology) =>
     [
         .. from candidate in topology.Candidates
            let node = state.Definition!.Nodes[candidate].Id
            where !disk.Outdated.ContainsKey(node)
-           let report = view.Reports.GetValueOrDefault(node)?.Report
-           let copy = report?.Disks.FirstOrDefault(d => d.Disk == disk.Name)
-           where copy is { HasOwnChanges: true, State: "UpToDate" }
-           where !copy!.IsPrimary || report!.Slots.Any(s => s.Slot == topology.Id && s.Phase == RunPhase.Stopped)
+           let isOwner = state.Slots.GetValueOrDefault(topology.Id)?.Owner == node
+           where view.Reports.GetValueOrDefault(node) is { IsFresh: true } heard && heard.Report.Disks.Any(
+               d => d is { HasOwnChanges: true, State: "UpToDate" } && d.Disk == disk.Name && !(isOwner && d.IsPrimary))
            select node,
     ];
 
