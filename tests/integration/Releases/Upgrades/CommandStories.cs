@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Drcm.Integration.Tests.Cli;
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Clusters;
@@ -24,6 +25,8 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (1, 0, "sync status"), (1, 2, "sync run nothing"), (1, 0, "sync begin nothing n1 n2"), (1, 1, "sync end nothing n1 n2 --token 1"),
         (3, 0, "config apply --dry-run "), (1, 0, "config apply "),
         (3, 1, "drbd accept-loss nothing n1"), (3, 1, "drbd init r9 --disk /dev/null --nodes n1,n2 --yes"), (3, 1, "postgres init nothing"), (3, 1, "postgres accept-loss nothing n1 --yes"), (3, 1, "postgres restart nothing"),
+        (4, 1, "postgres reload nothing"), (4, 1, "postgres restart nothing --all"),
+        (4, 1, "postgres switchover nothing"), (4, 1, "postgres reinit nothing n1"),
         (1, 0, "maintenance on"), (1, 0, "maintenance off"), (1, 0, "node standby n3"), (1, 0, "node activate n3"), (1, 1, "node confirm-down n3 --yes --reason test"),
         (3, 0, "node standby n3 --dry-run"), (3, 0, "simulate --fail n3"),
         (1, 0, "resource move app1 n2"), (1, 0, "resource move app1"), (1, 1, "resource clear app1"),
@@ -69,10 +72,10 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [InlineData(EarlierReleases.Second, FeatureLevel.Second)]
     [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
     public async Task Drcm_OfAnEarlierRelease_WorksWithThisDaemon(string release, int level) =>
-        await TryAllAsync(await releases.CliAsync(release), TestPrograms.Daemon, level, "--help");
+        await TryAllAsync(await releases.CliAsync(release), TestPrograms.Daemon, level, "--help|did you mean");
 
     /// <param name="level">Newest feature level that both programs know.</param>
-    /// <param name="remedy">Part of the refusal of a command that only one of them knows.</param>
+    /// <param name="remedy">Pattern in the refusal of a command that only one of them knows.</param>
     private async Task TryAllAsync(string drcm, string drcmd, int level, string remedy)
     {
         var text = $"{_cluster.Text([1, 2, 3])}[CM_ALERTS]\nexec, program=/bin/true\n";
@@ -92,7 +95,8 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
             {
                 if (run.Exit != 1 || !run.Errors.Contains("; use drcm ", StringComparison.Ordinal)) wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Errors}");
             }
-            else if (run.Exit != (isKnown ? exit : 2) || !(isKnown || run.Errors.Contains(remedy, StringComparison.Ordinal))) wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Output}\n{run.Errors}");
+            else if (run.Exit != (isKnown ? exit : 2) || !(isKnown || Regex.IsMatch(run.Errors, remedy)))
+                wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Output}\n{run.Errors}");
         }
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
     }
