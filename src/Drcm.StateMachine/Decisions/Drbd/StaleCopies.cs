@@ -61,8 +61,8 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
         state.Pair is { IsSolo: true } && !hasWatched && disk.Outdated.IsEmpty && disk.DoubtAt == LogIndex.None;
 
     /// <summary>Former owners whose writes the log may not know: without a guard, DRBD has not asked it. A primary
-    /// with a guard has frozen such writes, and must not hold up its takeover. Once the log has its stop, it counts also
-    /// if its newest look at DRBD is still that of a primary.</summary>
+    /// with a guard has frozen such writes, and must not hold up its takeover. Once the log has its stop, it counts
+    /// also if its newest look at DRBD is still that of a primary.</summary>
     private NodeId[] WithOwnChanges(DiskState disk, SlotTopology topology) =>
     [
         .. from candidate in topology.Candidates

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Drcm.Integration.Tests.Cli;
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Clusters;
@@ -72,11 +71,11 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [InlineData(EarlierReleases.Second, FeatureLevel.Second)]
     [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
     public async Task Drcm_OfAnEarlierRelease_WorksWithThisDaemon(string release, int level) =>
-        await TryAllAsync(await releases.CliAsync(release), TestPrograms.Daemon, level, "--help|did you mean");
+        await TryAllAsync(await releases.CliAsync(release), TestPrograms.Daemon, level, "--help", "did you mean");
 
     /// <param name="level">Newest feature level that both programs know.</param>
-    /// <param name="remedy">Pattern in the refusal of a command that only one of them knows.</param>
-    private async Task TryAllAsync(string drcm, string drcmd, int level, string remedy)
+    /// <param name="remedies">One is part of the refusal of a command that only one of them knows.</param>
+    private async Task TryAllAsync(string drcm, string drcmd, int level, params string[] remedies)
     {
         var text = $"{_cluster.Text([1, 2, 3])}[CM_ALERTS]\nexec, program=/bin/true\n";
         foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text, drcmd);
@@ -90,12 +89,13 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         {
             var run = await _cluster.RunAsync(1, [.. words.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. words.EndsWith(' ') ? [file] : Array.Empty<string>()], Test, drcm);
             var isKnown = since <= level;
+            var hasRemedy = remedies.Any(r => run.Errors.Contains(r, StringComparison.Ordinal));
             // This command applies its own rules to the state, so it refuses that of a later level.
             if (isKnown && drcmd == TestPrograms.Daemon && words.StartsWith("simulate", StringComparison.Ordinal))
             {
                 if (run.Exit != 1 || !run.Errors.Contains("; use drcm ", StringComparison.Ordinal)) wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Errors}");
             }
-            else if (run.Exit != (isKnown ? exit : 2) || !(isKnown || Regex.IsMatch(run.Errors, remedy)))
+            else if (run.Exit != (isKnown ? exit : 2) || !(isKnown || hasRemedy))
                 wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Output}\n{run.Errors}");
         }
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
