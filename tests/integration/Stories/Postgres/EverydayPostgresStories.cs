@@ -17,6 +17,8 @@ public sealed class EverydayPostgresStories
     {
         await using var shop = await BeginAsync();
         const string rules = "select count(*) from pg_hba_file_rules where address = '192.0.2.0'";
+        // A first copy that takes long is reported too.
+        var begun = (await shop[1].Control.StatusAsync(Test)).Cluster.Applied;
 
         await ApplyAsync(shop, "work_mem = 9MB", "host all all 192.0.2.0/24 reject");
         await UntilEachAsync(shop, $"select current_setting('work_mem'), ({rules})", "9MB|1");
@@ -34,8 +36,8 @@ public sealed class EverydayPostgresStories
             await UntilEachAsync(shop, $"select current_setting('work_mem'), ({rules})", "9MB|1");
         }
 
-        Assert.DoesNotContain(
-            await shop.EventsAsync("node.unfit"), e => e.Node != "node2" && e.Detail == "postgres:shop");
+        var unfit = (await shop.EventsAsync("node.unfit")).Where(e => e.Index > begun && e.Detail == "postgres:shop");
+        Assert.All(unfit, e => Assert.True(e.Node == "node2", e.Reason));
         await shop.NoRowIsLostAsync();
     }
 

@@ -101,10 +101,12 @@ public sealed class DrbdStories : IDisposable
         (_drbd["out-of-sync"], _drbd["node2/disk"]) = ("131050", "Inconsistent");
         await cluster.UntilAllAsync(
             "status has the progress", s => Says(s, "DRBD copies r0 to node2: 50 %") && !s.Unfit.IsEmpty, Test);
+        await UntilToldAsync(cluster, "disk.outdated");
         Assert.Contains("r0 is Inconsistent", await MoveAsync(cluster, "node2"), StringComparison.Ordinal);
 
         (_drbd["out-of-sync"], _drbd["node2/disk"]) = (null, "UpToDate");
-        await cluster.UntilAllAsync("node2 has all writes", s => s.Unfit.IsEmpty, Test);
+        // The log ends the report of node2 and the mark of its copy with an entry for each.
+        await cluster.UntilAllAsync("node2 may take over", s => s.Disks[0].Copies.All(c => c.WhyNot is null), Test);
         Assert.Equal("", await MoveAsync(cluster, "node2"));
         await cluster.UntilAllAsync("the disk has moved", s => IsOn(s, "node2"), Test);
         Assert.Equal(("Secondary", "Primary"), (_drbd["node1/role"], _drbd["node2/role"]));
