@@ -3,6 +3,7 @@ using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Decisions.Directories;
 using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
@@ -14,6 +15,11 @@ internal abstract class Replication
     /// <summary>In the order in which they are asked.</summary>
     public static ImmutableArray<Replication> All { get; } =
         [new DirectoryReplication(), new DatabaseReplication(), new DiskReplication()];
+
+    /// <summary>What forecasts have to know about each of them.</summary>
+    public static ImmutableArray<ReplicaPrediction> Predictions { get; } = [.. All.Select(kind => kind.Prediction)];
+
+    protected virtual ReplicaPrediction Prediction => ReplicaPrediction.None;
 
     /// <summary>What placement has to know; null: the configuration has no such data.</summary>
     public abstract ReplicaRules? RulesAt(ClusterState state, LeaderView view);
@@ -44,6 +50,12 @@ internal abstract class Replication
 
     /// <summary>Why a new configuration would harm the data; null: it would not.</summary>
     public virtual string? WhyNotConfigure(ClusterState state, ClusterDefinition next) => null;
+
+    /// <summary>Whether the name in a report of what a node cannot serve is about such data.</summary>
+    public virtual bool IsSubjectOf(string what) => false;
+
+    /// <summary>Whether that is still true, although the node has left it out of its report.</summary>
+    public virtual bool IsStillUnfit(ClusterState state, NodeReport report, string what) => false;
 
     /// <summary>Why <c>drcm resource restart</c> is the wrong command for the slot; null: it is not.</summary>
     public virtual string? WhyNotRestart(SlotId slot) => null;

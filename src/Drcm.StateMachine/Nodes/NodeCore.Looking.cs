@@ -1,7 +1,5 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
-using Drcm.StateMachine.Decisions.Databases;
-using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.Solo;
@@ -82,8 +80,7 @@ public partial class NodeCore
             DiscardedIn = _lease.View.Histories.DiscardedIn,
             RefusedForGood = _lease.Refused.ToImmutableSortedDictionary(r => r.Key, r => now - r.Value),
             Originals = _originals.Seen,
-            Databases = ReplicatedDatabases.Outlooks(State, Seen(now)),
-            Disks = ReplicatedDisks.Outlooks(State, Seen(now)),
+            View = Seen(now),
         };
     }
 }

@@ -3,8 +3,6 @@ using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
-using Drcm.StateMachine.Replicas;
-using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
@@ -46,11 +44,8 @@ public sealed record NodeSnapshot(
     /// <summary>Nodes whose hosts run the DataReel Cluster Manager, as this node sees them.</summary>
     public ImmutableArray<NodeId> Originals { get; init; } = [];
 
-    /// <summary>Replicated databases, by the reports that this node has received.</summary>
-    public ImmutableArray<DatabaseOutlook> Databases { get; init; } = [];
-
-    /// <summary>DRBD resources, by the reports that this node has received.</summary>
-    public ImmutableArray<DiskOutlook> Disks { get; init; } = [];
+    /// <summary>What this node knows beyond the log. Replicated data are judged by it.</summary>
+    public LeaderView View { get; init; } = LeaderView.Blind;
 }
 
 /// <summary>A node's newest report, and the time since it arrived.</summary>

@@ -30,7 +30,7 @@ internal static class StatusReport
         var now = TimeProvider.System.GetUtcNow();
         var digest = seen.State.Definition is null ? null : ConfigDigest.OfText(seen.State.DefinitionText);
         var backups = definition.Nodes.SelectMany(n => n.Backups.Distinct(), (n, slot) => (slot, n.Id)).ToLookup(b => b.slot, b => b.Id.Value);
-        return new ClusterStatus(
+        var status = new ClusterStatus(
             now,
             new ClusterLine(
                 identity.Id.Value,
@@ -65,8 +65,6 @@ internal static class StatusReport
             Disturbances = [.. seen.State.Slots.Values.SelectMany(s => s.Disturbances.Select(d => new DisturbanceLine(d.Key.Value, s.Id.ToString(), d.Value.Trouble, d.Value.Detail, d.Value.Since)))],
             Links = [.. LinkTrouble.Of(seen.State).Select(t => new LinkLine(t.Node.Value, t.Link, t.What, t.Remedy, t.Lost.Since, [.. t.Served.Select(s => s.ToString())]))],
             Unfit = [.. UnfitNode.Of(seen.State).Select(u => new UnfitLine(u.Node.Value, u.What, Secrets.Shown(u.Known.Why), u.Known.Since, [.. u.Served.Select(s => s.ToString())]))],
-            Databases = [.. seen.Databases.Select(d => DatabaseLine.Of(d, seen.State))],
-            Disks = [.. seen.Disks.Select(DiskLine.Of)],
             LastHomes = LastHomeLine.Of(seen.State),
             Alerts = AlertsStatus.Of(seen.State, now),
             Violation = seen.Violation,
@@ -75,6 +73,7 @@ internal static class StatusReport
             Recovery = Recovery(identity, seen),
             Survival = Survival.Of(ConfigSummary.Of(definition, doAgentsEndHosts)),
         };
+        return ReplicaStatus.All.Aggregate(status, (before, kind) => kind.WithLines(before, seen.State, seen.View));
     }
 
     /// <summary>Adds what the owner reports. In the log, a slot stays started while its owner stops it and starts it again.</summary>

@@ -25,4 +25,8 @@ internal sealed record NodeFigures(
 {
     /// <summary>The longest pause for garbage collection.</summary>
     public TimeSpan LongestCollection { get; init; }
+
+    /// <summary>The series of the gauges about replicated data.</summary>
+    public ILookup<ReplicaGauge, ReplicaReading> Replicas { get; init; } =
+        ReplicaStatus.All.SelectMany(kind => kind.Readings(Seen.State, Seen.View)).ToLookup(reading => reading.Gauge);
 }

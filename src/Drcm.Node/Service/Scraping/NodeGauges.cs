@@ -8,8 +8,6 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Replicas;
-using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Status;
@@ -20,8 +18,6 @@ namespace Drcm.Node.Service.Scraping;
 /// <see cref="NodeFigures"/>.</summary>
 internal sealed class NodeGauges : IDisposable
 {
-    private const int Kilo = 1024;
-
     private static readonly double StartedAt = new DateTimeOffset(Process.GetCurrentProcess().StartTime.ToUniversalTime()).ToUnixTimeMilliseconds() / 1000.0;
 
     private readonly SeriesMeter _single = new(1);
@@ -40,8 +36,7 @@ internal sealed class NodeGauges : IDisposable
         _source = source;
         AddCluster();
         AddResources();
-        AddDatabases();
-        AddDisks();
+        AddReplicas();
         AddLease();
         AddTraffic(datagrams, unsent, connections);
         AddLog(leaderChanges, audited);
@@ -55,7 +50,7 @@ internal sealed class NodeGauges : IDisposable
         });
         _source.Refreshed = f =>
         {
-            _ofEachNode.MakeRoom(Math.Max(f.Definition.Nodes.Length, Math.Max(f.Seen.Databases.Sum(d => d.Nodes.Length), f.Seen.Disks.Sum(d => d.Copies.Length))));
+            _ofEachNode.MakeRoom(f.Replicas.Select(series => series.Count()).Append(f.Definition.Nodes.Length).Max());
             _ofEachSlot.MakeRoom(f.Seen.State.Slots.Count);
         };
     }
@@ -136,49 +131,14 @@ internal sealed class NodeGauges : IDisposable
         Gauges("drcm_slots", "", "Slots of the cluster in each phase.", f =>
             Enum.GetValues<SlotPhase>().Select(phase => Of(f.Seen.State.Slots.Values.Count(s => s.Phase == phase && !s.IsRetired), "phase", StatusReport.Word(phase))));
 
-    private void AddDatabases()
+    private void AddReplicas()
     {
-        Gauges("drcm_database_primary", "", "1: a node serves the database as its primary.", f => Databases(f, d => Bit(d.Primary is not null)));
-        Gauges("drcm_database_standby_ready", "", "Nodes that could take over from the primary now without losing an acknowledged row.",
-            f => Databases(f, d => d.Successors.Count()));
-        Gauges("drcm_database_awaited_copies", "", "Copies that can confirm a commit: those in synchronous_standby_names.",
-            f => Databases(f, d => d.State?.List.Copies.Count ?? 0));
-        Gauges("drcm_database_role", "", "1, with what the server does on the node as a label.",
-            f => Copies(f, (_, c) => 1,
-            (_, c) => Label("role", StatusReport.Word(c.Report.Role))));
-        Gauges("drcm_database_behind", "By", "WAL that the copy of a node lacks. Copies of another history are left out.",
-            f => Copies(f, (d, c) => d.BehindOf(c.Node)));
-        Gauges("drcm_database_delay", "s", "Age of the data that queries on a standby see.", f => Copies(f, (_, c) => c.Report.DelayMs / 1000.0));
+        foreach (var gauge in ReplicaStatus.All.SelectMany(kind => kind.Gauges))
+            Gauges(gauge.Name, gauge.Unit, gauge.Help, f => f.Replicas[gauge].Select(Of));
     }
 
-    private void AddDisks()
-    {
-        Gauges("drcm_disk_split_brain", "", "1: both copies of a replicated disk were written while they were apart.",
-            f => f.Seen.Disks.Select(d => Of(Bit(d.SplitBrain is not null), "disk", d.Disk)));
-        Gauges("drcm_disk_ready", "", "1: the node has the file system on the replicated disk, or may take it over.",
-            f => Disks(f, c => Bit(c.WhyNot is null)));
-        Gauges("drcm_disk_out_of_sync", "By", "Data in which the copies of a disk differ, as the node knows it.",
-            f => Disks(f, c => c.Report?.OutOfSync * Kilo));
-    }
-
-    /// <summary>One value for each copy; none if the value is unknown.</summary>
-    private static IEnumerable<Measurement<double>> Disks(NodeFigures f, Func<DiskCopy, double?> value) =>
-        from disk in f.Seen.Disks
-        from copy in disk.Copies
-        where value(copy) is not null
-        select Of(value(copy)!.Value, Label("disk", disk.Disk), Label("node", copy.Node.Value));
-
-    private static IEnumerable<Measurement<double>> Databases(NodeFigures f, Func<DatabaseOutlook, double> value) =>
-        f.Seen.Databases.Select(d => Of(value(d), "database", d.Slot.Resource.Nickname));
-
-    /// <summary>One value for each copy whose node is up; none if the value is unknown.</summary>
-    private static IEnumerable<Measurement<double>> Copies(
-        NodeFigures f, Func<DatabaseOutlook, HeardCopy, double?> value, Func<DatabaseOutlook, HeardCopy, KeyValuePair<string, object?>>? label = null) =>
-        from database in f.Seen.Databases
-        from copy in database.View.Copies
-        where database.View.IsUp(copy) && value(database, copy) is not null
-        select Of(value(database, copy)!.Value,
-            [Label("database", database.Slot.Resource.Nickname), Label("node", copy.Node.Value), .. label is null ? [] : new[] { label(database, copy) }]);
+    private static Measurement<double> Of(ReplicaReading reading) =>
+        Of(reading.Value, [.. reading.Labels.Select(label => Label(label.Name, label.Word))]);
 
     private void AddEachSlot(Meter meter)
     {

@@ -1,5 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -8,6 +10,8 @@ namespace Drcm.StateMachine.Decisions.Databases;
 /// <summary>Databases: the log promotes a node, and the slots follow it.</summary>
 internal sealed class DatabaseReplication : Replication
 {
+    protected override ReplicaPrediction Prediction { get; } = new DatabasePrediction();
+
     public override ReplicaRules? RulesAt(ClusterState state, LeaderView view) =>
         Topology.Of(state.Definition!).Databases.IsEmpty ? null : new Primaries(state, view);
 
@@ -33,6 +37,17 @@ internal sealed class DatabaseReplication : Replication
 
     public override string? WhyNotConfigure(ClusterState state, ClusterDefinition next) =>
         Ended(state, next).Concat(Orphaned(state, Topology.Of(next))).FirstOrDefault();
+
+    public override bool IsSubjectOf(string what) => DatabaseRemarks.IsOfDatabase(what);
+
+    /// <summary>A daemon that has just started reports the gap in a WAL archive only after some seconds.</summary>
+    public override bool IsStillUnfit(ClusterState state, NodeReport report, string what)
+    {
+        var database = state.Databases.Values.FirstOrDefault(d => what == DatabaseRemarks.Archive(d.Name));
+        if (database is null || database.Last.Node != report.Node) return false;
+        var copy = report.Databases.FirstOrDefault(c => c.Database == database.Name);
+        return copy is null || (copy.Archive is { GapBefore: > 0 } mark && mark.At == database.Last.At);
+    }
 
     public override string? WhyNotRestart(SlotId slot)
     {

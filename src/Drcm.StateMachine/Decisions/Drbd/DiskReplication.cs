@@ -7,6 +7,8 @@ namespace Drcm.StateMachine.Decisions.Drbd;
 /// <summary>DRBD: the slot moves, and its owner becomes primary unless the log calls its copy outdated.</summary>
 internal sealed class DiskReplication : Replication
 {
+    protected override ReplicaPrediction Prediction { get; } = new DiskPrediction();
+
     public override ReplicaRules? RulesAt(ClusterState state, LeaderView view) =>
         Topology.Of(state.Definition!).Disks.IsEmpty ? null : new StaleCopies(state, view);
 
@@ -23,4 +25,6 @@ internal sealed class DiskReplication : Replication
     public override void Decide(Plan plan, LeaderView view) => ReplicatedDisks.Run(plan, view);
 
     public override void AfterStarts(Plan plan, LeaderView view) => ReplicatedDisks.GuardNewOwners(plan, view);
+
+    public override bool IsSubjectOf(string what) => DiskSource.ResourceOf(what) is not null;
 }

@@ -1,7 +1,6 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
@@ -86,7 +85,8 @@ internal static class CountHostReports
             }
             foreach (var what in node.Unfit.Keys)
             {
-                if (report.Unfit.Any(u => u.What == what) || HasGap(plan.State, report, what)) continue;
+                if (report.Unfit.Any(u => u.What == what)) continue;
+                if (Replication.All.Any(kind => kind.IsStillUnfit(plan.State, report, what))) continue;
                 plan.Emit(new NodeFit(node.Id, what), HostFault.Of(what) is { } fault
                     ? $"no longer true: {fault.Title(node.Id.Value)}"
                     : $"{what} is good on {node.Id} again");
@@ -95,13 +95,8 @@ internal static class CountHostReports
     }
 
     private static bool HasChangingReason(string what) =>
-        DatabaseRemarks.IsOfDatabase(what) || DiskSource.ResourceOf(what) is not null
+        Replication.All.Any(kind => kind.IsSubjectOf(what))
         || CheckDefinition.NicknameIn(what) is not null || HostFault.Of(what) is { Kind: HostFaultKind.Unsteady };
-
-    /// <summary>A daemon that has just started reports the gap in a WAL archive only after some seconds.</summary>
-    private static bool HasGap(ClusterState state, NodeReport report, string what) => state.Databases.Values.Any(
-        d => what == DatabaseRemarks.Archive(d.Name) && d.Last.Node == report.Node
-            && report.Databases.FirstOrDefault(c => c.Database == d.Name) is var copy && (copy is null || (copy.Archive is { GapBefore: > 0 } mark && mark.At == d.Last.At)));
 
     /// <summary>Interference with floating addresses: one event for each kind of trouble, and one for its end.</summary>
     public static void Addresses(Plan plan, LeaderView view)

@@ -1,19 +1,20 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Decisions.Requests;
-using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Forecasts;
 
 /// <summary>Decisions that wait for time alone: the end of a release, the delay of a fence agent, a delayed
-/// failback, the time that the target of a planned move has to answer.</summary>
+/// failback, and those about replicated data.</summary>
 internal static class Deadlines
 {
     /// <summary>Time until the next of them is due; <see cref="TimeSpan.MaxValue"/>: none is waited for.</summary>
     public static TimeSpan Next(ClusterState state, LeaderView view)
     {
         var away = state.NotAtRest.Where(s => s.Owner is { } owner && (owner != s.Id.Home || !s.IsPlaced)).ToArray();
-        return Releases(state, view, away).Concat(Agents(state, view)).Concat(Failbacks(state, view, away)).Concat(Targets(state, view))
+        return Releases(state, view, away).Concat(Agents(state, view)).Concat(Failbacks(state, view, away))
+            .Concat(Replication.Predictions.SelectMany(kind => kind.Deadlines(state, view)))
             .Where(t => t > TimeSpan.Zero).DefaultIfEmpty(TimeSpan.MaxValue).Min();
     }
 
@@ -27,11 +28,6 @@ internal static class Deadlines
             if (wait != ReleaseRules.Unbounded) yield return wait - view.ReleasingFor.GetValueOrDefault(slot.Id);
         }
     }
-
-    private static IEnumerable<TimeSpan> Targets(ClusterState state, LeaderView view) =>
-        from database in state.Databases.Values
-        where database is { AwaitsPrimary: true, Move: not null }
-        select PlannedTarget.AnswerTime - view.TakeoverFor.GetValueOrDefault(database.TakeoverAt);
 
     private static IEnumerable<TimeSpan> Agents(ClusterState state, LeaderView view)
     {

@@ -123,8 +123,12 @@ public sealed class Forecast
     {
         var decision = _leader.Ask(_now, Completion.Of(command, State, _leader.View(_now, Reports())));
         if (command is Configure) FollowRows();
-        if (command is AcceptLoss loss && !decision.Events.IsEmpty && _reports.TryGetValue(loss.Node, out var heard))
-            _reports[loss.Node] = heard with { Report = DiskReports.WithoutMark(heard.Report, loss.Disk) };
+        if (decision.Events.IsEmpty) return decision;
+        foreach (var (node, heard) in _reports.ToArray())
+        {
+            var report = Replication.Predictions.Aggregate(heard.Report, (r, kind) => kind.After(command, r));
+            _reports[node] = heard with { Report = report };
+        }
         return decision;
     }
 
@@ -228,7 +232,8 @@ public sealed class Forecast
             _fencing.Remove(at);
             _leader.Ask(_now, new ConfirmFenced(step.Node, step.Agent.Agent));
         }
-        foreach (var report in DiskReports.Of(State, _lostAt.ContainsKey, _first)) _leader.Ask(_now, report);
+        foreach (var command in Replication.Predictions.SelectMany(k => k.Sent(State, _lostAt.ContainsKey, _first)))
+            _leader.Ask(_now, command);
         var decision = _leader.Observe(_now, Reports());
         if (decision.FenceStep is { } fence && !_fencing.Values.Any(f => f.Node == fence.Node))
             _fencing[_now + FencingTime] = fence;
@@ -336,13 +341,10 @@ public sealed class Forecast
         foreach (var (id, heard) in _reports)
         {
             var report = _nodes.GetValueOrDefault(id)?.ReportOn(State)
-                ?? heard.Report with
-                {
-                    Applied = State.Version, MountsSeenFor = State.ConfiguredAt,
-                    Databases = heard.IsFresh ? ForecastNode.CopiesOn(State, heard.Report) : heard.Report.Databases,
-                };
+                ?? heard.Report with { Applied = State.Version, MountsSeenFor = State.ConfiguredAt };
             if (heard.IsFresh) report = report with { Expiries = [.. silent.Select(ExpiryOf)], Clock = _clock + _now };
-            reports[id] = new HeardReport(DiskReports.Offering(State, report), heard.IsFresh);
+            reports[id] = Replication.Predictions.Aggregate(
+                heard with { Report = report }, (before, kind) => kind.Following(before, State));
         }
         return reports.ToImmutable();
     }

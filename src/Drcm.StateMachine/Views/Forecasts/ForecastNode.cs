@@ -1,7 +1,5 @@
-using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
-using Drcm.StateMachine.Replicas.Databases;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Forecasts;
@@ -63,12 +61,7 @@ internal sealed class ForecastNode : IReconcilerEffects
         MountsSeenFor = state.ConfiguredAt,
         Slots = _reconciler.Reports,
         HoldsExclusive = _reconciler.HoldsExclusive,
-        Databases = CopiesOn(state, _report),
     };
-
-    /// <summary>The copies of databases on a node, which do at once what the log says.</summary>
-    public static ImmutableArray<CopyReport> CopiesOn(ClusterState state, NodeReport report) =>
-        [.. report.Databases.Select(d => PredictedCopy.AfterCatchingUp(d, state.Databases.GetValueOrDefault(d.Database), report.Node))];
 
     /// <summary>The resource fails, and cannot be started here again.</summary>
     public void Break(TimeSpan now, ClusterState state, ResourceId resource)

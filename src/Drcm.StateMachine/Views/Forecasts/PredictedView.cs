@@ -1,8 +1,8 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model.Uses;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
@@ -26,20 +26,15 @@ public static class PredictedView
     }
 
     /// <summary>A cluster at rest that has just been set up by a configuration, with all nodes up. The hosts are set up as
-    /// the docs say, so DRBD asks the log before it writes alone.</summary>
+    /// the docs say.</summary>
     public static ClusterState AfterStart(ClusterDefinition definition)
     {
-        var first = ClusterState.Empty with
-        {
-            Disks = definition.Resources.OfType<FilesystemDefinition>().Select(f => f.ReplicatedDisk)
-                .OfType<string>().Distinct()
-                .ToImmutableSortedDictionary(d => d, d => new DiskState(d) { GuardedFor = new LogIndex(1) }, StringComparer.Ordinal),
-        };
+        var first = Replication.Predictions.Aggregate(ClusterState.Empty, (state, k) => k.SetUp(state, definition));
         // The definition as the leader will store it. A large one is then read and related only once.
         var text = CanonicalText.Under(UseRule.Second, CanonicalText.Render(definition));
         definition = DefinitionText.Read(text, out _) ?? definition;
         var reports = definition.Nodes.Where(n => n.IsActive)
-            .Select(n => new HeardReport(FirstReport(n.Id) with { Databases = FirstCopies(definition, n.Id) }, IsFresh: true)).ToArray();
+            .Select(n => new HeardReport(WithFirstCopies(FirstReport(n.Id), definition), IsFresh: true)).ToArray();
         var view = Of(first, reports);
         var leader = new ForecastLeader(first, view);
         leader.Ask(TimeSpan.Zero, new Configure(text) { Reports = view.Reports });
@@ -49,8 +44,8 @@ public static class PredictedView
         while (!leader.Observe(TimeSpan.Zero, view.Reports).Events.IsEmpty);
         var cluster = new Forecast(leader.State, view, RunTimes.None);
         cluster.Settle();
-        foreach (var slot in Topology.Of(definition).Databases)
-            cluster.After(new WhatIf.Commanded(new BeginDatabase(slot.Id.Resource.Nickname, slot.Id.Home, FirstCopyOn(slot.Id.Home), 1)));
+        foreach (var command in Replication.Predictions.SelectMany(kind => kind.FirstCommands(definition)))
+            cluster.After(new WhatIf.Commanded(command));
         return cluster.State;
     }
 
@@ -63,11 +58,12 @@ public static class PredictedView
         HasWatched = true,
     };
 
-    /// <summary>The node has started what it was given, apart from what has to wait for a database.</summary>
+    /// <summary>The node has started what it was given, apart from what has to wait for an operator.</summary>
     private static HeardReport WithAllStarted(HeardReport first, ClusterState state)
     {
         var (node, topology) = (first.Report.Node, Topology.Of(state.Definition!));
-        var started = state.Slots.Values.Where(s => s.Owner == node && topology.SlotOf(s.Id)!.Unit.Databases.IsEmpty);
+        var started = state.Slots.Values
+            .Where(s => s.Owner == node && !AwaitsFirstCommand(topology.SlotOf(s.Id)!.Unit));
         var report = first.Report with
         {
             Applied = state.Version,
@@ -83,7 +79,7 @@ public static class PredictedView
 
     private static HeardReport ReportOf(
         ClusterState state, NodeState node, IEnumerable<SlotState> owned, IEnumerable<ResourceId> foreign, DateTimeOffset at) => new(
-        FirstReport(node.Id) with
+        WithKnownCopies(FirstReport(node.Id), state) with
         {
             Clock = at,
             Incarnation = node.Incarnation,
@@ -96,35 +92,16 @@ public static class PredictedView
             Foreign = [.. foreign.Distinct()],
             Unfit = [.. node.Unfit.Select(u => new UnfitReport(u.Key, u.Value.Why))],
             Links = [.. node.LostLinks.Select(l => new LinkReport(l.Key, l.Value.Fault))],
-            Databases = CopiesOn(state, node.Id),
         },
         IsFresh: node.Status == NodeStatus.Up);
 
-    /// <summary>The home node of each replicated database has the data.</summary>
-    private static ImmutableArray<CopyReport> FirstCopies(ClusterDefinition definition, NodeId node) =>
-        [.. DatabasesOn(definition, node).Select(s => new CopyReport(s.Id.Resource.Nickname, FirstCopyOn(node), CopyRole.Standby, s.Id.Home == node ? new WalEnd(1, 1) : default))];
+    private static NodeReport WithFirstCopies(NodeReport report, ClusterDefinition definition) =>
+        Replication.Predictions.Aggregate(report, (before, kind) => kind.WithFirstCopies(before, definition));
 
-    /// <summary>The copies of databases that have begun.</summary>
-    private static ImmutableArray<CopyReport> CopiesOn(ClusterState state, NodeId node) => state.Databases.IsEmpty ? [] :
-    [
-        .. from slot in DatabasesOn(state.Definition!, node)
-           where state.Databases.ContainsKey(slot.Id.Resource.Nickname)
-           let database = state.Databases[slot.Id.Resource.Nickname]
-           let isPrimary = database.Last.Node == node
-           select new CopyReport(database.Name, NameIn(database, node), isPrimary ? CopyRole.Primary : CopyRole.Standby, default)
-           {
-               Used = isPrimary ? database.Last.At : LogIndex.None,
-           },
-    ];
+    private static NodeReport WithKnownCopies(NodeReport report, ClusterState state) =>
+        Replication.Predictions.Aggregate(report, (before, kind) => kind.WithKnownCopies(before, state));
 
-    private static IEnumerable<SlotTopology> DatabasesOn(ClusterDefinition definition, NodeId node) =>
-        Topology.Of(definition).Databases.Where(s => s.Lists(definition, node));
-
-    /// <summary>The log names the copies that may take over. Each node has one copy.</summary>
-    private static string NameIn(DatabaseState database, NodeId node) =>
-        database.Last.Node == node ? database.Last.Copy : database.Successors.Copies.FirstOrDefault(c => CopyName.IsOn(node, c)) ?? FirstCopyOn(node);
-
-    private static string FirstCopyOn(NodeId node) => $"{CopyName.BeginOn(node)}1{CopyName.WithSlot}";
+    private static bool AwaitsFirstCommand(Unit unit) => Replication.Predictions.Any(k => k.AwaitsFirstCommand(unit));
 
     private static SlotReport ReportOf(SlotState slot) => new(slot.Id, slot.Token, slot.Phase switch
     {

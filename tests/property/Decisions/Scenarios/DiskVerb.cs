@@ -50,7 +50,8 @@ internal static class DiskVerb
         var status = LeaderSight.Status(run, seen);
         foreach (var line in PlainTable.Render(DiskTable.Of(status)).Split('\n', StringSplitOptions.RemoveEmptyEntries)) run.Write(line);
         foreach (var sentence in Health.Of(status).Sentences.Where(s => status.Disks.Any(d => s.Contains(d.Disk, StringComparison.Ordinal)))) run.Write($"status: {sentence}");
-        foreach (var incident in LeaderSight.IncidentsOf(seen).Where(i => seen.Disks.Any(d => i.Why.Contains(d.Disk, StringComparison.Ordinal))))
+        bool IsOfDisk(string why) => status.Disks.Any(d => why.Contains(d.Disk, StringComparison.Ordinal));
+        foreach (var incident in LeaderSight.IncidentsOf(seen).Where(i => IsOfDisk(i.Why)))
             run.Write($"alert {incident.Severity}: {incident.What}: {incident.Why}");
     }
 }

@@ -5,8 +5,6 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
-using Drcm.StateMachine.Decisions.Databases;
-using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
@@ -33,8 +31,7 @@ internal static class LeaderSight
         {
             Reported = CurrentReports.OfSlots(state, view.Reports),
             Outsiders = new Outsiders(state, view),
-            Databases = ReplicatedDatabases.Outlooks(state, view),
-            Disks = ReplicatedDisks.Outlooks(state, view),
+            View = view,
         };
     }
 

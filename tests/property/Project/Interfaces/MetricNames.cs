@@ -92,10 +92,13 @@ internal static partial class MetricNames
             var report = new NodeReport { Node = other, Incarnation = new Incarnation(1), BootId = "boot", Applied = world.State.Version, Epoch = default, ConfigDigest = "abc" };
             var heard = ImmutableSortedDictionary<NodeId, HeardNode>.Empty.Add(other, new HeardNode(report, TimeSpan.Zero));
             return new NodeFigures(
-                new NodeSnapshot(world.State, TimeSpan.Zero, heard, new LeaseCounters(), "abc", null,
-                    null) { Databases = [Shop()] }, world.State.Definition!,
+                new NodeSnapshot(world.State, TimeSpan.Zero, heard, new LeaseCounters(), "abc", null, null),
+                world.State.Definition!,
                 [new LinkFigures(other, 1, 1, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero)], TimeSpan.Zero, default, default, HasQuorum: true, 2, 2,
-                [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)], TimeSpan.Zero);
+                [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)], TimeSpan.Zero)
+            {
+                Replicas = DatabaseStatus.Readings(Shop()).ToLookup(reading => reading.Gauge),
+            };
         }
     }
 

@@ -3,6 +3,7 @@ using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
@@ -78,7 +79,9 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
             leader.Submit(WorldCluster.Configure(world.Definition));
             return $"the first configuration: {leader.LastAnswer?.Text}";
         }
-        if (core.SnapshotAt(leader.Clock).Databases is not [var outlook]) return "the database in the status";
+        var seen = core.SnapshotAt(leader.Clock);
+        if (ReplicatedDatabases.Outlooks(seen.State, seen.View) is not [var outlook])
+            return "the database in the status";
         if (outlook.WhyNoPrimary is { } why) return FollowAdvice(leader, outlook, why);
         _waitsSince = null;
         return WhyNotServing(outlook) is { } awaited ? $"{awaited}; {string.Join("; ", outlook.Nodes.Select(Describe))}" : null;

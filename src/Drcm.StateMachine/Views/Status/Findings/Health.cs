@@ -90,8 +90,9 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
         [
             .. ClusterFindings.OfJoining(status), .. ClusterFindings.OfQuorum(status), .. NodeFindings.Of(status),
             .. MountFindings.Of(status), .. ReachFindings.OfCopies(status), .. ReachFindings.OfLinks(status),
-            .. UnfitFindings.Of(status), .. ReachFindings.OfDisturbances(status), .. DatabaseFindings.Of(status),
-            .. DiskFindings.Of(status), .. SlotFindings.Of(status), .. HaltFindings.Of(status),
+            .. UnfitFindings.Of(status), .. ReachFindings.OfDisturbances(status),
+            .. ReplicaStatus.All.SelectMany(kind => kind.Findings(status)),
+            .. SlotFindings.Of(status), .. HaltFindings.Of(status),
             .. ProtectionFindings.Of(status), .. ClusterFindings.OfKeysAndAlerts(status), .. WishFindings.Of(status),
             .. RiskFindings.Of(status),
         ];

@@ -16,8 +16,8 @@ internal static class MountFindings
             var place = mount.Point.Length > 0 ? $"on {mount.Point}" : "with others";
             ImmutableArray<string> subjects = [mount.Node, .. FindingWords.Slots(status, s => IsOf(mount, s))];
             var has = $"{mount.Node} has {mount.Filesystem} mounted {place}";
-            var disk = DiskFindings.Under(status, mount);
-            var release = disk is null ? Remedy(mount) : $"{Remedy(mount)} && {DiskFindings.Demotion(disk)}";
+            var disk = ReplicaStatus.All.Select(k => k.Under(status, mount)).FirstOrDefault(under => under is not null);
+            var release = disk is null ? Remedy(mount) : $"{Remedy(mount)} && {disk.Demotion}";
             yield return owner switch
             {
                 null => Unknown(
@@ -25,9 +25,10 @@ internal static class MountFindings
                     $"{has}, not by drcm, so no other node mounts it", release),
                 _ when owner == mount.Node => new(HealthLevel.Good, "foreign", subjects, $"{has} as well, not by drcm",
                     $"before it can move to another node, {Remedy(mount)}"),
-                _ when disk?.Copies.Any(c => c.Node == owner && c.IsPrimary) == false => Unknown(
-                    $"{mount.Node} is primary of {disk.Disk} without drcm",
-                    $"{mount.Node} is primary of {disk.Disk} without drcm, and has {mount.Filesystem} mounted {place}, so {owner} cannot mount it",
+                _ when disk?.Primaries.Contains(owner, StringComparer.Ordinal) == false => Unknown(
+                    $"{mount.Node} is primary of {disk.Name} without drcm",
+                    $"{mount.Node} is primary of {disk.Name} without drcm, and has {mount.Filesystem} mounted "
+                        + $"{place}, so {owner} cannot mount it",
                     $"stop what uses it there, then run {release}"),
                 _ => Unknown(
                     $"{mount.Filesystem} is mounted twice, on {owner} and {mount.Node}",

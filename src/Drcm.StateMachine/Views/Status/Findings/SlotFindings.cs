@@ -136,8 +136,8 @@ internal static class SlotFindings
     /// <summary>How to end an unknown state: on the node that may still run the slot, or without that node.</summary>
     private static string WayOut(ClusterStatus status, string slot)
     {
-        // A confirmation would not help, and the finding about the disk has the remedy.
-        if (status.Disks.Any(d => d.Slot == slot && d.NeedsAcceptLoss is not null)) return "";
+        // A confirmation would not help, and the finding about the data has the remedy.
+        if (ReplicaStatus.All.Any(kind => kind.HasWayOut(status, slot))) return "";
         var owner = status.Nodes.FirstOrDefault(n => n.Name == status.Slots.First(s => s.Slot == slot).Owner);
         return owner is null or { Status: NodeStatus.Up } || owner.HeardMs <= status.Cluster.DeadAfterMs || owner.Name == status.Cluster.Node
             ? WayOut(slot, status.Unstopped.FirstOrDefault(u => IsOf(u, slot)))

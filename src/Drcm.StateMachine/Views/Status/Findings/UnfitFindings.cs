@@ -9,7 +9,7 @@ internal static class UnfitFindings
 {
     public static IEnumerable<Finding> Of(ClusterStatus status)
     {
-        foreach (var line in status.Unfit.Where(line => !DiskFindings.Cover(status, line)))
+        foreach (var line in status.Unfit.Where(line => !ReplicaStatus.All.Any(kind => kind.Explains(status, line))))
         {
             var fault = HostFault.Of(line.What);
             var problem = UnfitNode.ProblemOf(line.Node, line.What, line.Why);

@@ -1,0 +1,68 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.Replicas.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Decisions.Databases;
+
+/// <summary>Copies of databases in a forecast: they do at once what the log says.</summary>
+internal sealed class DatabasePrediction : ReplicaPrediction
+{
+    /// <summary>The home node of each database has the data.</summary>
+    public override NodeReport WithFirstCopies(NodeReport report, ClusterDefinition definition) => report with
+    {
+        Databases =
+        [
+            .. from slot in DatabasesOn(definition, report.Node)
+               let end = slot.Id.Home == report.Node ? new WalEnd(1, 1) : default
+               select new CopyReport(slot.Id.Resource.Nickname, FirstCopyOn(report.Node), CopyRole.Standby, end),
+        ],
+    };
+
+    public override IEnumerable<Command> FirstCommands(ClusterDefinition definition) =>
+        from slot in Topology.Of(definition).Databases
+        select new BeginDatabase(slot.Id.Resource.Nickname, slot.Id.Home, FirstCopyOn(slot.Id.Home), 1);
+
+    public override bool AwaitsFirstCommand(Unit unit) => !unit.Databases.IsEmpty;
+
+    /// <summary>The copies of databases that have begun.</summary>
+    public override NodeReport WithKnownCopies(NodeReport report, ClusterState state)
+    {
+        if (state.Databases.IsEmpty) return report;
+        var begun = DatabasesOn(state.Definition!, report.Node)
+            .Select(slot => state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname)).OfType<DatabaseState>();
+        return report with { Databases = [.. begun.Select(database => CopyOn(report.Node, database))] };
+    }
+
+    public override HeardReport Following(HeardReport heard, ClusterState state)
+    {
+        var report = heard.Report;
+        if (!heard.IsFresh || report.Databases.IsEmpty) return heard;
+        var copies = report.Databases.Select(
+            copy => PredictedCopy.AfterCatchingUp(copy, state.Databases.GetValueOrDefault(copy.Database), report.Node));
+        return heard with { Report = report with { Databases = [.. copies] } };
+    }
+
+    /// <summary>The time that the target of a planned move has to answer.</summary>
+    public override IEnumerable<TimeSpan> Deadlines(ClusterState state, LeaderView view) =>
+        from database in state.Databases.Values
+        where database is { AwaitsPrimary: true, Move: not null }
+        select PlannedTarget.AnswerTime - view.TakeoverFor.GetValueOrDefault(database.TakeoverAt);
+
+    /// <summary>The log names the copies that may take over. Each node has one copy.</summary>
+    private static CopyReport CopyOn(NodeId node, DatabaseState database)
+    {
+        if (database.Last.Node == node)
+            return new(database.Name, database.Last.Copy, CopyRole.Primary, default) { Used = database.Last.At };
+        var name = database.Successors.Copies.FirstOrDefault(copy => CopyName.IsOn(node, copy)) ?? FirstCopyOn(node);
+        return new(database.Name, name, CopyRole.Standby, default);
+    }
+
+    private static IEnumerable<SlotTopology> DatabasesOn(ClusterDefinition definition, NodeId node) =>
+        Topology.Of(definition).Databases.Where(slot => slot.Lists(definition, node));
+
+    private static string FirstCopyOn(NodeId node) => $"{CopyName.BeginOn(node)}1{CopyName.WithSlot}";
+}

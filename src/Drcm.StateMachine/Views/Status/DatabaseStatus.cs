@@ -1,0 +1,60 @@
+using System.Text.Json;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.StateMachine.Views.Status;
+
+/// <summary>Replicated databases in status, alerts and metrics.</summary>
+internal sealed class DatabaseStatus : ReplicaStatus
+{
+    private static readonly ReplicaGauge Primary = new(
+        "drcm_database_primary", "", "1: a node serves the database as its primary.");
+
+    private static readonly ReplicaGauge Ready = new(
+        "drcm_database_standby_ready", "",
+        "Nodes that could take over from the primary now without losing an acknowledged row.");
+
+    private static readonly ReplicaGauge Awaited = new(
+        "drcm_database_awaited_copies", "", "Copies that can confirm a commit: those in synchronous_standby_names.");
+
+    private static readonly ReplicaGauge Role = new(
+        "drcm_database_role", "", "1, with what the server does on the node as a label.");
+
+    private static readonly ReplicaGauge Behind = new(
+        "drcm_database_behind", "By", "WAL that the copy of a node lacks. Copies of another history are left out.");
+
+    private static readonly ReplicaGauge Delay = new(
+        "drcm_database_delay", "s", "Age of the data that queries on a standby see.");
+
+    public override ImmutableArray<ReplicaGauge> Gauges { get; } = [Primary, Ready, Awaited, Role, Behind, Delay];
+
+    public override IEnumerable<ReplicaReading> Readings(ClusterState state, LeaderView view) =>
+        ReplicatedDatabases.Outlooks(state, view).SelectMany(Readings);
+
+    public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) => status with
+    {
+        Databases = [.. ReplicatedDatabases.Outlooks(state, view).Select(seen => DatabaseLine.Of(seen, state))],
+    };
+
+    internal override IEnumerable<Finding> Findings(ClusterStatus status) => DatabaseFindings.Of(status);
+
+    /// <summary>Copies whose node is down have no series, and neither has a value that is unknown.</summary>
+    internal static IEnumerable<ReplicaReading> Readings(DatabaseOutlook database)
+    {
+        var name = ("database", database.Slot.Resource.Nickname);
+        yield return new(Primary, database.Primary is not null, [name]);
+        yield return new(Ready, database.Successors.Count(), [name]);
+        yield return new(Awaited, database.State?.List.Copies.Count ?? 0, [name]);
+        foreach (var copy in database.View.Copies.Where(database.View.IsUp))
+        {
+            var node = ("node", copy.Node.Value);
+            var role = JsonNamingPolicy.SnakeCaseLower.ConvertName(copy.Report.Role.ToString());
+            yield return new(Role, 1, [name, node, ("role", role)]);
+            if (database.BehindOf(copy.Node) is { } bytes) yield return new(Behind, bytes, [name, node]);
+            if (copy.Report.DelayMs is { } delay) yield return new(Delay, delay / 1000.0, [name, node]);
+        }
+    }
+}

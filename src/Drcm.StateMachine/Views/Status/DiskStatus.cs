@@ -1,0 +1,53 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Drbd;
+using Drcm.StateMachine.Replicas;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.StateMachine.Views.Status;
+
+/// <summary>DRBD resources in status, alerts and metrics.</summary>
+internal sealed class DiskStatus : ReplicaStatus
+{
+    private static readonly ReplicaGauge SplitBrain = new(
+        "drcm_disk_split_brain", "", "1: both copies of a replicated disk were written while they were apart.");
+
+    private static readonly ReplicaGauge Ready = new(
+        "drcm_disk_ready", "", "1: the node has the file system on the replicated disk, or may take it over.");
+
+    private static readonly ReplicaGauge OutOfSync = new(
+        "drcm_disk_out_of_sync", "By", "Data in which the copies of a disk differ, as the node knows it.");
+
+    public override ImmutableArray<ReplicaGauge> Gauges { get; } = [SplitBrain, Ready, OutOfSync];
+
+    public override IEnumerable<ReplicaReading> Readings(ClusterState state, LeaderView view) =>
+        ReplicatedDisks.Outlooks(state, view).SelectMany(Readings);
+
+    public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) =>
+        status with { Disks = [.. ReplicatedDisks.Outlooks(state, view).Select(DiskLine.Of)] };
+
+    internal override IEnumerable<Finding> Findings(ClusterStatus status) => DiskFindings.Of(status);
+
+    internal override bool Explains(ClusterStatus status, UnfitLine unfit) => DiskFindings.Cover(status, unfit);
+
+    internal override bool HasWayOut(ClusterStatus status, string slot) =>
+        status.Disks.Any(line => line.Slot == slot && line.NeedsAcceptLoss is not null);
+
+    internal override MountedReplica? Under(ClusterStatus status, MountLine mount) =>
+        DiskFindings.Under(status, mount) is { } line
+            ? new(line.Disk, [.. line.Copies.Where(c => c.IsPrimary).Select(c => c.Node)], DiskFindings.Demotion(line))
+            : null;
+
+    private static IEnumerable<ReplicaReading> Readings(DiskOutlook disk)
+    {
+        var name = ("disk", disk.Disk);
+        yield return new(SplitBrain, disk.SplitBrain is not null, [name]);
+        foreach (var copy in disk.Copies)
+        {
+            var node = ("node", copy.Node.Value);
+            yield return new(Ready, copy.WhyNot is null, [name, node]);
+            if (copy.Report?.OutOfSync * DiskCopyLine.Kilo is { } bytes)
+                yield return new(OutOfSync, bytes, [name, node]);
+        }
+    }
+}
