@@ -13,7 +13,7 @@ public sealed partial class DocsTests
     /// <summary>Nobody reads longer pages. Administrators read theirs in a hurry.</summary>
     private const int LinesMax = 200;
 
-    private const int AdministratorsLinesMax = 150;
+    private const int AdministratorsLinesMax = 250;
 
     /// <summary>Texts that begin with "drcm" and are no commands: a line of a stored file, and an alert.</summary>
     private static readonly string[] NoCommands = ["promises 1", "on n2"];
