@@ -1,4 +1,4 @@
-# What packages do about AppArmor and SELinux; sourced by the scripts of .deb and .rpm. See docs/confinement.md.
+# What packages do about AppArmor and SELinux; sourced by the scripts of .deb and .rpm. See docs/deploying.md.
 # shellcheck shell=sh
 
 # The administrator makes this link to switch the profiles on.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # try-ansible.sh OLD.deb NEW.deb: takes three Debian hosts through the life of a cluster with the collection in
-# ops/ansible, over ssh and with the commands of docs/ansible.md. OLD.deb may be the same file as NEW.deb.
+# ops/ansible, over ssh and with the commands of docs/deploying.md. OLD.deb may be the same file as NEW.deb.
 # DRCM_HOSTS names the program that makes hosts, as for try-on-hosts.sh. They need python3-apt and openssh-server.
 # DRCM_KEEP_HOSTS=1: the hosts and the folder of the site stay.
 set -euo pipefail

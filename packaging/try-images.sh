@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # try-images.sh FOLDER: runs the images of make image in FOLDER as a cluster of two nodes and a witness, on three hosts
-# that have Podman, arping and no drcm, with the commands of docs/containers.md.
+# that have Podman, arping and no drcm, with the commands of docs/deploying.md.
 # DRCM_HOSTS names the program that makes hosts, as for try-on-hosts.sh. DRCM_PREPARE: a command that is run with the
 # number of each new host, for example to install Podman. DRCM_KEEP_HOSTS=1: the hosts stay.
 set -euo pipefail

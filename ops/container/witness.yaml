@@ -1,4 +1,4 @@
-# A witness on Kubernetes, for a cluster outside of it: see docs/containers.md.
+# A witness on Kubernetes, for a cluster outside of it: see docs/deploying.md.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

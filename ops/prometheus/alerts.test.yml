@@ -21,7 +21,7 @@ tests:
             exp_annotations: 
               summary: "No node of web has a quorum"
               description: "Nothing is started or moved, and exclusive resources are released when their lease ends."
-              runbook: docs/runbook.md#drcmnoquorum
+              runbook: ops/prometheus/runbook.md#drcmnoquorum
   - name: DrcmNodeUnreachable
     interval: 15s
     input_series:
@@ -35,7 +35,7 @@ tests:
             exp_annotations: 
               summary: "n1 of web cannot be scraped"
               description: "Its host, daemon, HTTP port or network is down."
-              runbook: docs/runbook.md#drcmnodeunreachable
+              runbook: ops/prometheus/runbook.md#drcmnodeunreachable
   - name: DrcmNodeDown
     interval: 15s
     input_series:
@@ -49,7 +49,7 @@ tests:
             exp_annotations: 
               summary: "n1 of web is down"
               description: "A majority of the voters has declared it dead; its resources run on backup nodes."
-              runbook: docs/runbook.md#drcmnodedown
+              runbook: ops/prometheus/runbook.md#drcmnodedown
   - name: DrcmResourceNotRunning
     interval: 15s
     input_series:
@@ -63,7 +63,7 @@ tests:
             exp_annotations: 
               summary: "ip:web@n1 of web runs nowhere"
               description: "No node has reported that it runs."
-              runbook: docs/runbook.md#drcmresourcenotrunning
+              runbook: ops/prometheus/runbook.md#drcmresourcenotrunning
   - name: DrcmResourceUnknown
     interval: 15s
     input_series:
@@ -77,7 +77,7 @@ tests:
             exp_annotations: 
               summary: "1 of the resources of web may still run on a node that is down or could not stop them"
               description: "No other node starts them until it is certain that they are stopped."
-              runbook: docs/runbook.md#drcmresourceunknown
+              runbook: ops/prometheus/runbook.md#drcmresourceunknown
   - name: DrcmResourceAwayFromHome
     interval: 15s
     input_series:
@@ -91,7 +91,7 @@ tests:
             exp_annotations: 
               summary: "ip:web@n1 of web has been away from home for six hours"
               description: "It runs on a backup node, or nowhere."
-              runbook: docs/runbook.md#drcmresourceawayfromhome
+              runbook: ops/prometheus/runbook.md#drcmresourceawayfromhome
   - name: DrcmTakeover
     interval: 15s
     input_series:
@@ -105,7 +105,7 @@ tests:
             exp_annotations: 
               summary: "Resources of web were taken over in the last hour: death"
               description: "A backup node has started resources that another node lost."
-              runbook: docs/runbook.md#drcmtakeover
+              runbook: ops/prometheus/runbook.md#drcmtakeover
   - name: DrcmFlapping
     interval: 15s
     input_series:
@@ -121,7 +121,7 @@ tests:
             exp_annotations: 
               summary: "Resources of web move back and forth"
               description: "More than twelve moves within an hour."
-              runbook: docs/runbook.md#drcmflapping
+              runbook: ops/prometheus/runbook.md#drcmflapping
   - name: DrcmQuorumMarginLow
     interval: 15s
     input_series:
@@ -137,7 +137,7 @@ tests:
             exp_annotations: 
               summary: "If one more voter fails, web has no quorum"
               description: "Only a bare majority of the voters is connected."
-              runbook: docs/runbook.md#drcmquorummarginlow
+              runbook: ops/prometheus/runbook.md#drcmquorummarginlow
   - name: DrcmLeaseThin
     interval: 15s
     input_series:
@@ -155,7 +155,7 @@ tests:
             exp_annotations: 
               summary: "The lease of n1 of web is renewed late"
               description: "Less than a quarter of it was left: with a longer delay, the node releases its exclusive resources."
-              runbook: docs/runbook.md#drcmleasethin
+              runbook: ops/prometheus/runbook.md#drcmleasethin
   - name: DrcmKeepAliveLoss
     interval: 15s
     input_series:
@@ -173,7 +173,7 @@ tests:
             exp_annotations: 
               summary: "n1 of web gets no answer to 20% of its keep-alives to n2"
               description: "Lost on the way there or back."
-              runbook: docs/runbook.md#drcmkeepaliveloss
+              runbook: ops/prometheus/runbook.md#drcmkeepaliveloss
   - name: DrcmProtectionMissing
     interval: 15s
     input_series:
@@ -187,7 +187,7 @@ tests:
             exp_annotations: 
               summary: "n1 of web lacks a protection: guard"
               description: "It is configured but missing."
-              runbook: docs/runbook.md#drcmprotectionmissing
+              runbook: ops/prometheus/runbook.md#drcmprotectionmissing
   - name: DrcmNodeTrouble
     interval: 15s
     input_series:
@@ -201,7 +201,7 @@ tests:
             exp_annotations: 
               summary: "n1 of web cannot write its disk"
               description: "It has handed its resources over, and takes no part until it can write again."
-              runbook: docs/runbook.md#drcmnodetrouble
+              runbook: ops/prometheus/runbook.md#drcmnodetrouble
   - name: DrcmCheckBad
     interval: 15s
     input_series:
@@ -215,7 +215,7 @@ tests:
             exp_annotations: 
               summary: "The check haproxy is bad on n2 of web"
               description: "What needs it runs on other nodes, if one of them is better."
-              runbook: docs/runbook.md#drcmcheckbad
+              runbook: ops/prometheus/runbook.md#drcmcheckbad
   - name: DrcmNoStandby
     interval: 15s
     input_series:
@@ -235,7 +235,7 @@ tests:
             exp_annotations: 
               summary: "No standby can take over the database shop of web"
               description: "If its primary fails now, the database is down until that host is back."
-              runbook: docs/runbook.md#drcmnostandby
+              runbook: ops/prometheus/runbook.md#drcmnostandby
   - name: DrcmStandbyLate
     interval: 15s
     input_series:
@@ -249,7 +249,7 @@ tests:
             exp_annotations: 
               summary: "The database shop on n2 of web is 1m 30s behind"
               description: "Queries there see old rows, and a takeover by this standby takes longer."
-              runbook: docs/runbook.md#drcmstandbylate
+              runbook: ops/prometheus/runbook.md#drcmstandbylate
   - name: DrcmConfigDiffers
     interval: 15s
     input_series:
@@ -263,7 +263,7 @@ tests:
             exp_annotations: 
               summary: "The cm.cfg of n2 of web is not the one in force"
               description: "It was changed but not applied."
-              runbook: docs/runbook.md#drcmconfigdiffers
+              runbook: ops/prometheus/runbook.md#drcmconfigdiffers
   - name: DrcmLeaderChanges
     interval: 15s
     input_series:
@@ -277,7 +277,7 @@ tests:
             exp_annotations: 
               summary: "The log of web changes its leader too often"
               description: "More than four times within an hour. Each change delays decisions by about an election."
-              runbook: docs/runbook.md#drcmleaderchanges
+              runbook: ops/prometheus/runbook.md#drcmleaderchanges
   - name: DrcmLogFlushSlow
     interval: 15s
     input_series:
@@ -295,7 +295,7 @@ tests:
             exp_annotations: 
               summary: "The disk of n1 of web flushes slowly"
               description: "One flush of the log in a hundred takes more than 0.1 s; every takeover waits for several."
-              runbook: docs/runbook.md#drcmlogflushslow
+              runbook: ops/prometheus/runbook.md#drcmlogflushslow
   - name: DrcmApplyLag
     interval: 15s
     input_series:
@@ -309,7 +309,7 @@ tests:
             exp_annotations: 
               summary: "n1 of web lags behind the log"
               description: "It applies committed events late."
-              runbook: docs/runbook.md#drcmapplylag
+              runbook: ops/prometheus/runbook.md#drcmapplylag
   - name: DrcmAuditLag
     interval: 15s
     input_series:
@@ -323,7 +323,7 @@ tests:
             exp_annotations: 
               summary: "The audit history of n1 of web lags behind"
               description: "The cluster does not wait for it, but `drcm audit` on that node lacks the newest events."
-              runbook: docs/runbook.md#drcmauditlag
+              runbook: ops/prometheus/runbook.md#drcmauditlag
   - name: DrcmResourceFailing
     interval: 15s
     input_series:
@@ -337,7 +337,7 @@ tests:
             exp_annotations: 
               summary: "service:web@n1 of web has failed"
               description: "Its starts or checks fail. After migration_threshold failures it moves to another node."
-              runbook: docs/runbook.md#drcmresourcefailing
+              runbook: ops/prometheus/runbook.md#drcmresourcefailing
   - name: DrcmMaintenance
     interval: 15s
     input_series:
@@ -351,7 +351,7 @@ tests:
             exp_annotations: 
               summary: "Maintenance of web has been on for four hours"
               description: "What is in maintenance is not started, moved or stopped, and not taken over if its node dies."
-              runbook: docs/runbook.md#drcmmaintenance
+              runbook: ops/prometheus/runbook.md#drcmmaintenance
   - name: DrcmMaintenance of a part
     interval: 15s
     input_series:
@@ -367,7 +367,7 @@ tests:
             exp_annotations: 
               summary: "Maintenance of web has been on for four hours"
               description: "What is in maintenance is not started, moved or stopped, and not taken over if its node dies."
-              runbook: docs/runbook.md#drcmmaintenance
+              runbook: ops/prometheus/runbook.md#drcmmaintenance
   - name: DrcmTwoDaemons
     interval: 15s
     input_series:
@@ -381,7 +381,7 @@ tests:
             exp_annotations: 
               summary: "Two daemons run under one name in web"
               description: "Seen by n1; the older run is refused."
-              runbook: docs/runbook.md#drcmtwodaemons
+              runbook: ops/prometheus/runbook.md#drcmtwodaemons
   - name: DrcmStrangers
     interval: 15s
     input_series:
@@ -395,7 +395,7 @@ tests:
             exp_annotations: 
               summary: "n1 of web receives invalid keep-alives"
               description: "More than one datagram a second has a wrong key, version or format."
-              runbook: docs/runbook.md#drcmstrangers
+              runbook: ops/prometheus/runbook.md#drcmstrangers
   - name: DrcmLoopSlow
     interval: 15s
     input_series:
@@ -409,7 +409,7 @@ tests:
             exp_annotations: 
               summary: "The daemon of n1 of web answers slowly"
               description: "Its loop took more than half a second to answer a scrape."
-              runbook: docs/runbook.md#drcmloopslow
+              runbook: ops/prometheus/runbook.md#drcmloopslow
   - name: all is well
     interval: 15s
     input_series:

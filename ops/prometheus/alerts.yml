@@ -1,4 +1,4 @@
-# Each alert has a section in docs/runbook.md and a test in alerts.test.yml (promtool test rules alerts.test.yml).
+# Each alert has a section in runbook.md and a test in alerts.test.yml (promtool test rules alerts.test.yml).
 groups:
   - name: drcm
     rules:
@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: "No node of {{ $labels.cluster }} has a quorum"
           description: "Nothing is started or moved, and exclusive resources are released when their lease ends."
-          runbook: docs/runbook.md#drcmnoquorum
+          runbook: ops/prometheus/runbook.md#drcmnoquorum
       - alert: DrcmNodeUnreachable
         expr: 'up{job="drcm"} == 0'
         for: 1m
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.cluster }} cannot be scraped"
           description: "Its host, daemon, HTTP port or network is down."
-          runbook: docs/runbook.md#drcmnodeunreachable
+          runbook: ops/prometheus/runbook.md#drcmnodeunreachable
       - alert: DrcmNodeDown
         expr: 'max by (cluster, node) (drcm_node_status{status="down"}) == 1'
         for: 1m
@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} is down"
           description: "A majority of the voters has declared it dead; its resources run on backup nodes."
-          runbook: docs/runbook.md#drcmnodedown
+          runbook: ops/prometheus/runbook.md#drcmnodedown
       - alert: DrcmResourceNotRunning
         expr: cluster_slot:drcm_slot_started:max == 0
         for: 30s
@@ -33,7 +33,7 @@ groups:
         annotations:
           summary: "{{ $labels.slot }} of {{ $labels.cluster }} runs nowhere"
           description: "No node has reported that it runs."
-          runbook: docs/runbook.md#drcmresourcenotrunning
+          runbook: ops/prometheus/runbook.md#drcmresourcenotrunning
       - alert: DrcmResourceUnknown
         expr: 'max by (cluster) (drcm_slots{phase="unknown"}) > 0'
         for: 15s
@@ -41,7 +41,7 @@ groups:
         annotations:
           summary: "{{ $value }} of the resources of {{ $labels.cluster }} may still run on a node that is down or could not stop them"
           description: "No other node starts them until it is certain that they are stopped."
-          runbook: docs/runbook.md#drcmresourceunknown
+          runbook: ops/prometheus/runbook.md#drcmresourceunknown
       - alert: DrcmResourceAwayFromHome
         expr: max by (cluster, slot) (drcm_slot_at_home) == 0
         for: 6h
@@ -49,21 +49,21 @@ groups:
         annotations:
           summary: "{{ $labels.slot }} of {{ $labels.cluster }} has been away from home for six hours"
           description: "It runs on a backup node, or nowhere."
-          runbook: docs/runbook.md#drcmresourceawayfromhome
+          runbook: ops/prometheus/runbook.md#drcmresourceawayfromhome
       - alert: DrcmTakeover
         expr: 'sum by (cluster, cause) (cluster_cause:drcm_takeovers:increase1h{cause=~"death|fenced|reboot|failures|trouble"}) > 0'
         labels: { severity: info }
         annotations:
           summary: "Resources of {{ $labels.cluster }} were taken over in the last hour: {{ $labels.cause }}"
           description: "A backup node has started resources that another node lost."
-          runbook: docs/runbook.md#drcmtakeover
+          runbook: ops/prometheus/runbook.md#drcmtakeover
       - alert: DrcmFlapping
         expr: sum by (cluster) (cluster_cause:drcm_takeovers:increase1h) + sum by (cluster) (cluster_cause:drcm_failbacks:increase1h) > 12
         labels: { severity: warning }
         annotations:
           summary: "Resources of {{ $labels.cluster }} move back and forth"
           description: "More than twelve moves within an hour."
-          runbook: docs/runbook.md#drcmflapping
+          runbook: ops/prometheus/runbook.md#drcmflapping
       - alert: DrcmQuorumMarginLow
         expr: min by (cluster) (drcm_quorum_margin and on (cluster, instance) drcm_quorum == 1) == 0
         for: 2m
@@ -71,7 +71,7 @@ groups:
         annotations:
           summary: "If one more voter fails, {{ $labels.cluster }} has no quorum"
           description: "Only a bare majority of the voters is connected."
-          runbook: docs/runbook.md#drcmquorummarginlow
+          runbook: ops/prometheus/runbook.md#drcmquorummarginlow
       - alert: DrcmLeaseThin
         expr: drcm_lease_remaining_min_seconds < 0.25 * drcm_lease_length_seconds and on (cluster, instance) drcm_quorum == 1
         for: 5m
@@ -79,7 +79,7 @@ groups:
         annotations:
           summary: "The lease of {{ $labels.instance }} of {{ $labels.cluster }} is renewed late"
           description: "Less than a quarter of it was left: with a longer delay, the node releases its exclusive resources."
-          runbook: docs/runbook.md#drcmleasethin
+          runbook: ops/prometheus/runbook.md#drcmleasethin
       - alert: DrcmKeepAliveLoss
         expr: instance_peer:drcm_keep_alive_loss:ratio5m > 0.05 and on (cluster, peer) label_replace(max by (cluster, node) (drcm_node_up) == 1, "peer", "$1", "node", "(.*)")
         for: 5m
@@ -87,7 +87,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.cluster }} gets no answer to {{ $value | humanizePercentage }} of its keep-alives to {{ $labels.peer }}"
           description: "Lost on the way there or back."
-          runbook: docs/runbook.md#drcmkeepaliveloss
+          runbook: ops/prometheus/runbook.md#drcmkeepaliveloss
       - alert: DrcmProtectionMissing
         expr: max by (cluster, instance, by) (drcm_protection_missing) == 1
         for: 2m
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.cluster }} lacks a protection: {{ $labels.by }}"
           description: "It is configured but missing."
-          runbook: docs/runbook.md#drcmprotectionmissing
+          runbook: ops/prometheus/runbook.md#drcmprotectionmissing
       - alert: DrcmNodeTrouble
         expr: max by (cluster, instance) (drcm_trouble) == 1
         for: 15s
@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.cluster }} cannot write its disk"
           description: "It has handed its resources over, and takes no part until it can write again."
-          runbook: docs/runbook.md#drcmnodetrouble
+          runbook: ops/prometheus/runbook.md#drcmnodetrouble
       - alert: DrcmCheckBad
         expr: min by (cluster, node, check) (drcm_check_good) == 0
         for: 1m
@@ -111,7 +111,7 @@ groups:
         annotations:
           summary: "The check {{ $labels.check }} is bad on {{ $labels.node }} of {{ $labels.cluster }}"
           description: "What needs it runs on other nodes, if one of them is better."
-          runbook: docs/runbook.md#drcmcheckbad
+          runbook: ops/prometheus/runbook.md#drcmcheckbad
       - alert: DrcmNoStandby
         expr: max by (cluster, database) (drcm_database_standby_ready) == 0 and max by (cluster, database) (drcm_database_primary) == 1
         for: 1m
@@ -119,7 +119,7 @@ groups:
         annotations:
           summary: "No standby can take over the database {{ $labels.database }} of {{ $labels.cluster }}"
           description: "If its primary fails now, the database is down until that host is back."
-          runbook: docs/runbook.md#drcmnostandby
+          runbook: ops/prometheus/runbook.md#drcmnostandby
       - alert: DrcmStandbyLate
         expr: min by (cluster, database, node) (drcm_database_delay_seconds) > 60
         for: 5m
@@ -127,7 +127,7 @@ groups:
         annotations:
           summary: "The database {{ $labels.database }} on {{ $labels.node }} of {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind"
           description: "Queries there see old rows, and a takeover by this standby takes longer."
-          runbook: docs/runbook.md#drcmstandbylate
+          runbook: ops/prometheus/runbook.md#drcmstandbylate
       - alert: DrcmConfigDiffers
         expr: min by (cluster, node) (drcm_node_config_matches) == 0
         for: 10m
@@ -135,14 +135,14 @@ groups:
         annotations:
           summary: "The cm.cfg of {{ $labels.node }} of {{ $labels.cluster }} is not the one in force"
           description: "It was changed but not applied."
-          runbook: docs/runbook.md#drcmconfigdiffers
+          runbook: ops/prometheus/runbook.md#drcmconfigdiffers
       - alert: DrcmLeaderChanges
         expr: max by (cluster) (increase(drcm_raft_leader_changes_total[1h])) > 4
         labels: { severity: warning }
         annotations:
           summary: "The log of {{ $labels.cluster }} changes its leader too often"
           description: "More than four times within an hour. Each change delays decisions by about an election."
-          runbook: docs/runbook.md#drcmleaderchanges
+          runbook: ops/prometheus/runbook.md#drcmleaderchanges
       - alert: DrcmLogFlushSlow
         expr: instance:drcm_log_flush_duration_seconds:p99_5m > 0.1
         for: 10m
@@ -150,7 +150,7 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} of {{ $labels.cluster }} flushes slowly"
           description: "One flush of the log in a hundred takes more than 0.1 s; every takeover waits for several."
-          runbook: docs/runbook.md#drcmlogflushslow
+          runbook: ops/prometheus/runbook.md#drcmlogflushslow
       - alert: DrcmApplyLag
         expr: drcm_log_apply_lag > 100
         for: 1m
@@ -158,7 +158,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.cluster }} lags behind the log"
           description: "It applies committed events late."
-          runbook: docs/runbook.md#drcmapplylag
+          runbook: ops/prometheus/runbook.md#drcmapplylag
       - alert: DrcmAuditLag
         expr: drcm_audit_lag > 1000
         for: 10m
@@ -166,7 +166,7 @@ groups:
         annotations:
           summary: "The audit history of {{ $labels.instance }} of {{ $labels.cluster }} lags behind"
           description: "The cluster does not wait for it, but `drcm audit` on that node lacks the newest events."
-          runbook: docs/runbook.md#drcmauditlag
+          runbook: ops/prometheus/runbook.md#drcmauditlag
       - alert: DrcmResourceFailing
         expr: max by (cluster, slot) (drcm_slot_failures) > 0
         for: 1m
@@ -174,7 +174,7 @@ groups:
         annotations:
           summary: "{{ $labels.slot }} of {{ $labels.cluster }} has failed"
           description: "Its starts or checks fail. After migration_threshold failures it moves to another node."
-          runbook: docs/runbook.md#drcmresourcefailing
+          runbook: ops/prometheus/runbook.md#drcmresourcefailing
       - alert: DrcmMaintenance
         expr: max by (cluster) (drcm_maintenance) == 1 or max by (cluster) (drcm_maintenance_parts) > 0
         for: 4h
@@ -182,14 +182,14 @@ groups:
         annotations:
           summary: "Maintenance of {{ $labels.cluster }} has been on for four hours"
           description: "What is in maintenance is not started, moved or stopped, and not taken over if its node dies."
-          runbook: docs/runbook.md#drcmmaintenance
+          runbook: ops/prometheus/runbook.md#drcmmaintenance
       - alert: DrcmTwoDaemons
         expr: 'increase(drcm_lease_happenings_total{what="two_daemons"}[10m]) > 0'
         labels: { severity: critical }
         annotations:
           summary: "Two daemons run under one name in {{ $labels.cluster }}"
           description: "Seen by {{ $labels.instance }}; the older run is refused."
-          runbook: docs/runbook.md#drcmtwodaemons
+          runbook: ops/prometheus/runbook.md#drcmtwodaemons
       - alert: DrcmStrangers
         expr: 'sum by (cluster, instance) (rate(drcm_datagrams_rejected_total{reason!~"replayed|stale_incarnation|misdirected|queue_full"}[5m])) > 1'
         for: 10m
@@ -197,7 +197,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.cluster }} receives invalid keep-alives"
           description: "More than one datagram a second has a wrong key, version or format."
-          runbook: docs/runbook.md#drcmstrangers
+          runbook: ops/prometheus/runbook.md#drcmstrangers
       - alert: DrcmLoopSlow
         expr: drcm_loop_answer_time_seconds > 0.5
         for: 2m
@@ -205,4 +205,4 @@ groups:
         annotations:
           summary: "The daemon of {{ $labels.instance }} of {{ $labels.cluster }} answers slowly"
           description: "Its loop took more than half a second to answer a scrape."
-          runbook: docs/runbook.md#drcmloopslow
+          runbook: ops/prometheus/runbook.md#drcmloopslow

@@ -188,7 +188,7 @@ agent_firewall_alert() {
     for k in 1 2 3; do shown docs/installing.md nftables | on $k nft -f -; done
     for k in 1 2; do on $k systemctl start nginx; done
     begin 1 2 3 <<<"[CM_SERVER]
-$(shown docs/ocf.md "OCF agents" | head -n 2)
+$(shown docs/scripts.md "OCF agents" | head -n 2)
 $(shown docs/alerts.md Alerts | grep -E '^(\[|exec)')
 $(nodes 'node_floating_ip_addrs = web' 'node_backup_floating_ip_addrs = n1:web')"
     until_served_by n1

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Packaging;
 
-/// <summary>The units, the AppArmor profiles and docs/confinement.md agree.</summary>
+/// <summary>The units, the AppArmor profiles and docs/internals/confinement.md agree.</summary>
 [Calm]
 public sealed class ConfinementTests
 {
@@ -30,7 +30,7 @@ public sealed class ConfinementTests
 
         // For the witness, a row that ends with "set" explains nothing.
         var isWitness = unit.Contains('@', StringComparison.Ordinal);
-        var rows = (await File.ReadAllLinesAsync(PathOf("docs/confinement.md"), Test))
+        var rows = (await File.ReadAllLinesAsync(PathOf("docs/internals/confinement.md"), Test))
             .Where(row => row.StartsWith("| `", StringComparison.Ordinal))
             .Where(row => !isWitness || !row.EndsWith("| set |", StringComparison.Ordinal));
         var explained = rows

@@ -7,11 +7,12 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Ocf;
 
-/// <summary>The rows in docs/routed-addresses.md. Their agents ask the provider about this machine, so no test runs
+/// <summary>The rows for clouds in docs/addresses.md. Their agents ask the provider about this machine, so no test runs
 /// one: they are only read.</summary>
 public sealed partial class RoutedAddressesPageTests
 {
-    private static readonly string Page = File.ReadAllText($"{Here()}/../../../../docs/routed-addresses.md");
+    private static readonly string Page =
+        File.ReadAllText($"{Here()}/../../../../docs/addresses.md").Split("\n## Clouds and routed networks\n")[1];
 
     public static TheoryData<string> Examples => new(Block().Matches(Page).Select(b => b.Groups["text"].Value)
         .Where(t => t.StartsWith("[CM_", StringComparison.Ordinal)));

@@ -28,6 +28,7 @@ public sealed partial class DocsTests
     private static readonly string[] Pages =
     [
         .. Directory.EnumerateFiles(Root, "*.md"), .. Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md", SearchOption.AllDirectories),
+        Path.Combine(Root, "ops/prometheus/runbook.md"),
     ];
 
     private static readonly HashSet<string> Known = File.ReadLines(Path.Combine(Root, "tests/property/testdata/interfaces/commands.txt")).ToHashSet(StringComparer.Ordinal);

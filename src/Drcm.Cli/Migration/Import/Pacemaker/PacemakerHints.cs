@@ -77,7 +77,7 @@ internal static class PacemakerHints
             ": link_check in [CM_SERVER] asks such machines, and moves addresses with their groups (docs/addresses.md)",
         { Name: "clone" } when clone.Peek(PacemakerDefaults.Meta, "promotable") is null or "false" =>
             ": drcm runs only services and network file systems on several nodes, if they need nothing of Pacemaker "
-                + "(docs/groups.md)",
+                + "(docs/checks.md)",
         _ when clone.All("primitive").FirstOrDefault(p => p["type"] == "drbd") is { } drbd =>
             $": write drbd:{PacemakerResources.Peek(drbd, "drbd_resource")} as the source of its file system, "
             + "and drcm promotes it "

@@ -53,7 +53,7 @@ public sealed partial class PrometheusTests
     {
         var alerts = AlertName().Matches(File.ReadAllText(Path.Combine(Ops, "prometheus", "alerts.yml"))).Select(m => m.Groups["name"].Value).ToList();
         var tests = File.ReadAllText(Path.Combine(Ops, "prometheus", "alerts.test.yml"));
-        var runbook = File.ReadAllLines(Path.Combine(Docs, "runbook.md"));
+        var runbook = File.ReadAllLines(Path.Combine(Ops, "prometheus", "runbook.md"));
 
         Assert.NotEmpty(alerts);
         Assert.All(alerts, a => Assert.Contains($"- alertname: {a}\n", tests, StringComparison.Ordinal));

@@ -2,7 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Drcm.StateMachine.Configuration.Model.Ocf;
 
-/// <summary>An OCF resource agent that is used instead of a script: <c>ocf:PROVIDER:TYPE key=value …</c> (docs/ocf.md).</summary>
+/// <summary>An OCF resource agent that is used instead of a script: <c>ocf:PROVIDER:TYPE key=value …</c>
+/// (docs/scripts.md).</summary>
 /// <param name="Parameters">As given, in their order.</param>
 public sealed partial record OcfAgent(string Provider, string Type, ImmutableArray<(string Name, string Value)> Parameters)
 {
