@@ -23,6 +23,7 @@ public sealed class ConfigurationPageTests
 
         Every key of `[CM_SERVER]` and `[CM_NODE]` in `/etc/drcm/cm.cfg`. [Resources and options](configuration-resources.md) has the other sections.
         `drcm config template` prints a file to start from, and `drcm config check` reports problems in yours. cm.cfg(5) has the grammar. {Counts}
+        Ports and the first `keep_alive_ip` change by [an edit on every node](howto.md#edit-the-file-on-every-node).
 
         ## Examples
 
