@@ -102,16 +102,18 @@ generate /usr/share/man/man1/drcm.1.gz on_target "$programs/drcm" manual drcm
 generate /usr/share/man/man5/cm.cfg.5.gz on_target "$programs/drcm" manual cm.cfg
 for page in "$root"/docs/man/*.8; do generate "/usr/share/man/man8/$(basename "$page").gz" cat "$page"; done
 
-put 644 "$root/README.md" "$doc/README.md"
-put 644 "$root/CHANGELOG.md" "$doc/CHANGELOG.md"
 put 644 "$root/LICENSE" "$doc/copyright"
 while IFS= read -r file; do put 644 "$file" "$doc/${file#"$root/"}"; done < <(find "$root/docs" -name '*.png' -type f | sort)
-# Links to the examples lead to where they are installed.
+# Links lead to where their targets are installed. The sources are not installed, so links to them become text.
+links='s,](\.\./etc/examples/,](../examples/,g; s,](\.\./ops/,](../examples/,g; s,](LICENSE),](copyright),g'
+links+='; s,\[\([^][]*\)](\.\./\.\./src/[^)]*),\1,g'
 while IFS= read -r file; do
-    generate "$doc/${file#"$root/"}" sed 's,](\.\./etc/examples/,](../examples/,g; s,](\.\./ops/prometheus/,](../examples/prometheus/,g' "$file"
-done < <(find "$root/docs" -name '*.md' -type f | sort)
+    generate "$doc/${file#"$root/"}" sed "$links" "$file"
+done < <(find "$root"/{docs,README.md,CHANGELOG.md,CONTRIBUTING.md} -name '*.md' -type f | sort)
 for file in "$root"/etc/examples/*; do put 644 "$file" "$doc/examples/$(basename "$file")"; done
-while IFS= read -r file; do put 644 "$file" "$doc/examples/${file#"$root/ops/"}"; done < <(find "$root/ops/grafana" "$root/ops/prometheus" -type f | sort)
+while IFS= read -r file; do
+    put 644 "$file" "$doc/examples/${file#"$root/ops/"}"
+done < <(find "$root"/ops/{grafana,prometheus,container/witness.yaml} -type f | sort)
 
 put 755 "$root/ops/icinga/check_drcm" "/usr/lib/nagios/plugins/check_drcm"
 while IFS= read -r file; do
