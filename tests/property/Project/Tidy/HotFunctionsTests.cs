@@ -34,14 +34,15 @@ public sealed class HotFunctionsTests
         Assert.True(gone.Length == 0, $"rename or remove, or run BENCH hot-functions:\n{string.Join('\n', gone)}");
     }
 
-    /// <summary>Any edit can change the names of lambdas and state machines. For these, and for generic types, only
-    /// the outer type has to exist.</summary>
+    /// <summary>Any edit can change the names of lambdas and state machines. For these, for delegates and for generic
+    /// types, only the outer type has to exist.</summary>
     private static bool Exists(string line, ILookup<string, Type> types)
     {
         var name = line.Split('<')[0];
         var parts = name.Split("__", 2);
         if (types[parts[0]].FirstOrDefault() is not { } type) return false;
         if (parts is not [_, var member] || member.Contains("__", StringComparison.Ordinal)) return true;
+        if (type.IsSubclassOf(typeof(Delegate))) return true;
         return member.StartsWith('_') || type.GetMethods(Declared).Any(m => IsNamed(m, member));
     }
 
