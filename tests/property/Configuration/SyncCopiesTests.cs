@@ -27,7 +27,7 @@ public sealed class SyncCopiesTests
         Assert.Equal(("sync_copies of postgres:shop is 3, and it is on 3 nodes", 7), (error.What, error.Line));
     }
 
-    private static CmConfigFile Read(string options) => CmConfigReader.Read($"""
+    internal static CmConfigFile Read(string options) => CmConfigReader.Read($"""
         [CM_SERVER]
         [CM_POSTGRES]
         shop, 17/main

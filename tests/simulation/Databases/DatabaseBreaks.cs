@@ -21,6 +21,7 @@ internal static class DatabaseBreaks
         ["ahead"] = new(DatabaseRules.All with { Ahead = false }),
         ["timeline"] = new(DatabaseRules.All with { Timeline = false }, 3401),
         ["last"] = new(DatabaseRules.All with { Last = false }),
+        ["remote"] = new(DatabaseRules.All with { Remote = false }, DatabaseRun.FirstWithSites),
         ["target"] = new(DatabaseRules.All with { Target = false }, 732),
         ["empty"] = new(DatabaseRules.All with { Empty = false }),
         ["copies"] = new(DatabaseRules.All with { Copies = false }),

@@ -47,6 +47,9 @@ internal sealed record DatabaseRules
     /// <summary>Rule 5: the report of the last primary is enough. Without it, no primary appears.</summary>
     public bool Last { get; init; } = true;
 
+    /// <summary>Rule 5: a remote copy is not promoted by itself.</summary>
+    public bool Remote { get; init; } = true;
+
     /// <summary>A planned move: rule 5 also counts for its target.</summary>
     public bool Target { get; init; } = true;
 

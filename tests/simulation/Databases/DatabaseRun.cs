@@ -6,6 +6,9 @@ namespace Drcm.Simulation.Databases;
 /// a while. Then all faults end, and a primary has to acknowledge rows.</summary>
 internal sealed class DatabaseRun
 {
+    /// <summary>From this seed on, every second one has a remote copy. Those before keep their meaning.</summary>
+    public const ulong FirstWithSites = 30_001;
+
     private const int Steps = 6000;
     private const int StepsPerWeather = 150;
 
@@ -34,6 +37,7 @@ internal sealed class DatabaseRun
                 (() => copy.Server.IsFull = _random.Chance(0.1), 0.1), (() => World.Leader.Send(node), 2), (() => World.Leader.Hear(node), 2), (() => World.Leader.Switch(node), 0.1),
                 (() => World.Leader.Move(node), 0.05), (() => World.Leader.AcceptLoss(node), 0.02),
             ]);
+            if (seed >= FirstWithSites && seed % 2 == 1) steps.Add((() => World.Leader.MakeRemote(copy.Node), 0.005));
             if (hasBackups) steps.Add((copy.Restore, 0.02));
         }
         _steps = [.. steps];
@@ -76,6 +80,7 @@ internal sealed class DatabaseRun
         var (rows, missed) = (0, 0);
         NodeId? target = null;
         foreach (var copy in World.Copies) copy.Server.IsFull = false;
+        World.Leader.MakeRemote(null);
         for (var i = 0; i < CalmRounds && World.Violation.Length == 0; i++)
         {
             if (i == CalmRounds / 2) rows = World.Acknowledged.Length;

@@ -16,6 +16,10 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     private readonly int[] _heard = [.. world.Copies.Select(_ => -1)];
     private readonly bool[] _isUp = [.. world.Copies.Select(_ => true)];
     private TimeSpan _takeoverFor;
+    private ImmutableSortedSet<NodeId> _remote = ImmutableSortedSet<NodeId>.Empty;
+
+    /// <summary>A new configuration names the node as the only remote one; null: none.</summary>
+    public void MakeRemote(NodeId? node) => _remote = node is { } named ? [named] : [];
 
     public void Send(int node) => _sent[node].Add(world.Copies[node].Report());
 
@@ -86,7 +90,12 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         _takeoverFor = database.AwaitsPrimary ? _takeoverFor + DecisionTime : TimeSpan.Zero;
         var view = View();
         if (DatabaseDecider.Next(Misread(database), Misheard(database, view)) is not { } decided) return;
-        if (decided.Event is DatabasePromoted e) decided = decided with { Event = Promotion(e, database, view) };
+        if (decided.Event is DatabasePromoted e)
+        {
+            decided = decided with { Event = Promotion(e, database, view) };
+            var isNeeded = e.Copy == database.Last.Copy || database.Successors.Copies.Contains(e.Copy);
+            if (_remote.Contains(e.Node) && !isNeeded) world.Fail($"{e.Node} is remote, and is promoted by itself");
+        }
         Append(decided);
     }
 
@@ -111,6 +120,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     {
         Copies = [.. world.Copies.Select((c, i) => (c.Node, Heard: _heard[i] < 0 ? null : _sent[i][_heard[i]])).Where(c => c.Heard is not null).Select(c => new HeardCopy(c.Node, c.Heard!))],
         Up = [.. world.Copies.Where((_, i) => _isUp[i]).Select(c => c.Node)],
+        Remote = _remote,
         Needed = needed,
         IsAlways = isAlways,
         TakeoverFor = _takeoverFor,
@@ -129,6 +139,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     private DatabaseView Misheard(DatabaseState database, DatabaseView view) => view with
     {
         Copies = [.. view.Copies.Select(c => c with { Report = Misheard(database, c.Report) })],
+        Remote = world.Rules.Remote || !database.AwaitsPrimary ? view.Remote : [],
     };
 
     private CopyReport Misheard(DatabaseState database, CopyReport report)

@@ -23,6 +23,8 @@ internal static class DatabaseTable
         { Role: CopyRole.Primary } when copy.Node == line.Primary => new Cell("primary", Tone.Good),
         { Role: CopyRole.Primary } => new Cell("former primary", Tone.Bad),
         { Role: CopyRole.Promoting } => new Cell("becomes primary", Tone.Warn),
+        { Role: CopyRole.Standby, IsRemote: true } =>
+            new Cell("remote standby", copy.DelayMs <= line.RemoteDelayMs ? Tone.Good : Tone.Warn),
         { Role: CopyRole.Standby } => new Cell("standby", copy.Note.Length == 0 ? Tone.Good : Tone.Warn),
         { Role: CopyRole.Down } => new Cell("stopped", Tone.Bad),
         { Role: var role } => new Cell($"{role}", Tone.Warn),
@@ -40,6 +42,7 @@ internal static class DatabaseTable
 
     public static Cell TakesOver(DatabaseLine line, CopyLine copy) =>
         copy.Node == line.Primary ? "-"
+        : copy.IsRemote ? "no"
         : !line.Successors.Contains(copy.Node) ? new Cell("no", Tone.Bad)
         : copy.Note.Length > 0 ? new Cell("yes, but", Tone.Warn)
         : new Cell("yes", Tone.Good);

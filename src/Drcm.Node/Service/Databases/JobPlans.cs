@@ -123,8 +123,8 @@ internal sealed class JobPlans
     private async Task<ImmutableArray<JobStep>> RestartAsync()
     {
         ImmutableArray<JobStep> standbys = [.. Standbys.Select(c => Restart(c.Node))];
-        if (_line.Copies.Length == 1)
-            return [_ofPrimary.StopAndStart(_primary, "the only one restarts"), AllInForce()];
+        if (_line.Copies.Count(c => !c.IsRemote) == 1)
+            return [.. standbys, _ofPrimary.StopAndStart(_primary, "the primary restarts"), AllInForce()];
         if (_lowers)
         {
             var lowering = _ofPrimary.StopAndStart(_primary, "the primary gets lower limits");
@@ -135,7 +135,8 @@ internal sealed class JobPlans
 
     private JobStep Restart(string node)
     {
-        var isNeeded = _line.Copies.Count(c => c.IsAwaited) <= _line.Needed && _line.Needed > 0;
+        var isNeeded = _line.Copies.Count(c => c.IsAwaited) <= _line.Needed
+            && _line.Copies.Any(c => c.Node == node && c.IsAwaited);
         return new JobStep($"The standby on {node} restarts{(isNeeded ? ": commits wait for it" : "")}.", async () =>
         {
             await _job.OnAsync(node, CopyStep.Restart);
@@ -150,7 +151,8 @@ internal sealed class JobPlans
     {
         var line = _job.LineIn(status);
         var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
-        var wasAwaited = _line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == _primary));
+        var wasAwaited = _line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == _primary))
+            && copy?.IsRemote != true;
         var follows = copy is { Role: CopyRole.Standby, DelayMs: not null }
             && (!wasAwaited || (copy.IsAwaited && line!.IsListInForce));
         // With failback, the primary may have returned already.

@@ -9,17 +9,22 @@ internal static class DatabasePromise
         foreach (var slot in Topology.Of(definition).InOrder)
         {
             if (slot.Resource is DatabaseDefinition database)
-                yield return (database.Id, Of(definition, database, NodesOf(definition, slot)));
+                yield return (database.Id, Of(definition, database, NodesOf(definition, slot)) + OfRemote(database));
         }
     }
 
-    /// <summary>Active nodes with a copy, the home node first.</summary>
+    /// <summary>Active nodes with a copy that may take over, the home node first.</summary>
     public static NodeId[] NodesOf(ClusterDefinition definition, SlotTopology slot) =>
-        [.. slot.Candidates.Select(c => definition.Nodes[c]).Where(n => n is { IsActive: true, IsWitness: false }).Select(n => n.Id)];
+        [.. slot.Candidates.Select(c => definition.Nodes[c]).Where(n => n is { IsActive: true, IsWitness: false }).Select(n => n.Id)
+            .Except(((DatabaseDefinition)slot.Resource).RemoteNodes)];
+
+    private static string OfRemote(DatabaseDefinition database) => database.RemoteNodes.IsEmpty
+        ? ""
+        : $"; remote on {Words.List(database.RemoteNodes)}, which may lack the newest rows and takes over only by hand";
 
     private static string Of(ClusterDefinition definition, DatabaseDefinition database, NodeId[] nodes) =>
         nodes.Length < 2
-        ? "one copy: if its disk breaks, all rows are lost"
+        ? database.RemoteNodes.IsEmpty ? "one copy: if its disk breaks, all rows are lost" : "no standby takes over"
         : $"{(database.SyncCopies == 1 ? OfOne(database.Sync, nodes.Length == 2 ? "the standby is" : "all standbys are") : OfMany(database))}{Takeover(definition)}";
 
     private static string OfOne(SyncMode sync, string others) => sync == SyncMode.Always

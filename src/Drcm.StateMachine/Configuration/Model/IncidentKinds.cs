@@ -75,6 +75,9 @@ public enum IncidentKind
 
     /// <summary>Both copies of a DRBD resource were written while they were apart.</summary>
     SplitBrain,
+
+    /// <summary>The copy of a database at another site lacks newer rows than <c>remote_delay</c> allows.</summary>
+    RemoteBehind,
 }
 
 /// <summary>The kinds as words. <c>IncidentRow</c> has everything else.</summary>

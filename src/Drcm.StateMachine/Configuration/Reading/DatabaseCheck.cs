@@ -11,12 +11,17 @@ internal static class DatabaseCheck
             var (id, database) = (slot.Id.Resource, (DatabaseDefinition)slot.Resource);
             if (rows.Rows.FirstOrDefault(r => r.Id == id) is not { } row) continue;
             var nodes = DatabasePromise.NodesOf(definition, slot);
+            if (!database.RemoteNodes.IsEmpty && RemoteFault(definition, slot, nodes) is var (what, remedy))
+            {
+                bag.Error(options.Of(id)!.PositionOf("remote"), what, remedy);
+                continue;
+            }
             if (database.SyncCopies > 1 && database.SyncCopies >= nodes.Length)
             {
                 bag.Error(options.Of(id)!.PositionOf("sync_copies"), $"sync_copies of {id} is {database.SyncCopies}, and it is on {nodes.Length} nodes",
                     $"list it on at least {database.SyncCopies + 1}, or lower sync_copies");
             }
-            if (nodes is [var only])
+            if (nodes is [var only] && database.RemoteNodes.IsEmpty)
             {
                 bag.Warn(row.At, $"{id} is listed on {only} only, so it has no standby that could take over",
                     "list it, or its group, as a backup of other nodes");
@@ -25,5 +30,24 @@ internal static class DatabaseCheck
             bag.Warn(row.At, $"{id} has no floating address, so clients do not find the new primary after a takeover",
                 $"add an address to [CM_IPADDRS], and both to [CM_GROUPS]: {id.Nickname}, {id}, ip:{id.Nickname}");
         }
+    }
+
+    /// <param name="near">The nodes of the database that are not remote.</param>
+    private static (string What, string Remedy)? RemoteFault(
+        ClusterDefinition definition, SlotTopology slot, NodeId[] near)
+    {
+        var (id, database) = (slot.Id.Resource, (DatabaseDefinition)slot.Resource);
+        ImmutableArray<string> listed = [.. slot.Candidates.Select(c => definition.Nodes[c].Id.Value)];
+        if (database.RemoteNodes.Select(n => n.Value).FirstOrDefault(n => !listed.Contains(n)) is { } other)
+        {
+            return ($"remote names {Diagnostic.Shown(other)}, which has no copy of {id}",
+                $"list {id} or its group as a backup there; otherwise, {Nearest.Remedy(other, listed)}");
+        }
+        if (database.RemoteNodes.Contains(slot.Id.Home))
+            return ($"remote names {slot.Id.Home}, the home node of {id}", "make another node its home");
+        return database.Sync == SyncMode.Always && near.Length <= database.SyncCopies
+            ? ($"every commit of {id} would wait: sync is always, and too few of its standbys are not remote",
+                "add a node at the site of the primary, or write sync=available")
+            : null;
     }
 }

@@ -139,6 +139,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
     /// decides.</summary>
     public string? WhyNot(DatabaseState database, NodeId node) =>
         state.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up ? $"{node} is down"
+        : IsRemote(database, node) ? $"{node} is a remote copy of {database.FullName} ([CM_OPTIONS])"
         : view.Reports.IsEmpty ? PlannedSuccessor.WhyNobody(database)
         : PlannedSuccessor.WhyNot(database, node, ReportOf(node, database.Name));
 
@@ -146,6 +147,10 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
     private NodeId? OwnerOf(SlotTopology topology, SlotState slot) => slot.IsPlaced
         ? slot.Owner
         : Companions.Anchor(state, topology) ?? WhyLeave(topology)?.Owner ?? OfFormerHome(topology)?.Owner;
+
+    private bool IsRemote(DatabaseState database, NodeId node) =>
+        Topology.Of(state.Definition!).Resources.GetValueOrDefault(database.Id) is DatabaseDefinition row
+        && row.RemoteNodes.Contains(node);
 
     private DatabaseState? Of(ResourceId database) => state.Databases.GetValueOrDefault(database.Nickname);
 }

@@ -135,6 +135,7 @@ internal static class ReplicatedDatabases
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<HeardCopy>()],
             Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id)],
+            Remote = [.. row.RemoteNodes],
             Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
             WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, name) is null
                 && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == row.Id.ToString()) == true)

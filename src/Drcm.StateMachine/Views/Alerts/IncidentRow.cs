@@ -75,6 +75,10 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
             n => new("Bring the standbys that the reason names back before the primary fails as well. They catch up by "
                 + "themselves.", [n.KindStatus, $"drcm events tail --resource {n.Resource} --since 1h"]),
             e => e.Of("has a standby again that can take over")),
+        IncidentKind.RemoteBehind => new(Warning, 30,
+            n => new("Check the link to that site, and the load of that host. If the first site is lost now, so are "
+                + "the rows of that time.", [n.KindStatus]),
+            e => e.Of("has no remote copy that is behind")),
         IncidentKind.SplitBrain => new(Critical, 5,
             n => new("Decide which copy has the data that you need, and save the other one first if you need any of it. "
                 + "The reason has the commands for each.", ["drcm status", $"drcm events tail --resource {n.Resource} --since 1d"]),

@@ -17,7 +17,7 @@ internal static class DatabaseDoubts
             if (seen.WhyNoPrimary is null) yield return $"{name} has no confirmed primary at this moment{awaited}";
             yield break;
         }
-        foreach (var node in seen.Nodes.Where(n => !IsLogged(state, n, name)))
+        foreach (var node in seen.Nodes.Where(n => !IsLogged(state, n, name) && !seen.IsRemote(n)))
         {
             // That there is no successor is a finding of its own, with the reason of each standby.
             if (seen.FaultOf(node) is { } fault && (node == primary || seen.WhyNoSuccessor is null))

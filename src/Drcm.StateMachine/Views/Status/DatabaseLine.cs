@@ -40,12 +40,16 @@ public sealed record DatabaseLine(
     /// <summary>The node to which the primary prepares a handover; null if there is none.</summary>
     public string? MovesTo { get; init; }
 
+    /// <summary>The delay of a remote copy that raises an alert, in milliseconds; null if no copy is remote.</summary>
+    public long? RemoteDelayMs { get; init; }
+
     /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They raise no alert.</summary>
     public ImmutableArray<string> Doubts { get => field.IsDefault ? [] : field; init; } = [];
 
     public static DatabaseLine Of(DatabaseOutlook seen, ClusterState state)
     {
         var (database, view) = (seen.State, seen.View);
+        var row = (DatabaseDefinition)Topology.Of(state.Definition!).Slots[seen.Slot].Resource;
         return new DatabaseLine(
             seen.Slot.Resource.ToString(), seen.Primary?.Value, view.IsAlways ? SyncMode.Always : SyncMode.Available, view.Needed,
             database?.List.Needed ?? 0, seen.Primary is { } primary && view.Of(primary) is { IsInForce: true } report && report.Entry == database!.ListAt,
@@ -54,6 +58,7 @@ public sealed record DatabaseLine(
         {
             IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
             MovesTo = database?.Move?.Node.Value,
+            RemoteDelayMs = view.Remote.IsEmpty ? null : (long)row.RemoteDelay.TotalMilliseconds,
         };
     }
 }
@@ -89,6 +94,9 @@ public sealed record CopyLine(
     /// <summary>The settings whose values differ from those of the primary; null if none is known.</summary>
     public string? Differing { get; init; }
 
+    /// <summary>True for a standby that takes over only if an operator chooses it.</summary>
+    public bool IsRemote { get; init; }
+
     internal static CopyLine Of(DatabaseOutlook seen, NodeId node, ClusterState state)
     {
         var report = seen.View.Up.Contains(node) ? seen.View.Of(node) : null;
@@ -99,6 +107,7 @@ public sealed record CopyLine(
             report?.DelayMs, report?.Copied, NoteOn(seen, node, state))
         {
             PendingRestart = report?.Settings?.Pending is [_, ..] pending ? pending : null,
+            IsRemote = seen.IsRemote(node),
             Lowers = report?.Settings?.Lowers == true,
             Differing = report?.Settings?.Differing is [_, ..] differing ? differing : null,
         };

@@ -66,7 +66,8 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         if (data.Length > 1)
             _cluster.Leave($"data directories: they differ ({string.Join(", ", data)}), and drcm needs the same on every node; move those that are not {data[0]}");
         _cluster.Carry($"PostgreSQL {data[0]} on {string.Join(", ", nodes)}: {nodes[0]} is the preferred primary; change node_postgres if another one is");
-        _cluster.Resources.Add(new ImportedResource(ResourceKind.Postgres, Database, [data[0]], nodes[0], [.. nodes[1..]]) { Options = roles.Commits(nodes.Length - 1) });
+        var row = new ImportedResource(ResourceKind.Postgres, Database, [data[0]], nodes[0], [.. nodes[1..]]);
+        _cluster.Resources.Add(row with { Options = roles.Options(nodes.Length - 1) });
         _cluster.Leave($"an address for clients: add one to [CM_IPADDRS], and both to [CM_GROUPS]: {Database}, postgres:{Database}, ip:{Database}. "
             + "A connection string with all hosts continues to work, and so does a proxy that asks PostgreSQL itself");
         return data[0];

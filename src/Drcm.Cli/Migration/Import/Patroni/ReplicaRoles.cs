@@ -7,7 +7,10 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
 {
     private const string Shared = "bootstrap.dcs";
 
-    /// <summary>The nodes that may become the primary, the best one first. Also sorts the nodes of the cluster, because backups take over in that order.</summary>
+    private readonly List<string> _remote = [];
+
+    /// <summary>The nodes that get a copy, the best primary first. Also sorts the nodes of the cluster, because
+    /// backups take over in that order.</summary>
     public string[] Candidates()
     {
         var ranked = nodes.Select(n => (n.Node, Priority: Priority(n), Never: WhyNever(n))).OrderByDescending(n => n.Priority).ToArray();
@@ -19,16 +22,29 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
         var hasCandidate = Array.Exists(ranked, n => n.Never is null);
         foreach (var (node, _, never) in ranked.Where(n => n.Never is not null))
         {
-            cluster.Leave(hasCandidate
-                ? $"{node} has {never}, and drcm may promote each of its standbys, so {node} is no backup node. Keep its standby by hand: let its primary_conninfo name the address of the database"
-                : $"{node} has {never}, and so has every node; drcm may promote it now, and delays no replay");
+            if (!hasCandidate)
+                cluster.Leave($"{node} has {never}, and so has every node; drcm may promote it, and delays no replay");
+            else if (DelayOf(nodes.First(n => n.Node == node)) is not null)
+            {
+                cluster.Leave($"{node} has {never}, and drcm delays no replay, so {node} is no backup node. "
+                    + "Keep its standby by hand: let its primary_conninfo name the address of the database");
+            }
+            else
+            {
+                cluster.Carry($"{never} of {node} as remote: no commit waits for it, and it takes over only by hand");
+                _remote.Add(node);
+            }
         }
-        return [.. ranked.Where(n => n.Never is null || !hasCandidate).Select(n => n.Node)];
+        return [.. ranked.Where(n => n.Never is null || !hasCandidate).Select(n => n.Node), .. _remote];
     }
 
     /// <summary>The options of the database.</summary>
-    /// <param name="standbys">How many it has.</param>
-    public ImmutableArray<string> Commits(int standbys)
+    /// <param name="standbys">How many <see cref="Candidates"/> has found.</param>
+    public ImmutableArray<string> Options(int standbys) => _remote.Count == 0
+        ? Commits(standbys)
+        : Commits(standbys - _remote.Count).Add($"remote={string.Join(' ', _remote)}");
+
+    private ImmutableArray<string> Commits(int standbys)
     {
         if (manager == ReplicaManager.AutoFailover) return [];
         if (!IsOn("synchronous_mode"))
@@ -72,9 +88,16 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
     {
         var reasons = new List<string>();
         if (node.Switch("tags.nofailover") == true) reasons.Add("nofailover");
+        if (node.Switch("tags.nosync") == true) reasons.Add("nosync");
         if (Priority(node) <= 0) reasons.Add($"priority {Priority(node)}");
-        var delay = node.Take("postgresql.recovery_conf.recovery_min_apply_delay", "postgresql.parameters.recovery_min_apply_delay", "recovery_min_apply_delay");
-        if (delay is not null && delay.AsSpan().ContainsAnyInRange('1', '9')) reasons.Add($"recovery_min_apply_delay {delay}");
+        if (DelayOf(node) is { } delay) reasons.Add($"recovery_min_apply_delay {delay}");
         return reasons.Count > 0 ? string.Join(" and ", reasons) : null;
+    }
+
+    private static string? DelayOf(ReplicaSettings node)
+    {
+        const string name = "recovery_min_apply_delay";
+        var delay = node.Take($"postgresql.recovery_conf.{name}", $"postgresql.parameters.{name}", name);
+        return delay is not null && delay.AsSpan().ContainsAnyInRange('1', '9') ? delay : null;
     }
 }

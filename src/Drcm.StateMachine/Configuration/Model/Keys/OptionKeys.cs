@@ -92,13 +92,28 @@ internal static class OptionKeys
             "Time limit of before_move. Then the command is killed, and the move continues.",
             "postgres:shop, before_move_timeout=2", level: FeatureLevel.Fourth, leftOut: "2",
             hasKey: (options, r) => IsOfDatabase(options, "before_move_timeout", r)),
+        Key("remote", KeyTypes.Text, new(_ => "", "nothing"),
+            r => r is DatabaseDefinition database ? database.Remote : "",
+            (r, value) => r is DatabaseDefinition database ? database with { Remote = value } : r,
+            "Nodes of a PostgreSQL at another site, separated by blanks; or none. They receive all rows, but no "
+            + "commit waits for them, and they take over only by hand.",
+            "postgres:shop, remote=none",
+            level: FeatureLevel.Fourth, hasKey: (options, r) => IsOfDatabase(options, "remote", r)),
+        Key("remote_delay", KeyTypes.Seconds, DatabaseDefinition.RemoteDelayDefault,
+            r => r is DatabaseDefinition database ? database.RemoteDelay : DatabaseDefinition.RemoteDelayDefault,
+            (r, value) => r is DatabaseDefinition database ? database with { RemoteDelay = value } : r,
+            "The alert remote-behind is sent when the data of a remote node are older than this.",
+            "postgres:shop, remote_delay=60",
+            level: FeatureLevel.Fourth, leftOut: "60",
+            hasKey: (options, r) => IsOfDatabase(options, "remote_delay", r)),
     ];
 
     /// <summary>The options that decide where a resource runs, and not how it starts.</summary>
     public static ImmutableArray<ConfigKey<ResourceDefinition>> OfPlacement { get; } =
     [
         .. All.Where(k => k.Name is "migration_threshold" or "failback" or "apart" or "foreign" or "catch_up" or "sync"
-            or "sync_copies" or "hang_timeout" or "before_move" or "after_move" or "before_move_timeout"),
+            or "sync_copies" or "hang_timeout" or "before_move" or "after_move" or "before_move_timeout"
+            or "remote" or "remote_delay"),
     ];
 
     private static ConfigKey<ResourceDefinition, T> Key<T>(

@@ -20,6 +20,19 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>Time without an answer after which a server counts as hung, and a standby as stalled.</summary>
     public TimeSpan HangTimeout { get; init; } = HangDefault;
 
+    /// <summary>The nodes of <see cref="RemoteNodes"/>, separated by blanks; or <c>none</c>.</summary>
+    public string Remote { get; init; } = "";
+
+    /// <summary>Nodes for which no commit waits, and which take over only if an operator chooses them.</summary>
+    public ImmutableArray<NodeId> RemoteNodes => Remote is "" or "none"
+        ? []
+        : [.. Remote.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Select(name => new NodeId(name))];
+
+    /// <summary>The age of the data on such a node that raises an alert.</summary>
+    public TimeSpan RemoteDelay { get; init; } = RemoteDelayDefault;
+
+    internal static TimeSpan RemoteDelayDefault => TimeSpan.FromSeconds(60);
+
     /// <summary>A primary that hangs is then replaced within 10 s.</summary>
     internal static TimeSpan HangDefault => TimeSpan.FromSeconds(7);
 

@@ -38,6 +38,7 @@ internal static class BeginTakeover
     private static bool HasSuccessor(DatabaseState database, DatabaseView view, CopyReport primary)
     {
         var counted = primary.IsHung ? view.Copies : view.Copies.RemoveAll(c => c.Node == database.Last.Node);
-        return counted.Any(c => view.IsAble(c) && Succession.MayFollow(database, counted, c));
+        return counted.Any(
+            c => ChoosePrimary.IsCandidate(database, view, c) && Succession.MayFollow(database, counted, c));
     }
 }

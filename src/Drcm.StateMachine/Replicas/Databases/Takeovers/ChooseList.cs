@@ -29,7 +29,7 @@ internal static class ChooseList
     private static IEnumerable<string> Awaited(DatabaseState database, DatabaseView view)
     {
         // A new leader does not know yet which node has which copy.
-        if (!view.Up.All(n => view.Of(n) is not null)) return database.List.Copies;
+        if (!view.Up.Except(view.Remote).All(n => view.Of(n) is not null)) return database.List.Copies;
         // Standbys may notice the death of the primary before the log does. They have to stay its successors.
         var mayBeDead = view.Copies.Any(c => c.Node == database.Last.Node && c.IsOverdue);
         return view.Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != WalReceipt.Lost))

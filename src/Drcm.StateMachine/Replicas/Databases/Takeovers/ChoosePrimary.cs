@@ -33,18 +33,24 @@ internal static class ChoosePrimary
     public static NodeId? WithoutRoom(DatabaseState database, DatabaseView view)
     {
         var answers = Answers(database, view);
-        var haveAnswered = database.AwaitsPrimary && view.Copies.Where(view.IsAble).All(answers.Contains);
+        var haveAnswered = database.AwaitsPrimary
+            && view.Copies.Where(c => IsCandidate(database, view, c)).All(answers.Contains);
         return haveAnswered && Best(database, view, answers) is null
-            ? answers.Where(a => view.IsUp(a) && !a.Report.IsHung)
+            ? answers.Where(a => view.IsUp(a) && !a.Report.IsHung && !view.IsPassedOver(database, a))
                 .FirstOrDefault(a => Succession.MayFollow(database, answers, a))?.Node
             : null;
     }
+
+    /// <summary>The copy would be promoted now, if it had the rows.</summary>
+    public static bool IsCandidate(DatabaseState database, DatabaseView view, HeardCopy copy) =>
+        view.IsAble(copy) && !view.IsPassedOver(database, copy);
 
     /// <summary>Rule 4: a report counts for one takeover, and only after the replication has ended.</summary>
     private static HeardCopy[] Answers(DatabaseState database, DatabaseView view) =>
         [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];
 
-    private static HeardCopy? Best(DatabaseState database, DatabaseView view, HeardCopy[] answers) => answers.Where(view.IsAble)
+    private static HeardCopy? Best(DatabaseState database, DatabaseView view, HeardCopy[] answers) => answers
+        .Where(a => IsCandidate(database, view, a))
         .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End).ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
         .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
 

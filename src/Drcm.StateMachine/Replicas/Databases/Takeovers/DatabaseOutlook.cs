@@ -20,7 +20,8 @@ public sealed record DatabaseOutlook(
 
     /// <summary>Nodes that are up, and have not said in the present takeover where their WAL ends.</summary>
     public IEnumerable<NodeId> Awaited => State is { AwaitsPrimary: true, IsStopped: false } state
-        ? Nodes.Where(n => View.Up.Contains(n) && !(View.Of(n) is { IsSilent: true } report && report.Entry == state.TakeoverAt))
+        ? Nodes.Where(n => View.Up.Contains(n) && !IsRemote(n))
+            .Where(n => !(View.Of(n) is { IsSilent: true } report && report.Entry == state.TakeoverAt))
         : [];
 
     /// <summary>Why no node would take over if the primary's host failed now; null: one would, or there is no primary.</summary>
@@ -40,7 +41,7 @@ public sealed record DatabaseOutlook(
         get
         {
             if (Primary is not { } primary || !View.IsAlways || State!.List.IsNobody) return null;
-            NodeId[] others = [.. Nodes.Where(n => n != primary)];
+            NodeId[] others = [.. Nodes.Where(n => n != primary && !IsRemote(n))];
             string[] faults = [.. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}"];
             return faults.Length > 0 && others.Length - faults.Length < View.Needed ? $"commits of {State.FullName} wait, because sync is always: {string.Join(", ", faults)}" : null;
         }
@@ -69,10 +70,14 @@ public sealed record DatabaseOutlook(
         if (IsStalled(report) && report.Receipt != WalReceipt.Lost) return $"confirms no WAL of {State.Last.Node}";
         if (report.IsUnable) return "has no room on its disk";
         if (report.IgnoresSettings) return "has an error in its settings";
+        if (IsRemote(node)) return report.Receipt == WalReceipt.Lost ? WhyLost : "is remote";
         if (!IsDecidable) return "has no majority of the voters then";
         if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, Others.Where(c => View.IsUp(c) && !c.Report.IgnoresSettings))) return null;
-        return report.Receipt == WalReceipt.Lost ? $"does not receive from {State.Last.Node}" : "may lack the newest rows";
+        return report.Receipt == WalReceipt.Lost ? WhyLost : "may lack the newest rows";
     }
+
+    /// <summary>The node has a standby that only an operator lets take over.</summary>
+    public bool IsRemote(NodeId node) => View.Remote.Contains(node) && node != State?.Last.Node;
 
     /// <summary>What the newest reports show against a copy, as in "n2 answers late", even if it could take over; null: nothing.</summary>
     public string? FaultOf(NodeId node)
@@ -85,6 +90,8 @@ public sealed record DatabaseOutlook(
         if (IsStalled(report)) return $"confirms no WAL of {primary}";
         return View.Of(primary)!.Late.Contains(report.Copy) ? $"confirms the WAL of {primary} late" : null;
     }
+
+    private string WhyLost => $"does not receive from {State!.Last.Node}";
 
     private bool IsStalled(CopyReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
 

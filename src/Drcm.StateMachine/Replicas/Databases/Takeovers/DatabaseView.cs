@@ -15,6 +15,9 @@ public sealed record DatabaseView
     /// <summary>Nodes that are about to stop their copy: the host shuts down, or cm.cfg no longer lists it. No commit should wait for them.</summary>
     public ImmutableSortedSet<NodeId> Parting { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
+    /// <summary>Nodes for which no commit waits, and which take over only if an operator chooses them.</summary>
+    public ImmutableSortedSet<NodeId> Remote { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
     /// <summary>Nodes that run, and have said for a while that they do not find their copy.</summary>
     public ImmutableSortedSet<NodeId> WithoutCopy { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
@@ -62,10 +65,16 @@ public sealed record DatabaseView
     public bool IsUp(HeardCopy copy) => Up.Contains(copy.Node);
 
     /// <summary>Commits may wait for the copy.</summary>
-    public bool IsLasting(HeardCopy copy) => IsUp(copy) && !Parting.Contains(copy.Node);
+    public bool IsLasting(HeardCopy copy) => IsUp(copy) && !Parting.Contains(copy.Node) && !Remote.Contains(copy.Node);
 
     /// <summary>The copy could become primary now, if it has the rows.</summary>
     public bool IsAble(HeardCopy copy) => IsUp(copy) && !copy.Report.IsUnable;
+
+    /// <summary>Rule 5: a remote copy is not promoted, unless it may be the only one with all rows. It is in S if
+    /// commits have waited for it before it became remote, or if an operator has chosen it.</summary>
+    public bool IsPassedOver(DatabaseState database, HeardCopy copy) =>
+        Remote.Contains(copy.Node) && copy.Report.Copy != database.Last.Copy
+        && !database.Successors.Copies.Contains(copy.Report.Copy);
 
     /// <summary>The report of the last primary if it serves clients and has read of its promotion; null: it does not.</summary>
     public CopyReport? Serving(DatabaseState database)

@@ -24,7 +24,8 @@ internal static class WhyNoPrimary
             return $"{name} waits for {last}, which may have continued alone with newer rows: {why}{remedy}";
         if (Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
-            if (!view.Copies.Any(view.IsAble)) return $"{name} has no node that can be its primary at present: {why}";
+            if (!view.Copies.Any(c => ChoosePrimary.IsCandidate(database, view, c)))
+                return $"{name} has no node that can be its primary at present: {why}";
             return ChoosePrimary.WithoutRoom(database, view) is { } full
                 ? $"{name} waits for room on the disk of {full}, which has the newest rows"
                 : null;

@@ -28,6 +28,7 @@ public static class DatabaseFindings
             if (WorstOf(status, line, slots) is { } worst) yield return worst;
             if (line.WhyNoPrimary is not null) continue;
             foreach (var doubt in line.Doubts) yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
+            foreach (var behind in RemoteBehind(status, line)) yield return behind;
             if (PendingRestart(line) is { } pending)
                 yield return new(HealthLevel.Good, "restart-pending", slots, pending, RestartOf(line));
         }
@@ -70,6 +71,25 @@ public static class DatabaseFindings
                 $"{line.Database} {what}", why)),
         };
     }
+
+    /// <summary>A node that is down, or that reports a problem with its copy, has a finding of its own.</summary>
+    private static IEnumerable<Finding> RemoteBehind(ClusterStatus status, DatabaseLine line) =>
+        from copy in line.Copies
+        where copy is { IsRemote: true, Role: not null } && line.Primary is not null
+        where !(copy.DelayMs <= line.RemoteDelayMs)
+        where !status.Unfit.Any(unfit => unfit.Node == copy.Node && unfit.What == line.Database)
+        let title = $"the remote copy of {line.Database} on {copy.Node}"
+        let how = copy switch
+        {
+            { Copied: { } part } => $"is not complete yet ({part} %)",
+            { DelayMs: { } delay } => $"is {Words.Span(TimeSpan.FromMilliseconds(delay))} behind",
+            _ => $"does not receive from {line.Primary}",
+        }
+        select new Finding(HealthLevel.Degraded, "remote-behind", [copy.Node], $"{title} {how}")
+        {
+            Incidents = FindingWords.Slots(status, slot => slot.Resource == line.Database).Take(1).Select(
+                slot => new Incident(IncidentKind.RemoteBehind, slot, null, $"{title} is behind", $"it {how}")),
+        };
 
     private static string Lacks(DatabaseLine line) =>
         line.Missing is { } missing and > 0 ? $"; the newest other copy lacks {Size(missing)} of WAL" : "";
