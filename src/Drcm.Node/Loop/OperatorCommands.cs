@@ -4,9 +4,11 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Views.Protocol;
-using static Drcm.StateMachine.Views.Protocol.ControlProtocol;
 using Drcm.StateMachine.Views.Status;
+
+using static Drcm.StateMachine.Views.Protocol.ControlProtocol;
 
 namespace Drcm.Node.Loop;
 
@@ -49,6 +51,7 @@ internal static class OperatorCommands
             DiskReports.Read(r) is { } report ? (report, []) : (null, ["there is no disk in the report"]),
         [PostgresDeleted] = (_, r) => OfNode(r, node => new ReportDeletion(r.Name ?? "", node, FirstWord(r))),
         [PostgresSetAside] = (_, r) => OfNode(r, node => new ReportStrayCopy(r.Name ?? "", node, FirstWord(r))),
+        [ControlProtocol.DatabaseRestored] = (_, r) => ReadRestored(r),
         [SyncReport] = (_, r) => ReadPush(r.Push),
         [AlertsDelivered] = ReadDelivery,
     };
@@ -115,6 +118,12 @@ internal static class OperatorCommands
     private static (Command? Command, ImmutableArray<string> WhyNot) ReadBegin(ControlRequest request) =>
         request is { Name: { } database, Node: { } node, Words: [var copy, var timeline] } && int.TryParse(timeline, out var number)
             ? (new BeginDatabase(database, new NodeId(node), copy, number), [])
+            : (null, ["there is no database with its copy in the request"]);
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadRestored(ControlRequest request) =>
+        request is { Name: { } database, Node: { } node, Words: [var copy, var timeline, var source] }
+        && int.TryParse(timeline, CultureInfo.InvariantCulture, out var number)
+            ? (new UseRestoredCopy(database, new NodeId(node), copy, new WalEnd(number, request.After), source), [])
             : (null, ["there is no database with its copy in the request"]);
 
     private static (Command? Command, ImmutableArray<string> WhyNot) ReadPush(PushedReport? push) =>

@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 
@@ -86,6 +87,14 @@ public sealed record SwitchPartMaintenance(ImmutableArray<string> Names, bool Is
 /// <param name="Copy">Name of the node's copy.</param>
 /// <param name="Timeline">PostgreSQL's timeline number of the data.</param>
 public sealed record BeginDatabase(string Database, NodeId Node, string Copy, int Timeline) : Command;
+
+/// <summary>Restored data on a node replace all copies of a stopped database.</summary>
+/// <param name="Source">What was restored, for the sentence.</param>
+public sealed record UseRestoredCopy(string Database, NodeId Node, string Copy, WalEnd End, string Source) : Command
+{
+    /// <summary>What the leader knows beyond the log.</summary>
+    public LeaderView View { get; init; } = LeaderView.Blind;
+}
 
 /// <param name="By">A fence agent, or an operator with the reason given.</param>
 public sealed record ConfirmFenced(NodeId Node, string By) : Command

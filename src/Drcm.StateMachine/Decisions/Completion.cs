@@ -22,6 +22,7 @@ internal static class Completion
                 ? HeardBy(view, database.Last.Node)
                 : [],
         },
+        UseRestoredCopy restored => restored with { View = view },
         ReportDisk disk => disk with
         {
             HasWatched = view.HasWatched,

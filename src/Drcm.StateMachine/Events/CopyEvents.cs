@@ -71,3 +71,10 @@ public sealed record DatabaseStopped(string Database) : ClusterEvent(EventTable.
 
 /// <summary>The servers of a stopped database start again. A takeover begins, which prefers the last primary.</summary>
 public sealed record DatabaseStarted(string Database) : ClusterEvent(EventTable.DatabaseStarted);
+
+/// <summary>An operator has replaced a stopped database by restored data. All other copies count for nothing.</summary>
+/// <param name="After">The last promotion before it.</param>
+/// <param name="End">End of the restored WAL, on a timeline that the database has never had.</param>
+/// <param name="Former">The newest timeline of the history that ends here.</param>
+public sealed record DatabaseRestored(string Database, LogIndex After, NodeId Node, string Copy, WalEnd End, int Former)
+    : ClusterEvent(EventTable.DatabaseRestored);

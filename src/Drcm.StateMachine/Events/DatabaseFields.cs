@@ -30,6 +30,9 @@ internal static class DatabaseFields
         Loss = f.HasValue(d?.Loss is not null) ? f.Part(d?.Loss, Promotion) : null,
         Failed = f.HasValue(d?.Failed.Count > 0) ? f.Map(d?.Failed ?? Nobody, static (ref f, n) => new(f.Node(n.Key), f.Index(n.Value))) : Nobody,
         IsStopped = f.HasMore(d?.IsStopped == true) && f.Flag(d?.IsStopped),
+        Restores = f.HasMore(d?.Restores.IsEmpty == false)
+            ? f.Parts(d?.Restores, DatabaseState.PromotionsMax, Left)
+            : [],
     };
 
     public static CopyReport Report(ref StoredFields f, CopyReport? r) => new(
@@ -75,6 +78,8 @@ internal static class DatabaseFields
 
     private static Promotion Promotion(ref StoredFields f, Promotion? p) =>
         new(f.Index(p?.At), f.Node(p?.Node), f.Name(p?.Copy), f.Part(p?.From ?? default, End));
+
+    private static LeftHistory Left(ref StoredFields f, LeftHistory? h) => new(f.Time(h?.Until), f.Number(h?.Timeline));
 
     private static PlannedMove Move(ref StoredFields f, PlannedMove? m) => new(f.Index(m?.At), f.Node(m?.Node), f.Name(m?.Copy));
 

@@ -310,6 +310,13 @@ internal static class EventTable
         "disk.unguarded", (ref f, e) => new(f.Name(e?.Disk), f.Slot(e?.Slot), f.Index(e?.Token)),
         (e, _) => new(null, e.Slot, e.Token.Value, e.Disk), FeatureLevel.Fourth);
 
+    public static readonly EventType DatabaseRestored = Add<DatabaseRestored>(
+        "database.restored",
+        (ref f, e) => new(
+            f.Name(e?.Database), f.Index(e?.After), f.Node(e?.Node), f.Name(e?.Copy),
+            f.Part(e?.End ?? default, DatabaseFields.End), f.Number(e?.Former)),
+        (e, _) => EventAbout.Of(e.Database, e.Node), FeatureLevel.Fourth);
+
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 
     /// <summary>All events, in the order in which they were introduced.</summary>

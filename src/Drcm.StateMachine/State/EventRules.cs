@@ -86,6 +86,7 @@ internal static class EventRules
         DatabaseLossAccepted e => DatabaseRecords.Apply(state, context, e),
         DatabaseWithdrawn e => DatabaseRecords.Apply(state, e),
         DatabaseStopped e => DatabaseRecords.Apply(state, e),
+        DatabaseRestored e => DatabaseRecords.Apply(state, context, e),
         DatabaseStarted e => DatabaseRecords.Apply(state, context, e),
         DatabaseDataDeleted or DatabaseCopySetAside => state,
         DiskGuarded e => DiskRecords.Apply(state, e),

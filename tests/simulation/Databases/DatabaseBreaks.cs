@@ -22,6 +22,7 @@ internal static class DatabaseBreaks
         ["timeline"] = new(DatabaseRules.All with { Timeline = false }, 3401),
         ["last"] = new(DatabaseRules.All with { Last = false }),
         ["remote"] = new(DatabaseRules.All with { Remote = false }, DatabaseRun.FirstWithSites),
+        ["restore"] = new(DatabaseRules.All with { Restore = false }, DatabaseRun.FirstWithSites),
         ["target"] = new(DatabaseRules.All with { Target = false }, 732),
         ["empty"] = new(DatabaseRules.All with { Empty = false }),
         ["copies"] = new(DatabaseRules.All with { Copies = false }),

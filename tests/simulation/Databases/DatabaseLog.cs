@@ -46,6 +46,8 @@ internal sealed class DatabaseLog
 
     private ClusterState Broken(ClusterState state, DatabaseState former, ClusterEvent happened)
     {
+        if (happened is DatabaseRestored && !_rules.Restore)
+            return state with { Databases = state.Databases.SetItem(Name, state.Databases[Name] with { Loss = null }) };
         var kept = happened switch
         {
             DatabaseListChanged when !_rules.Cover => former.Successors,

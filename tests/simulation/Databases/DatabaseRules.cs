@@ -65,6 +65,9 @@ internal sealed record DatabaseRules
     /// <summary>Rule 7: after an operator has given up rows, copies of the former history are replaced.</summary>
     public bool History { get; init; } = true;
 
+    /// <summary>Rule 7: … and so they are after a restore, whose copy alone may be promoted.</summary>
+    public bool Restore { get; init; } = true;
+
     /// <summary>Rule 7: a copy is rewound only to a newer timeline.</summary>
     public bool Newer { get; init; } = true;
 

@@ -6,7 +6,7 @@ namespace Drcm.Simulation.Databases;
 /// a while. Then all faults end, and a primary has to acknowledge rows.</summary>
 internal sealed class DatabaseRun
 {
-    /// <summary>From this seed on, every second one has a remote copy. Those before keep their meaning.</summary>
+    /// <summary>From this seed on, some have a remote copy or restores. Those before keep their meaning.</summary>
     public const ulong FirstWithSites = 30_001;
 
     private const int Steps = 6000;
@@ -38,6 +38,7 @@ internal sealed class DatabaseRun
                 (() => World.Leader.Move(node), 0.05), (() => World.Leader.AcceptLoss(node), 0.02),
             ]);
             if (seed >= FirstWithSites && seed % 2 == 1) steps.Add((() => World.Leader.MakeRemote(copy.Node), 0.005));
+            if (seed >= FirstWithSites && seed % 3 == 1) steps.Add((() => World.Leader.Restore(node), 0.005));
             if (hasBackups) steps.Add((copy.Restore, 0.02));
         }
         _steps = [.. steps];

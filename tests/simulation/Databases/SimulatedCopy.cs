@@ -7,6 +7,9 @@ namespace Drcm.Simulation.Databases;
 /// <summary>A node's PostgreSQL, with the part of drcmd that drives it as <see cref="CopyOrder"/> demands.</summary>
 internal sealed class SimulatedCopy(DatabaseWorld world, int number)
 {
+    /// <summary>The WAL of restored data, by their name as a copy.</summary>
+    private readonly Dictionary<string, string> _restored = new(StringComparer.Ordinal);
+
     private int _applied;
     private int _names = 1;
     private LogIndex _used;
@@ -61,9 +64,25 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         Rename(isNew: world.Rules.Copies);
     }
 
+    /// <summary>Restores an earlier part of its WAL beside the data, on a timeline above that one.</summary>
+    public CopyReport RestoreBeside(int highest)
+    {
+        var backup = Wal[..(1 + world.Random.Below(Wal.Length))];
+        var name = $"{Node}.{++_names}{CopyName.WithSlot}";
+        var wal = _restored[name] = backup + world.Timelines.BeginRestored(backup, after: highest);
+        return new CopyReport(DatabaseLog.Name, name, CopyRole.Down, new WalEnd(world.Timelines.Of(wal), wal.Length));
+    }
+
     /// <summary>One step towards what the newest applied entry demands.</summary>
     public void Obey()
     {
+        if (world.Log.At(_applied)?.Promotions[0].Copy is { } first && _restored.Remove(first, out var restored))
+        {
+            Stop();
+            Server.Replace(restored);
+            Rename(isNew: false);
+            (Copy, _used) = (first, LogIndex.None);
+        }
         if (Role == CopyRole.Down)
         {
             Start();
@@ -71,6 +90,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         }
         switch (Order())
         {
+            case StayStopped: Stop(); break;
             case FallSilent when Role != CopyRole.Standby: Stop(); break;
             case FallSilent: EndReceiver(); break;
             case Follow when Role != CopyRole.Standby: Stop(); break;
@@ -181,7 +201,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
 
     private void Replace(SimulatedServer source)
     {
-        Server.Replace(source);
+        Server.Replace(source.Wal);
         Rename(isNew: true);
     }
 

@@ -78,6 +78,22 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         foreach (var copy in world.Copies.Where(c => c.Node == database.Last.Node || c.Role == CopyRole.Primary)) copy.Reboot();
     }
 
+    /// <summary>An operator stops the database, replaces it by a backup on the node, and starts it. The nodes may read
+    /// of that at any later time, so the former primary may still serve.</summary>
+    public void Restore(int node)
+    {
+        var (name, copy) = (DatabaseLog.Name, world.Copies[node]);
+        Append(new ReasonedEvent(new DatabaseStopped(name), "an operator stops it"));
+        var (database, view) = (world.Log.Database, View());
+        var restored = copy.RestoreBeside(RestoredCopy.HighestTimeline(database, view));
+        if (RestoredCopy.Use(database, view, new HeardCopy(copy.Node, restored), "a backup").Used is { } used)
+        {
+            Append(used);
+            if (world.Timelines.Numbers.Contains(restored.End.Timeline)) world.Fail("a restore repeats a timeline");
+        }
+        Append(new ReasonedEvent(new DatabaseStarted(name), "an operator starts it"));
+    }
+
     public void CancelMove()
     {
         if (world.Log.Database is { Move: { } move, AwaitsPrimary: false } database)

@@ -122,8 +122,8 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     /// <summary>pg_rewind.</summary>
     public void Rewind(SimulatedServer source) => CutTo(Wal.AsSpan().CommonPrefixLength(source.Wal));
 
-    /// <summary>A base backup.</summary>
-    public void Replace(SimulatedServer source) => (Wal, Replayed) = (source.Wal, source.Wal.Length);
+    /// <summary>A base backup, or restored data.</summary>
+    public void Replace(string wal) => (Wal, Replayed) = (wal, wal.Length);
 
     private static string Former(string copy) => $"{copy} before";
 }

@@ -10,14 +10,25 @@ internal sealed class Timelines
 
     private readonly List<int> _numbers = [1];
 
-    public IReadOnlyList<int> Numbers => _numbers;
+    private readonly List<int> _promoted = [1];
+
+    /// <summary>Those that primaries have had.</summary>
+    public IReadOnlyList<int> Numbers => _promoted;
 
     public int Of(string wal) => Of(wal[^1]);
 
     /// <summary>The first record of a new timeline. PostgreSQL gives it the number after the one that it has followed.</summary>
     public char Begin(string wal)
     {
-        _numbers.Add(Of(wal) + 1);
+        _promoted.Add(Of(wal) + 1);
+        return BeginRestored(wal, after: 0);
+    }
+
+    /// <summary>The same for restored data, which serve no client on that timeline.</summary>
+    /// <param name="after">History files keep the numbers up to this one from being used.</param>
+    public char BeginRestored(string wal, int after)
+    {
+        _numbers.Add(Math.Max(Of(wal), after) + 1);
         return (char)(FirstWal[0] + _numbers.Count - 1);
     }
 

@@ -37,12 +37,13 @@ internal sealed class CopyProgress(ControlClient client, PostgresPlan plan, Text
         }
     }
 
-    private static bool IsReady(DatabaseLine line, CopyLine copy) => copy.Node == line.Primary || copy.IsAwaited;
+    private static bool IsReady(DatabaseLine line, CopyLine copy) =>
+        copy.Node == line.Primary || copy.IsAwaited || copy is { IsRemote: true, Copied: null, DelayMs: not null };
 
     private void Tell(DatabaseLine line, CopyLine copy)
     {
         if (copy.Node == line.Primary) TellOnce($"{copy.Node} is the primary.");
-        else if (copy.IsAwaited) TellOnce($"{copy.Node} has the data, and receives all changes.");
+        else if (IsReady(line, copy)) TellOnce($"{copy.Node} has the data, and receives all changes.");
         else if (line.Primary is not null && copy is { Copied: null, Note.Length: > 0 } && Lasts($"{copy.Node}: {copy.Note}")) TellOnce($"{copy.Node} waits: {copy.Note}");
     }
 

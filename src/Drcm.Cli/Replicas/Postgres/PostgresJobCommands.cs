@@ -20,7 +20,7 @@ internal static class PostgresJobCommands
         });
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
-            if (parsed.GetValue<bool>(All)) return await RunAsync(parsed, client, node: null, cancellationToken);
+            if (parsed.GetValue<bool>(All)) return await RunAsync(parsed, client, Request(parsed), cancellationToken);
             if (parsed.GetValue<bool>(DryRun))
                 throw new ControlException(
                     $"{DryRun} needs {All}", "without it, only this node restarts", ExitCodes.Usage);
@@ -32,7 +32,7 @@ internal static class PostgresJobCommands
     public static Command Reload() => Create(
         DatabaseJobs.Reload,
         "check the settings on each node, the standbys first, and have PostgreSQL read them. Ends at the first fault")
-        .Asking((parsed, client, cancellationToken) => RunAsync(parsed, client, node: null, cancellationToken));
+        .Asking((parsed, client, cancellationToken) => RunAsync(parsed, client, Request(parsed), cancellationToken));
 
     public static Command Switchover() => OfNode(
         Create(DatabaseJobs.Switchover, "move the primary to a standby. No row is lost, and no request stays behind"),
@@ -42,7 +42,7 @@ internal static class PostgresJobCommands
         Create(DatabaseJobs.Reinit, "have a standby copy all data again. What it has is kept for 7 days"),
         new Argument<string?>(Node) { Description = "the node of the standby", Arity = ArgumentArity.ExactlyOne });
 
-    private static Command Create(string word, string explanation) => new(word, explanation)
+    public static Command Create(string word, string explanation) => new(word, explanation)
     {
         new Argument<string>(Nickname) { Description = "first value of its row in [CM_POSTGRES]" },
         new Option<bool>(DryRun) { Description = "change nothing; show the steps" },
@@ -52,7 +52,8 @@ internal static class PostgresJobCommands
     private static Command OfNode(Command command, Argument<string?> node)
     {
         command.Arguments.Add(node);
-        return command.Asking((parsed, client, stop) => RunAsync(parsed, client, parsed.GetValue(node), stop));
+        return command.Asking((parsed, client, stop) =>
+            RunAsync(parsed, client, Request(parsed) with { Node = parsed.GetValue(node) }, stop));
     }
 
     private static string NicknameIn(ParseResult parsed) =>
@@ -61,16 +62,22 @@ internal static class PostgresJobCommands
             ? id.Nickname
             : name;
 
-    private static async Task<int> RunAsync(
-        ParseResult parsed, ControlClient client, string? node, CancellationToken cancellationToken)
+    /// <summary>The job that has the name of the command.</summary>
+    public static ControlRequest Request(ParseResult parsed)
     {
-        var (isPlan, isJson) = (parsed.GetValue<bool>(DryRun), parsed.GetValue<bool>(Json));
-        var request = ControlClient.Request(isPlan ? ControlProtocol.DatabaseJobPlan : ControlProtocol.DatabaseJob) with
+        var word = parsed.GetValue<bool>(DryRun) ? ControlProtocol.DatabaseJobPlan : ControlProtocol.DatabaseJob;
+        return ControlClient.Request(word) with
         {
             Type = parsed.CommandResult.Command.Name,
             Resource = new ResourceId(ResourceKind.Postgres, NicknameIn(parsed)).ToString(),
-            Node = node,
         };
+    }
+
+    /// <summary>Prints the progress and the result of a job.</summary>
+    public static async Task<int> RunAsync(
+        ParseResult parsed, ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+    {
+        var (isPlan, isJson) = (parsed.GetValue<bool>(DryRun), parsed.GetValue<bool>(Json));
         var hasBegun = false;
         void Show(string progress)
         {

@@ -49,6 +49,8 @@ internal interface ICopyDriver : IAsyncDisposable
     /// <summary>The settings have a lower limit than the server, which only a stop of the primary lowers.</summary>
     bool Lowers { get; }
 
+    IRestorer Restorer { get; }
+
     /// <summary>Checks the files of the server with the settings of cm.cfg, and has it read them. Completes only
     /// while it serves or follows.</summary>
     /// <returns>Why it keeps its former settings; null: it does not.</returns>

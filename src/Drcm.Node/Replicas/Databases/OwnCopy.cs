@@ -161,6 +161,10 @@ internal sealed class OwnCopy : IAsyncDisposable
             throw new ReplicaException($"it runs with its former settings, because {why}");
     }
 
+    /// <exception cref="ReplicaException">The node does not find its copy.</exception>
+    public IRestorer Restorer => _driver?.Restorer
+        ?? throw new ReplicaException(Problem ?? $"{_self} has not found its copy of {Row.Id} yet");
+
     /// <summary>See <see cref="ICopyDriver.Lowers"/>.</summary>
     public bool Lowers => _driver?.Lowers == true;
 

@@ -3,6 +3,7 @@ using Drcm.Node.Host.Clock;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Restores;
 using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Wal;
@@ -63,6 +64,8 @@ internal sealed class CopyDriver : ICopyDriver
     public Action? Progressed { get; init; }
 
     public bool IsFoundEarly { get; init; }
+
+    public IRestorer Restorer => new Restorer(_site);
 
     public DatabaseFiles Files => _site.Files;
 

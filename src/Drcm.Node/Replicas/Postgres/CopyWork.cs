@@ -1,5 +1,6 @@
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Restores;
 using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
@@ -43,6 +44,7 @@ internal sealed class CopyWork
         _state.Progress = new CopyProgress(order.Entry) { Loss = order.Loss };
         if (order is Follow) (_state.FailedPromotion, _state.Pause) = (null, null);
         _state.Trouble = _state.FailedPromotion;
+        await new RestoredExchange(_site).RunAsync(order, _hold, cancellationToken);
         if (_own.Server.Running is { } server)
         {
             // A daemon that was killed during a planned move has left the server closed.

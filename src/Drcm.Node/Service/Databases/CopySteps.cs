@@ -32,6 +32,9 @@ internal sealed class CopySteps
         Call.Serve(peers, (_, question, stop) => AnswerAsync(question, stop), why => new CopyAnswer(true, why));
     }
 
+    /// <returns>Null: this node has no copy.</returns>
+    public OwnCopy? OwnCopyOf(ResourceId database) => _copies.Of(database);
+
     /// <summary>The same question again does not repeat the step.</summary>
     /// <exception cref="PeerUnreachableException">There was no answer.</exception>
     public Task<CopyAnswer> AskAsync(string node, CopyQuestion question, CancellationToken cancellationToken) =>
@@ -79,6 +82,7 @@ internal sealed class CopySteps
                 CopyStep.Restart => copy.RestartAsync(CancellationToken.None),
                 CopyStep.Replace => copy.ReplaceAsync(CancellationToken.None),
                 CopyStep.Flush => copy.FlushAsync(CancellationToken.None),
+                CopyStep.Archive => copy.Restorer.ArchiveAsync(CancellationToken.None),
                 CopyStep.Hold or CopyStep.Release or CopyStep.CheckSettings => Task.CompletedTask,
             });
             return null;
@@ -110,6 +114,7 @@ internal enum CopyStep
     Replace,
     Flush,
     CheckSettings,
+    Archive,
 }
 
 /// <param name="Title">Names the job for people.</param>

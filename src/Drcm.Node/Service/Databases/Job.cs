@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Loop;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
 using Drcm.StateMachine;
@@ -15,6 +16,20 @@ namespace Drcm.Node.Service.Databases;
 /// <summary>What the jobs of a daemon work with.</summary>
 internal sealed record JobParts(
     NodeLoop Loop, INodeView View, CommandForwarder Commands, ForecastHandler Forecasts, CopySteps Copies);
+
+/// <summary>The steps of one job. It is refused before the first of them has run.</summary>
+internal interface IJobPlan
+{
+    /// <summary>The nodes of the database that are up.</summary>
+    ImmutableArray<string> Nodes { get; }
+
+    /// <summary>A step may depend on what the steps before it have found, if they have run.</summary>
+    /// <exception cref="JobException">The job is refused.</exception>
+    IAsyncEnumerable<JobStep> StepsAsync();
+
+    /// <summary>Sentences, after the last step.</summary>
+    Task<ImmutableArray<string>> ResultAsync();
+}
 
 /// <param name="Text">What it does, as a sentence.</param>
 internal sealed record JobStep(string Text, Func<Task> RunAsync);
@@ -41,6 +56,32 @@ internal sealed class Job(
     public ResourceId Database => database;
 
     public ClusterState State => parts.Loop.State;
+
+    /// <summary>Ends with the daemon, not with the operator's terminal.</summary>
+    public CancellationToken Stop => stop;
+
+    /// <summary>Null: this node has none.</summary>
+    public OwnCopy? OwnCopy => parts.Copies.OwnCopyOf(database);
+
+    /// <summary>The state of the log, and what this node has heard at that moment.</summary>
+    public Task<NodeSnapshot> SnapshotAsync() => parts.Loop.AskAsync((core, now) => core.SnapshotAt(now));
+
+    /// <summary>The slot of the database.</summary>
+    /// <exception cref="JobException">There is none, or the cluster can do no job now.</exception>
+    public SlotId SlotIn(ClusterStatus status)
+    {
+        if (status.Slots.FirstOrDefault(s => s.Resource == database.ToString() && !s.IsRetired) is not { } slot)
+        {
+            var known = status.Slots.Where(s => s.Kind == database.Kind.Word()).Select(s => s.Nickname).ToArray();
+            var remedy = known.Length == 0 ? "it has none" : Nearest.Remedy(database.Nickname, [.. known]);
+            throw new JobException(RefusalCode.NotFound, $"{database} is not a database of this cluster; {remedy}");
+        }
+        if (!status.Cluster.HasQuorum)
+            throw new JobException(RefusalCode.NotYet, "this node reaches no majority of the voters; see drcm status");
+        return State.Level < FeatureLevel.Fourth
+            ? throw new JobException(RefusalCode.NeedsUpgrade, "all nodes need this release of drcm for that")
+            : new SlotId(database, new NodeId(slot.Home));
+    }
 
     public Task SayAsync(string text) => say(text);
 

@@ -1,11 +1,11 @@
 using System.Net.Sockets;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Service.Control;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
-using Drcm.StateMachine.Views.Status.Findings;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Service.Databases;
@@ -26,22 +26,27 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
         var request = call.Request;
         if (!ResourceId.TryParse(request.Resource ?? "", out var id) || !id.Kind.IsDatabase())
             return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a database");
-        var title = $"{id.Kind.Command($"{request.Type} {id.Nickname}")} on {self}";
+        var isRestore = RestorePlan.IsOne(request.Type);
+        var word = isRestore ? DatabaseJobs.Restore : request.Type;
+        var title = $"{id.Kind.Command($"{word} {id.Nickname}")} on {self}";
         var job = new Job(parts, id, call.Actor, title, text => SayAsync(call, title, text, stop), stop);
         try
         {
-            var plans = new JobPlans(job, await job.StatusAsync());
-            var steps = plans.OfAsync(request.Type, request.Node);
+            var status = await job.StatusAsync();
+            IJobPlan plan = isRestore
+                ? new RestorePlan(job, status, await job.SnapshotAsync(), request)
+                : new JobPlans(job, status, request);
+            var steps = plan.StepsAsync();
             // What would be refused at any step is refused before the first one.
             var texts = await steps.SelectMany(step => step.Text.Split('\n')).ToListAsync(stop);
             if (isPlan) return new CommandAnswer(CommandOutcome.Committed, 0, [.. texts]);
-            await WhileHeldAsync(job, plans.Nodes, steps, stop);
-            return new CommandAnswer(CommandOutcome.Committed, 0, [await ResultAsync(job, request.Type)]);
+            await WhileHeldAsync(job, plan.Nodes, steps, stop);
+            return new CommandAnswer(CommandOutcome.Committed, 0, await plan.ResultAsync());
         }
-        catch (JobException e)
+        catch (Exception e) when (e is JobException or ReplicaException or IOException or UnauthorizedAccessException)
         {
             if (!isPlan) LogProgress(title, $"not done: {e.Message}");
-            return CommandAnswer.Refused(e.Code, e.Message);
+            return CommandAnswer.Refused((e as JobException)?.Code ?? RefusalCode.CannotRun, e.Message);
         }
     }
 
@@ -71,15 +76,6 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
             await step.RunAsync();
         }
     }
-
-    private static async Task<string> ResultAsync(Job job, string? word) => job.LineIn(await job.StatusAsync()) switch
-    {
-        { } line when DatabaseFindings.PendingRestart(line) is { } pending =>
-            $"Done. {pending}: {DatabaseFindings.RestartOf(line)}",
-        { Primary: { } primary } line when word is DatabaseJobs.Restart or DatabaseJobs.Switchover =>
-            $"Done. {primary} is the primary of {line.Database}.",
-        _ => "Done.",
-    };
 
     private async Task SayAsync(ControlCall call, string title, string text, CancellationToken stop)
     {

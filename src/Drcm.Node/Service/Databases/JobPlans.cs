@@ -10,8 +10,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Service.Databases;
 
-/// <summary>The steps of each job. A job is refused here, before anything has changed.</summary>
-internal sealed class JobPlans
+/// <summary>The steps of the jobs on a database that has a primary.</summary>
+internal sealed class JobPlans : IJobPlan
 {
     /// <summary>A standby that streams may take over within a second, unless it has much to replay.</summary>
     private static readonly TimeSpan StandbyPatience = TimeSpan.FromMinutes(5);
@@ -26,21 +26,18 @@ internal sealed class JobPlans
     private readonly DatabaseLine _line;
     private readonly string _primary;
     private readonly PrimarySteps _ofPrimary;
+    private readonly string? _word;
+
+    /// <summary>The node that the operator has named; null: none.</summary>
+    private readonly string? _node;
     private bool _lowers;
 
     /// <exception cref="JobException">No job can be done on the database now.</exception>
-    public JobPlans(Job job, ClusterStatus status)
+    public JobPlans(Job job, ClusterStatus status, ControlRequest request)
     {
         var (state, id) = (job.State, job.Database);
-        if (status.Slots.FirstOrDefault(s => s.Resource == id.ToString() && !s.IsRetired) is not { } slot)
-        {
-            var known = status.Slots.Where(s => s.Kind == id.Kind.Word()).Select(s => s.Nickname).ToImmutableArray();
-            var remedy = known.IsEmpty ? "it has none" : Nearest.Remedy(id.Nickname, known);
-            throw new JobException(RefusalCode.NotFound, $"{id} is not a database of this cluster; {remedy}");
-        }
-        if (!status.Cluster.HasQuorum) throw NotYet("this node reaches no majority of the voters; see drcm status");
-        if (state.Level < FeatureLevel.Fourth)
-            throw new JobException(RefusalCode.NeedsUpgrade, "all nodes need this release of drcm for that");
+        var slot = job.SlotIn(status);
+        (_word, _node) = (request.Type, request.Node);
         _line = job.LineIn(status) ?? throw NotYet($"{id} is stopped by an operator; see drcm why {id}");
         _primary = _line.Primary ?? throw NotYet(_line.WhyNoPrimary ?? $"{id} has no primary at this moment");
         if (_line.Copies.FirstOrDefault(c => Maintenance.Covers(state, id, new NodeId(c.Node))) is { } maintained)
@@ -48,13 +45,12 @@ internal sealed class JobPlans
             throw new JobException(
                 RefusalCode.Maintenance, $"{id} is in maintenance on {maintained.Node}; see drcm maintenance off");
         }
-        (_job, _ofPrimary) = (job, new PrimarySteps(job, new SlotId(id, new NodeId(slot.Home))));
+        (_job, _ofPrimary) = (job, new PrimarySteps(job, slot));
         var up = status.Nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Name);
         Nodes = [.. _line.Copies.Select(c => c.Node).Intersect(up, StringComparer.Ordinal)];
         _lowers = _line.Copies.Any(c => c.Node == _primary && c.Lowers);
     }
 
-    /// <summary>The nodes of the database that are up.</summary>
     public ImmutableArray<string> Nodes { get; }
 
     /// <summary>Those that differ from the primary come last, because they take over last.</summary>
@@ -63,11 +59,18 @@ internal sealed class JobPlans
 
     private string[] Running => [.. Standbys.Select(c => c.Node), _primary];
 
-    /// <summary>A step may depend on what the steps before it have found, if they have run.</summary>
-    /// <param name="node">The node that the operator has named; null: none.</param>
-    /// <exception cref="JobException">The job is refused.</exception>
-    public async IAsyncEnumerable<JobStep> OfAsync(string? word, string? node)
+    public async Task<ImmutableArray<string>> ResultAsync() => _job.LineIn(await _job.StatusAsync()) switch
     {
+        { } line when DatabaseFindings.PendingRestart(line) is { } pending =>
+            [$"Done. {pending}: {DatabaseFindings.RestartOf(line)}"],
+        { Primary: { } primary } line when _word is DatabaseJobs.Restart or DatabaseJobs.Switchover =>
+            [$"Done. {primary} is the primary of {line.Database}."],
+        _ => ["Done."],
+    };
+
+    public async IAsyncEnumerable<JobStep> StepsAsync()
+    {
+        var (word, node) = (_word, _node);
         ImmutableArray<string> all = [.. _line.Copies.Select(c => c.Node)];
         if (node is not null && !all.Contains(node))
         {

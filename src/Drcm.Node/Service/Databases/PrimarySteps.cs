@@ -51,14 +51,23 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
         async () =>
         {
             await job.OnAsync(primary, CopyStep.Flush);
-            await WhileRequestedAsync(
-                Request(ControlProtocol.ResourceStopUntil, StopPatience), Request(ControlProtocol.ResourceStart),
-                () => job.UntilAsync(StopPatience, _ => IsStopped ? null : "the primary has not stopped"));
-            await job.UntilAsync(MovePatience, status => WhyNotServing(status, node: null));
+            await WhileStoppedAsync(() => Task.CompletedTask);
+            await UntilServingAsync();
             if (Record?.Last.Node.Value is { } next && next != primary)
                 throw Failed($"{next} has become the primary instead of {primary}, so repeat the command");
             await job.OnAsync(primary, CopyStep.CheckSettings);
         });
+
+    /// <summary>Stops all servers and what needs them, does the work, and has them start again.</summary>
+    public Task WhileStoppedAsync(Func<Task> work) => WhileRequestedAsync(
+        Request(ControlProtocol.ResourceStopUntil, StopPatience), Request(ControlProtocol.ResourceStart), async () =>
+        {
+            await job.UntilAsync(StopPatience, _ => IsStopped ? null : "the primary has not stopped");
+            await work();
+        });
+
+    /// <summary>Waits until there is a primary, and what belongs to it runs there.</summary>
+    public Task UntilServingAsync() => job.UntilAsync(MovePatience, status => WhyNotServing(status, node: null));
 
     private bool IsStopped => job.State.Databases.GetValueOrDefault(job.Database.Nickname)?.IsStopped == true;
 

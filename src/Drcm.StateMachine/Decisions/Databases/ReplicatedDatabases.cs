@@ -15,7 +15,7 @@ internal static class ReplicatedDatabases
     {
         if (plan.State.Level < FeatureLevel.Third) return;
         foreach (var slot in Topology.Of(plan.State.Definition!).Databases)
-            Decide(plan, ViewOf(plan.State, view, slot), slot.Id);
+            Decide(plan, DatabaseViews.Of(plan.State, view, slot), slot.Id);
     }
 
     public static void Run(Plan plan, AcceptRowLoss command)
@@ -29,7 +29,7 @@ internal static class ReplicatedDatabases
         else if (StopDatabase.WhyRefused(state, slot.Id) is { } stopped) plan.Refuse(stopped, slot.Id);
         else
         {
-            var view = ViewOf(state, command.View, slot);
+            var view = DatabaseViews.Of(state, command.View, slot);
             var (accepted, whyNot) = AcceptedLoss.Of(database, view, command.Node, command.HeardBy);
             if (accepted is null) plan.Refuse(whyNot!, slot.Id);
             else
@@ -39,6 +39,24 @@ internal static class ReplicatedDatabases
                 if (plan.State.Databases != state.Databases && others.Length > 0)
                     plan.Note(WhereKept((DatabaseDefinition)slot.Resource, command.Node, others));
             }
+        }
+    }
+
+    public static void Run(Plan plan, UseRestoredCopy command)
+    {
+        var (state, name) = (plan.State, command.Database);
+        var slot = state.Definition is null ? null
+            : Topology.Of(state.Definition).Databases.FirstOrDefault(s => s.Id.Resource.Nickname == name);
+        if (state.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        else if (slot is null || state.Databases.GetValueOrDefault(name) is not { } database)
+            plan.Refuse(RefusalCode.NotFound, BeginDatabaseCommand.Missing(name));
+        else
+        {
+            var copy = new HeardCopy(command.Node, new CopyReport(name, command.Copy, CopyRole.Down, command.End));
+            var (used, whyNot) = RestoredCopy.Use(
+                database, DatabaseViews.Of(state, command.View, slot), copy, Words.Clip(command.Source));
+            if (used is null) plan.Refuse(whyNot!, slot.Id);
+            else plan.EmitTold(used.Event, used.Reason);
         }
     }
 
@@ -90,7 +108,7 @@ internal static class ReplicatedDatabases
         var found = ImmutableArray.CreateBuilder<DatabaseOutlook>();
         foreach (var slot in Topology.Of(definition).Databases)
         {
-            if (Stops.By(state, slot.Id) is null) found.Add(OutlookOf(state, ViewOf(state, view, slot), slot));
+            if (Stops.By(state, slot.Id) is null) found.Add(OutlookOf(state, DatabaseViews.Of(state, view, slot), slot));
         }
         return found.DrainToImmutable();
     }
@@ -118,41 +136,4 @@ internal static class ReplicatedDatabases
         else if (DatabaseDecider.Next(database, view) is { } next) plan.Emit(next.Event, next.Reason);
         else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why) plan.Refuse(why, slot);
     }
-
-    private static DatabaseView ViewOf(ClusterState state, LeaderView view, SlotTopology slot)
-    {
-        var (row, name) = ((DatabaseDefinition)slot.Resource, slot.Id.Resource.Nickname);
-        // A node that cannot keep the primary gets it only if no other has the newest rows. The last primary may have left the list.
-        NodeId[] listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
-        NodeId[] all = state.Databases.TryGetValue(name, out var database)
-            ? [.. listed.Union([database.Last.Node])]
-            : listed;
-        NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>()
-            .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))
-            .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name)))];
-        NodeId[] lost = [.. RecoveryState.StillLost(state)];
-        return new DatabaseView
-        {
-            Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<HeardCopy>()],
-            Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id)],
-            Remote = [.. row.RemoteNodes],
-            Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
-            WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, name) is null
-                && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == row.Id.ToString()) == true)
-                .Select(n => n.Id)],
-            Lost = [.. lost.Intersect(all)],
-            IsRestUp = nodes.All(n => n.Status == NodeStatus.Up || lost.Contains(n.Id)),
-            Needed = row.SyncCopies,
-            IsAlways = row.Sync == SyncMode.Always,
-            IsMaintained = Maintenance.Covers(state, slot.Id),
-            IsAlone = state.Pair is { IsSolo: true },
-            HasWatched = view.HasWatched,
-            TakeoverFor = view.TakeoverFor.GetValueOrDefault(database?.TakeoverAt ?? LogIndex.None),
-        };
-    }
-
-    private static HeardCopy? CopyOf(LeaderView view, NodeState node, string name) =>
-        CurrentReports.Of(view, node)?.Report.Databases.FirstOrDefault(d => d.Database == name) is { } report
-            ? new HeardCopy(node.Id, report) { IsOverdue = !CurrentReports.IsFresh(view, node) }
-            : null;
 }

@@ -43,6 +43,12 @@ public sealed record DatabaseState(string Name)
     /// <summary>An operator has stopped the database: no node runs a server, and the leader decides nothing.</summary>
     public bool IsStopped { get; init; }
 
+    /// <summary>The newest <see cref="PromotionsMax"/> histories that restores have ended, in order.</summary>
+    public ImmutableArray<LeftHistory> Restores { get; init; } = [];
+
+    /// <summary>No promotion has followed the newest restore.</summary>
+    public bool IsJustRestored => Promotions is [var only] && only == Loss;
+
     /// <summary>A member of S that does not exist: see <see cref="IsInDoubt"/>. An earlier release then counts only the last primary.</summary>
     public const string Doubt = "drcm_doubt";
 

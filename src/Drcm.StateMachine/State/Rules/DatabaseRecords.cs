@@ -100,6 +100,24 @@ internal static class DatabaseRecords
         return database.IsStopped ? $"{e.Database} is stopped already" : Put(state, database with { IsStopped = true, Move = null });
     }
 
+    /// <summary>Rule 7. The restored copy counts as the last primary of a history of its own, so the takeover after the
+    /// next start can choose no other.</summary>
+    public static Outcome Apply(ClusterState state, EventContext context, DatabaseRestored e)
+    {
+        if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
+        if (!database.IsStopped || database.Last.At != e.After) return $"{e.Database} has run meanwhile";
+        var first = new Promotion(context.Index, e.Node, e.Copy, e.End);
+        var left = database.Restores.Add(new LeftHistory(context.At, e.Former));
+        return Put(state, new DatabaseState(e.Database)
+        {
+            Promotions = [first],
+            Loss = first,
+            ListAt = context.Index,
+            IsStopped = true,
+            Restores = [.. left.TakeLast(DatabaseState.PromotionsMax)],
+        });
+    }
+
     /// <summary>Rule 1. All nodes report again, because somebody may have changed their data meanwhile.</summary>
     public static Outcome Apply(ClusterState state, EventContext context, DatabaseStarted e)
     {

@@ -142,6 +142,9 @@ public static class ControlProtocol
     /// <summary>Between nodes only: a node reports to the leader that it has deleted former data of a database.</summary>
     public const string PostgresDeleted = "postgres_deleted";
 
+    /// <summary>Between nodes only: a node asks the leader to use the data that it has restored.</summary>
+    public const string DatabaseRestored = "database_restored";
+
     /// <summary>Between nodes only: a node reports to the leader why its copy of a database counts for nothing.</summary>
     public const string PostgresSetAside = "postgres_set_aside";
 

@@ -7,4 +7,13 @@ public static class DatabaseJobs
     public const string Reload = "reload";
     public const string Switchover = "switchover";
     public const string Reinit = "reinit";
+
+    /// <summary>Restores to the time in <c>at</c>, or opens the folder in <c>file</c>, and replaces nothing.</summary>
+    public const string Restore = "restore";
+
+    /// <summary>The same, as far as it is not done yet; then these data replace the database.</summary>
+    public const string UseRestored = "restore_use";
+
+    /// <summary>Ends the server of the folder in <c>file</c>, or deletes what drcm has restored.</summary>
+    public const string DiscardRestored = "restore_discard";
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Databases;
+using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status.Findings;
@@ -29,10 +30,14 @@ internal sealed class DatabaseStatus : ReplicaStatus
     private static readonly ReplicaGauge Delay = new(
         "drcm_database_delay", "s", "Age of the data that queries on a standby see.");
 
-    public override ImmutableArray<ReplicaGauge> Gauges { get; } = [Primary, Ready, Awaited, Role, Behind, Delay];
+    private static readonly ReplicaGauge Archive = new(
+        "drcm_database_archive_at_risk", "", "1: the WAL archive refuses a file, is far behind, or may have a gap.");
+
+    public override ImmutableArray<ReplicaGauge> Gauges { get; } =
+        [Primary, Ready, Awaited, Role, Behind, Delay, Archive];
 
     public override IEnumerable<ReplicaReading> Readings(ClusterState state, LeaderView view) =>
-        ReplicatedDatabases.Outlooks(state, view).SelectMany(Readings);
+        ReplicatedDatabases.Outlooks(state, view).SelectMany(database => Readings(database, state));
 
     public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) => status with
     {
@@ -42,12 +47,18 @@ internal sealed class DatabaseStatus : ReplicaStatus
     internal override IEnumerable<Finding> Findings(ClusterStatus status) => DatabaseFindings.Of(status);
 
     /// <summary>Copies whose node is down have no series, and neither has a value that is unknown.</summary>
-    internal static IEnumerable<ReplicaReading> Readings(DatabaseOutlook database)
+    internal static IEnumerable<ReplicaReading> Readings(DatabaseOutlook database, ClusterState state)
     {
         var name = ("database", database.Slot.Resource.Nickname);
         yield return new(Primary, database.Primary is not null, [name]);
         yield return new(Ready, database.Successors.Count(), [name]);
         yield return new(Awaited, database.State?.List.Copies.Count ?? 0, [name]);
+        if (database.Primary is { } primary)
+        {
+            var remark = DatabaseRemarks.Archive(database.Slot.Resource.Nickname);
+            var isAtRisk = state.Nodes.GetValueOrDefault(primary)?.Unfit.ContainsKey(remark) == true;
+            yield return new(Archive, isAtRisk, [name]);
+        }
         foreach (var copy in database.View.Copies.Where(database.View.IsUp))
         {
             var node = ("node", copy.Node.Value);

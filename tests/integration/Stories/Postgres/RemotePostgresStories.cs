@@ -5,7 +5,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories.Postgres;
 
 /// <summary>A copy at another site, and the recipe for the loss of the first one.</summary>
-[Calm]
+[Timed]
 public sealed class RemotePostgresStories
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -13,11 +13,10 @@ public sealed class RemotePostgresStories
     [Fact]
     public async Task FirstSite_IsLost_RemoteCopyContinuesOnlyAfterARecovery()
     {
-        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, "remote=node3");
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story, "remote=node3");
         await ShopCluster.RunAsync(shop[1], "drcm postgres init shop --yes");
         await shop.UntilAsync("only node2 may take over, and node3 follows", s => s.Databases is
             [{ Successors: ["node2"], Copies: [_, _, { IsRemote: true, IsAwaited: false, DelayMs: not null }] }]);
-        await shop.UntilRowAsync();
         var refusal = await ShopCluster.RunAsync(shop[1], "! drcm postgres switchover shop node3 2>&1");
         Assert.Contains("node3 is a remote copy", refusal, StringComparison.Ordinal);
         Assert.DoesNotContain(

@@ -42,6 +42,8 @@ internal static class Commands
         ["stray", var database, "on", var node, .. var why] =>
             new ReportStrayCopy(database, new(node), string.Join(' ', why)),
         ["deleted", var database, "on", var node, var folder] => new ReportDeletion(database, new(node), folder),
+        ["restored", var database, "on", var node, "timeline", var timeline] => new UseRestoredCopy(
+            database, new(node), $"{node}.2", new(int.Parse(timeline, CultureInfo.InvariantCulture), 1), "a backup"),
         ["begin", var database, "on", var node] => new BeginDatabase(database, new(node), $"{node}.1", 1),
         ["rotate", var key, .. var live] => new AdvanceKeyRotation(KeyStep.AcceptBoth, key, [.. live.Select(n => new NodeId(n))], [.. live.Select(n => new NodeId(n))]),
         ["cut_off", var node, var slot] => new ConfirmCutOff(new(node), "fence_scsi", [run.Slot(slot)]),

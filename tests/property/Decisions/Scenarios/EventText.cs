@@ -64,6 +64,7 @@ internal static class EventText
         DatabaseDataDeleted e => $" {e.Database} {e.Folder} on {e.Node}",
         DatabaseStopped e => $" {e.Database}",
         DatabaseStarted e => $" {e.Database}",
+        DatabaseRestored e => $" {e.Database} {e.Copy} on {e.Node} timeline={e.End.Timeline}",
         DatabaseSecured e => $" {e.Database}",
         DatabaseLossAccepted e => $" {e.Database} {e.Copy} on {e.Node}",
         DiskGuarded e => $" {e.Disk} of {e.Slot}",

@@ -97,7 +97,7 @@ internal static partial class MetricNames
                 [new LinkFigures(other, 1, 1, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero)], TimeSpan.Zero, default, default, HasQuorum: true, 2, 2,
                 [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)], TimeSpan.Zero)
             {
-                Replicas = DatabaseStatus.Readings(Shop()).ToLookup(reading => reading.Gauge),
+                Replicas = DatabaseStatus.Readings(Shop(), world.State).ToLookup(reading => reading.Gauge),
             };
         }
     }

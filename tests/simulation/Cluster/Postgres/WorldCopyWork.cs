@@ -95,7 +95,7 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
         // A base backup takes longer than the other steps.
         if (!world.Random.Chance(0.1)) return "";
         data.Stop();
-        data.Server.Replace(primary.Server);
+        data.Server.Replace(primary.Server.Wal);
         data.Memory = data.NewCopy();
         world.Say($"{data.Host.Id} its copy is replaced by {data.Memory.Name} at {data.Server.End}");
         return Stream(order, primary);

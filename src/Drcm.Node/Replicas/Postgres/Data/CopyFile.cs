@@ -83,6 +83,13 @@ internal sealed class CopyFile(string path, NodeId node)
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void Replace() => Change(memory => NewCopy() with { Loss = memory.Loss });
 
+    /// <summary>A name that no copy has had.</summary>
+    public string NewName() => NewCopy().Name;
+
+    /// <summary>The data are restored ones, which the log knows by this name.</summary>
+    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    public void Take(string name) => Change(_ => new CopyMemory(name, LogIndex.None, default));
+
     /// <summary>The data have left the history of the log.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void MarkStray() => Change(_ => NewCopy() with { Loss = CopyMemory.Stray });

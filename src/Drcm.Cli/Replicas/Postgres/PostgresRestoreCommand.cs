@@ -1,0 +1,63 @@
+using Drcm.Cli.Shell.Acting;
+using Drcm.StateMachine.Views.Text;
+
+namespace Drcm.Cli.Replicas.Postgres;
+
+/// <summary><c>drcm postgres restore</c>: restores beside the data, shows where to look, asks, and replaces the
+/// database.</summary>
+internal static class PostgresRestoreCommand
+{
+    /// <summary>The word that confirms the command.</summary>
+    private const string Word = "replace";
+
+    public static Command Create()
+    {
+        var to = new Option<string?>("--to")
+        {
+            HelpName = "TIME", Description = $"restore with pgBackRest up to this time: {TimeText.Help}",
+        };
+        var from = new Option<string?>("--from")
+        {
+            HelpName = "DIR", Description = "take a data directory on this node that is restored already",
+        };
+        var discard = new Option<bool>("--discard")
+        {
+            Description = "end the server on the restored data, and delete them if drcm has restored them",
+        };
+        var yes = new Option<bool>("--yes") { Description = "replace the database without a look and a question" };
+        var command = PostgresJobCommands.Create(
+            DatabaseJobs.Restore,
+            "restore the database beside this node's copy, let you look at the rows, ask, and replace it on all nodes");
+        foreach (var option in (Option[])[to, from, discard, yes]) command.Options.Add(option);
+        return command.Asking(async (parsed, client, stop) =>
+        {
+            var request = PostgresJobCommands.Request(parsed) with
+            {
+                At = TimeOf(parsed.GetValue(to)),
+                File = parsed.GetValue(from) is { Length: > 0 } folder ? Path.GetFullPath(folder).TrimEnd('/') : null,
+            };
+            var isDiscard = parsed.GetValue(discard);
+            if (isDiscard ? request.At is not null : request.At is null == request.File is null)
+                throw new ControlException("restore needs one of --to, --from and --discard", "", ExitCodes.Usage);
+
+            Task<int> RunAsync(string job) =>
+                PostgresJobCommands.RunAsync(parsed, client, request with { Type = job }, stop);
+
+            if (isDiscard) return await RunAsync(DatabaseJobs.DiscardRestored);
+            if (!parsed.GetValue(yes) && request.Command != ControlProtocol.DatabaseJobPlan)
+            {
+                if (await RunAsync(DatabaseJobs.Restore) is not ExitCodes.Success and var failure) return failure;
+                Confirmation.Ask(
+                    "postgres restore", $"All rows that {request.Resource} has beyond these data are given up.", Word,
+                    "that on all nodes", "look at the rows, then run the command that replaces it with --yes");
+            }
+            return await RunAsync(DatabaseJobs.UseRestored);
+        });
+    }
+
+    private static DateTimeOffset? TimeOf(string? text) =>
+        text is null ? null
+        : TimeReader.Read(text, TimeProvider.System.GetUtcNow(), TimeRange.Past, out var time) is { } fault
+            ? throw new ControlException($"--to {text} {fault.What}", fault.Remedy, ExitCodes.Usage)
+            : time;
+}

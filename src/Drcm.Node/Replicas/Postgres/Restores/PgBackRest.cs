@@ -1,0 +1,164 @@
+using System.Text.Json;
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Views.Text;
+
+namespace Drcm.Node.Replicas.Postgres.Restores;
+
+/// <summary>The repository into which <c>archive_command</c> writes.</summary>
+/// <param name="words">The program, and the options that name the repository.</param>
+internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> words)
+{
+    private const string Program = "pgbackrest";
+    private const string Setting = "archive_command";
+    private const int TimelineChars = 8;
+
+    private static readonly TimeSpan InfoPatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RestorePatience = TimeSpan.FromDays(7);
+
+    /// <summary>The other options of <c>archive-push</c> are not valid for a restore.</summary>
+    private static readonly string[] OfRepository = ["--stanza", "--config", "--repo"];
+
+    /// <exception cref="DatabaseException">The database does not archive with pgBackRest.</exception>
+    public static async Task<PgBackRest> OfAsync(CopySite site, CancellationToken cancellationToken)
+    {
+        var files = site.Files;
+        // On a standby, drcm's own file empties the command.
+        var shared = site.WantedSettings().Settings.FirstOrDefault(line => PostgresSections.NameOf(line) == Setting);
+        var command = shared?.Split('=', 2)[1].Trim().Trim('\'') ?? await DatabasePrograms.ReadSettingAsync(
+            files.Programs, files.Settings, Setting, cancellationToken, files.Owner);
+        return WordsOf(command) is { IsEmpty: false } words
+            ? new PgBackRest(files, words)
+            : throw new DatabaseException(
+                $"{Setting} does not call {Program} archive-push; restore with your own tool into a folder beside "
+                + $"{files.Data}, and name that with --from");
+    }
+
+    /// <returns>Empty: it is another command.</returns>
+    internal static ImmutableArray<string> WordsOf(string command)
+    {
+        if (!ShellWords.TrySplit(command, out var all, out _) || !all.Contains("archive-push")) return [];
+        if (Path.GetFileName(all[0]) != Program) return [];
+        bool IsKept(string word) => OfRepository.Any(name => word.StartsWith(name, StringComparison.Ordinal));
+        bool IsValue(int at) => IsKept(all[at - 1]) && !all[at - 1].Contains('=', StringComparison.Ordinal);
+        return [.. all.Where((word, at) => at == 0 || IsKept(word) || IsValue(at))];
+    }
+
+    /// <summary>The newest backup from which the WAL leads to that time. pgBackRest itself may choose one from a
+    /// history that was given up.</summary>
+    /// <exception cref="DatabaseException">There is none.</exception>
+    public async Task<ChosenBackup> ChooseAsync(DateTimeOffset time, int timeline, CancellationToken cancellationToken)
+    {
+        var history = await HistoryAsync(timeline, cancellationToken);
+        var all = await BackupsAsync(cancellationToken);
+        var usable = all.Where(b => b.End.Timeline == timeline || history.Any(fork => b.End.Timeline == fork.Timeline
+            && b.End.Position <= fork.Position)).ToArray();
+        if (usable.Where(b => b.Stop < time).MaxBy(b => b.Stop) is { } chosen)
+            return new ChosenBackup(chosen.Label, chosen.Bytes, time, timeline);
+        throw new DatabaseException(usable.MinBy(b => b.Stop) is { } first
+            ? $"the first backup has ended at {TimeText.Exact(first.Stop)}; name a later time"
+            : $"{Program} has no backup of this database; see {Program} info");
+    }
+
+    /// <summary>The tablespaces of a backup, by their numbers.</summary>
+    /// <exception cref="DatabaseException">The repository does not answer.</exception>
+    public async Task<string[]> TablespacesAsync(ChosenBackup backup, CancellationToken cancellationToken)
+    {
+        // JSON has them only from pgBackRest 2.51 on.
+        var text = await RunAsync(["info", $"--set={backup.Label}"], InfoPatience, cancellationToken);
+        var lines = text.Split('\n').SkipWhile(line => line.Trim() != "tablespaces:");
+        return [.. lines.Where(l => l.Contains(") => ", StringComparison.Ordinal))
+            .Select(l => l.Split(") => ")[0].Split('(')[^1])];
+    }
+
+    /// <param name="options">Where the WAL and the tablespaces go.</param>
+    /// <exception cref="DatabaseException">It has failed.</exception>
+    public Task RestoreAsync(
+        ChosenBackup backup, string folder, IEnumerable<string> options, CancellationToken cancellationToken) => RunAsync(
+        [
+            "restore", $"--pg1-path={folder}", $"--set={backup.Label}", "--type=time", "--target-action=pause",
+            string.Create(CultureInfo.InvariantCulture, $"--target={backup.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff}+00"),
+            $"--target-timeline={backup.Timeline}", "--log-level-console=warn", .. options,
+        ],
+        RestorePatience, cancellationToken);
+
+    /// <summary>Where the timelines before this one were left. A standby lacks the files of former histories.</summary>
+    private async Task<ImmutableArray<WalEnd>> HistoryAsync(int timeline, CancellationToken cancellationToken)
+    {
+        if (timeline == 1) return [];
+        var file = Path.Combine(Path.GetDirectoryName(files.Data)!, $"drcm-{Guid.NewGuid():N}.history");
+        try
+        {
+            string[] arguments = ["archive-get", $"{timeline:X8}.history", file, "--no-archive-async"];
+            _ = await RunAsync(arguments, InfoPatience, cancellationToken);
+            return TimelineFile.Parse(files.Owner.TextOf(file));
+        }
+        catch (DatabaseException e)
+        {
+            throw new DatabaseException($"the archive lacks the history of timeline {timeline}: {e.Message}", e);
+        }
+        finally
+        {
+            _ = BestEffort.Do(() => files.Owner.Do(() => File.Delete(file)));
+        }
+    }
+
+    private async Task<Backup[]> BackupsAsync(CancellationToken cancellationToken)
+    {
+        var text = await RunAsync(["info", "--output=json"], InfoPatience, cancellationToken);
+        try
+        {
+            using var info = JsonDocument.Parse(text[Math.Max(0, text.IndexOf("[{", StringComparison.Ordinal))..]);
+            if (info.RootElement.GetArrayLength() != 1) throw new DatabaseException($"{Setting} names no stanza");
+            var stanza = info.RootElement[0];
+            // After a major upgrade, the repository also has the backups of the former version.
+            var system = ControlFile.Of(files).System;
+            var own = stanza.GetProperty("db").EnumerateArray()
+                .Where(db => system == 0 || db.GetProperty("system-id").GetUInt64() == system)
+                .Select(db => db.GetProperty("id").GetInt32()).ToArray();
+            return [.. stanza.GetProperty("backup").EnumerateArray()
+                .Where(b => own.Contains(b.GetProperty("database").GetProperty("id").GetInt32())).Select(Backup.Of)];
+        }
+        catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
+        {
+            throw new DatabaseException($"drcm cannot read {Program} info: {e.Message}", e);
+        }
+    }
+
+    private async Task<string> RunAsync(string[] arguments, TimeSpan patience, CancellationToken cancellationToken)
+    {
+        var said = new StringBuilder();
+        try
+        {
+            _ = await new DatabasePrograms(files).RunAsync(
+                "/usr/bin/env", [.. words, .. arguments], patience, cancellationToken, text => said.Append(text));
+            return said.ToString();
+        }
+        catch (DatabaseException e)
+        {
+            var error = said.ToString().Split("ERROR: ", 2).Skip(1).FirstOrDefault()?.Split('\n')[0];
+            throw new DatabaseException($"{Program}: {error ?? e.Message}", e);
+        }
+    }
+
+    /// <param name="End">The WAL without which it is not complete.</param>
+    private sealed record Backup(string Label, DateTimeOffset Stop, WalEnd End, long Bytes)
+    {
+        public static Backup Of(JsonElement backup)
+        {
+            var segment = backup.GetProperty("archive").GetProperty("stop").GetString() ?? "00000000";
+            var position = backup.TryGetProperty("lsn", out var lsn) ? lsn.GetProperty("stop").GetString() : null;
+            // The stored time is rounded down.
+            var stop = backup.GetProperty("timestamp").GetProperty("stop").GetInt64() + 1;
+            return new Backup(
+                backup.GetProperty("label").GetString()!, DateTimeOffset.FromUnixTimeSeconds(stop),
+                new WalEnd(Convert.ToInt32(segment[..TimelineChars], 16), WalText.Position(position) ?? 0),
+                backup.GetProperty("info").GetProperty("size").GetInt64());
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+
+namespace Drcm.Node.Replicas.Postgres.Restores;
+
+/// <summary>Whether a folder can replace a copy, and whether a server on it leaves that copy alone.</summary>
+internal static class RestoredCheck
+{
+    /// <summary>The path of a socket has at most 107 bytes, and its name is part of that.</summary>
+    private const int FolderBytesMax = 90;
+
+    /// <returns>A sentence with the remedy; null: it can.</returns>
+    public static string? WhyNot(DatabaseFiles live, RestoredServer restored)
+    {
+        var (files, folder) = (restored.Files, restored.Files.Data);
+        var version = files.Owner.TextOf(Path.Combine(folder, "PG_VERSION")).Trim();
+        var (system, own) = (ControlFile.Of(files).System, ControlFile.Of(live).System);
+        if (FileFacts.Of(folder) is not { } facts) return $"{folder} does not exist on this node";
+        if (IsWithin(folder, live.Data) || IsWithin(live.Data, folder)) return $"{folder} has the data that are in use";
+        if (facts.User != live.Owner.User) return $"{folder} has to belong to {live.Owner.Name}, with all its files";
+        if (version.Length == 0 || system == 0) return $"{folder} is no complete data directory";
+        if (version != $"{live.Version}") return $"{folder} belongs to PostgreSQL {version}, not to {live.Version}";
+        if (own != 0 && system != own) return $"{folder} is another database: its system identifier differs";
+        if (Postmaster.Of(files)?.IsOwn(files) == false) return $"a server runs on {folder}; stop it first";
+        return WhyNotPlaced(live, folder, facts) ?? WhyShared(live, restored);
+    }
+
+    /// <summary>The numbers of the tablespaces of a data directory.</summary>
+    public static string[] Tablespaces(DatabaseFiles files) =>
+        [.. Links(files).Select(link => Path.GetFileName(link))];
+
+    /// <summary>Its WAL creates such a tablespace in the folder of the present one, and may empty that folder.</summary>
+    public static string? WhyNewer(DatabaseFiles live, string[] restored) =>
+        Tablespaces(live).Except(restored, StringComparer.Ordinal).FirstOrDefault() is { } number
+            ? $"the tablespace {number} is newer than that backup, and the replay could overwrite its present files; "
+                + "restore on a host that has no copy, stop that server, and bring the data here for --from"
+            : null;
+
+    /// <summary>Why the folder, which may not exist yet, is in the wrong place; null: it is not.</summary>
+    public static string? WhyNotPlaced(DatabaseFiles live, string folder, FileFacts? facts) =>
+        Encoding.UTF8.GetByteCount(folder) > FolderBytesMax || folder.Contains(',', StringComparison.Ordinal)
+            ? $"{folder} cannot have a socket; choose a path without a comma, of at most {FolderBytesMax} characters"
+        : facts is not null && facts.Device != FileFacts.Of(live.Data)?.Device
+            ? $"{folder} is on another file system than {live.Data}; move it beside that"
+        : BaseBackup.WhyNotExchangeable(live) ?? BaseBackup.WhyNotExchangeable(live with { Data = folder });
+
+    private static string? WhyShared(DatabaseFiles live, RestoredServer restored)
+    {
+        string[] used = [.. Links(live).Append(live.Wal).Append(live.Data).Select(FileFacts.RealPath)];
+        var shared = Links(restored.Files).Append(restored.Files.Wal)
+            .FirstOrDefault(link => used.Contains(FileFacts.RealPath(link), StringComparer.Ordinal));
+        if (shared is not null) return $"{shared} leads to files that are in use; restore them into another folder";
+        return restored.IsRecovering ? WhyNewer(live, Tablespaces(restored.Files)) : null;
+    }
+
+    private static string[] Links(DatabaseFiles files) => BestEffort.Read(
+        () => files.Owner.Read(() => Directory.GetFileSystemEntries(Path.Combine(files.Data, "pg_tblspc"))), []);
+
+    private static bool IsWithin(string path, string folder) =>
+        $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
+}

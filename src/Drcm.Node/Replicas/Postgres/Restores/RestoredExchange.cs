@@ -1,0 +1,63 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Restores;
+
+/// <summary>Puts restored data in the place of the copy when the log has named them. The spool has their name and their
+/// inode, so the exchange continues after a power cut at any point.</summary>
+internal sealed class RestoredExchange(CopySite site)
+{
+    private readonly string _path = $"{site.Memory.Path}@restored";
+    private readonly DatabaseFiles _files = site.Files;
+
+    /// <summary>Before the log is asked.</summary>
+    /// <returns>The name that these data have as a copy.</returns>
+    /// <exception cref="IOException">Not stored.</exception>
+    public string Offer(string folder)
+    {
+        var name = site.Memory.NewName();
+        DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{name}\n{OwnFolder.At(folder, null).Line}"));
+        return name;
+    }
+
+    /// <summary>Does nothing unless the order follows from a restore on this node.</summary>
+    /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
+    /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
+    public async Task RunAsync(CopyOrder order, MaintenanceHold hold, CancellationToken cancellationToken)
+    {
+        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || site.Memory.Memory.Name == name) return;
+        if ((await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var offered, var line]) return;
+        if (offered != name || OwnFolder.Parse(line) is not { } restored) return;
+        hold.RefuseChange();
+        var settings = new LocalSettings(_files, site.Folders);
+        string[] left = [];
+        if (!(restored with { Path = _files.Data }).IsThere)
+        {
+            if (!restored.IsThere) throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
+            await new DatabaseServer(_files).StopAsync(cancellationToken);
+            left = settings.Save();
+            _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
+            site.Folders.Forget(restored.Path);
+            await SiblingFolders.SwapAsync(_files.Data, restored.Path);
+        }
+        if (Directory.Exists(restored.Path)) Keep(restored.Path, isRecorded: left.Length == 0);
+        settings.Restore();
+        site.Memory.Take(name);
+        File.Delete(_path);
+    }
+
+    /// <param name="isRecorded">False: they have files of the site, and are never deleted.</param>
+    private void Keep(string former, bool isRecorded)
+    {
+        var kept = SiblingFolders.Unused(SiblingFolders.Of(_files, KeptData.Replaced + SiblingFolders.Now));
+        SiblingFolders.Move(former, kept);
+        // A folder that is the top of its disk also has the restored WAL.
+        var wal = WalDisk.Of(_files with { Data = kept }) is { IsMountPoint: false } disk ? disk.Place : null;
+        if (isRecorded) site.Folders.Record(kept, KeptData.Until, wal);
+        site.Notice($"{site.Database}: restored data are in use, and the former data of this node stay in {kept} "
+            + (isRecorded ? $"for {KeptData.Age.TotalDays:0} days" : "until you delete them"));
+    }
+}

@@ -1,0 +1,216 @@
+using System.Diagnostics;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Restores;
+
+/// <summary>A server on restored data beside the copy. It has no TCP port, archives nothing, and nothing subscribes from
+/// it. Each step may be repeated after a crash.</summary>
+internal sealed class RestoredServer
+{
+    private const string Header = "# Written by drcm for a restore";
+
+    /// <summary>The content of a history file that only keeps its number from being used.</summary>
+    private const string Taken = "# drcm: the database has had this timeline\n";
+
+    private const int FirstWithoutStatisticsFolder = 15;
+
+    /// <summary>Each start may find a higher limit in the WAL.</summary>
+    private const int StartsMax = 8;
+
+    private const string Replay = """
+        select pg_is_in_recovery(), (select wait_event from pg_stat_activity where backend_type = 'startup'),
+            date_trunc('milliseconds', pg_last_xact_replay_timestamp())
+        """;
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SayInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>For one file of WAL, while the server accepts no session.</summary>
+    private static readonly TimeSpan FilePatience = TimeSpan.FromMinutes(2);
+
+    private static readonly string[] OfRecovery =
+    [
+        "restore_command", "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time",
+        "recovery_target_xid", "recovery_target_timeline",
+    ];
+
+    private readonly DatabaseFiles _live;
+    private readonly DatabaseServer _server;
+
+    public RestoredServer(DatabaseFiles live, string folder)
+    {
+        var log = $"{Path.ChangeExtension(live.Log, null)}.restored.log";
+        Files = live with { Data = folder, Settings = Path.Combine(folder, "drcm.conf"), Log = log };
+        (_live, _server) = (live, new DatabaseServer(Files));
+    }
+
+    public DatabaseFiles Files { get; }
+
+    /// <summary>The first line of its settings, without <see cref="Header"/>; null: drcm has not prepared it.</summary>
+    public string? Note => Lines is [var first, ..] && first.StartsWith(Header, StringComparison.Ordinal)
+        ? first[Header.Length..].Trim()
+        : null;
+
+    /// <summary>It has WAL to fetch.</summary>
+    public bool IsRecovering => Recovery().Length > 0;
+
+    private string[] Lines => Files.Owner.TextOf(Files.OwnSettings).Split('\n');
+
+    private string RecoverySignal => Path.Combine(Files.Data, "recovery.signal");
+
+    /// <summary>They override all files, also <c>postgresql.auto.conf</c> of the backup.</summary>
+    private string[] Fixed =>
+    [
+        $"data_directory={Files.Data}", $"hba_file={Files.OwnAccess}", $"unix_socket_directories={Files.Data}",
+        $"external_pid_file={Files.Data}/drcm.pid", $"port={Files.Port}", "listen_addresses=", "ssl=off",
+        "archive_mode=off", "primary_conninfo=", "synchronous_standby_names=", "max_logical_replication_workers=0",
+        "default_transaction_read_only=on", "hot_standby=on", "recovery_target_action=pause", "wal_log_hints=on",
+        "shared_buffers=128MB", "huge_pages=off", "logging_collector=off", "log_destination=stderr",
+        "update_process_title=on", "restart_after_crash=off", "cluster_name=restored", "wal_keep_size=0",
+        .. Files.Version < FirstWithoutStatisticsFolder ? (string[])["stats_temp_directory=pg_stat_tmp"] : [],
+    ];
+
+    /// <summary>Takes what the restoring tool has set into drcm's own file, where it counts for this server only.</summary>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public void Prepare(string note)
+    {
+        Write(note, Recovery());
+        _server.StartsAsStandby();
+        Files.Owner.Do(() => File.Delete(RecoverySignal));
+    }
+
+    /// <summary>Returns when the server has replayed the WAL up to its target, or all of it.</summary>
+    /// <returns>The time of the newest commit; null: it has replayed none.</returns>
+    /// <exception cref="DatabaseException">It does not get there.</exception>
+    public async Task<string?> OpenAsync(Func<string, Task> say, CancellationToken cancellationToken)
+    {
+        var (said, hasTarget) = (Stopwatch.GetTimestamp(), Recovery().Any(IsTarget));
+        await using var local = new LocalSession(Files);
+        for (var starts = 0; ; await Task.Delay(LookInterval, cancellationToken))
+        {
+            if (_server.Running is not { IsReady: true }) await StartAsync(starts++, cancellationToken);
+            var session = await local.GetAsync(cancellationToken);
+            if (await session.AskAsync(Replay, cancellationToken) is not [[var isStandby, var waits, var newest]]) continue;
+            if (await new ServerLimits(Files).HoldUpAsync(session, cancellationToken)) await _server.StopAtOnceAsync();
+            else if (isStandby == "f" || waits == "RecoveryPause") return newest;
+            else if (waits == "RecoveryRetrieveRetryInterval")
+                return hasTarget ? throw new DatabaseException(WhyShort(newest)) : newest;
+            if (newest is null || Stopwatch.GetElapsedTime(said) < SayInterval) continue;
+            await say($"It has the commits up to {newest}.");
+            said = Stopwatch.GetTimestamp();
+        }
+    }
+
+    /// <summary>Promotes the open server to a timeline above <paramref name="highest"/>, and stops it.</summary>
+    /// <exception cref="DatabaseException">It fails.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task<WalEnd> FinishAsync(int highest, CancellationToken cancellationToken)
+    {
+        if (_server.Running is { IsPrimary: true })
+        {
+            await StopAsync(cancellationToken);
+            _ = await OpenAsync(_ => Task.CompletedTask, cancellationToken);
+        }
+        // PostgreSQL takes the first number after its own for which it finds no file.
+        foreach (var file in Enumerable.Range(2, Math.Max(0, highest - 1)).Select(HistoryFile))
+        {
+            if (FileFacts.Of(file) is null) Files.Owner.Store(file, Taken);
+        }
+        await using (var local = new LocalSession(Files))
+        {
+            var session = await local.GetAsync(cancellationToken);
+            _ = await session.AskAsync("select pg_promote(false)", cancellationToken);
+            while (await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "t")
+                await Task.Delay(LookInterval, cancellationToken);
+        }
+        await StopAsync(cancellationToken);
+        if (!ControlFile.Of(Files).IsStoppedPrimary) throw new DatabaseException($"it has crashed; see {Files.Log}");
+        var timeline = TimelineFile.Newest(Files);
+        // A restore to the newest timeline stops at the first history file that the archive lacks.
+        new ArchiveQueue(Files).Add(Enumerable.Range(highest + 1, timeline - highest).Select(t => new WalEnd(t, 0)));
+        return new WalEnd(timeline, ControlFile.Of(Files).Checkpoint);
+    }
+
+    /// <summary>Ends a server that drcm has started on the folder, at once.</summary>
+    public Task EndAsync() => _server.Running?.IsOwn(Files) == true ? _server.StopAtOnceAsync() : Task.CompletedTask;
+
+    private static bool IsTarget(string line) =>
+        OverridingSettings.NameOf(line) is not ("restore_command" or "recovery_target_timeline");
+
+    private string WhyShort(string? newest) =>
+        $"the archive has no commit after that time; {(newest is null ? "" : $"its newest one is of {newest}; ")}"
+        + $"name an earlier time, or see in {Files.Log} whether a file is missing";
+
+    private string HistoryFile(int timeline) => Path.Combine(Files.Wal, $"{timeline:X8}.history");
+
+    /// <summary>The lines that fetch WAL and end the replay. After a promotion, they would lead off the new
+    /// timeline.</summary>
+    private string[] Recovery()
+    {
+        bool Has(string path) => FileFacts.Of(path) is not null;
+        var isFresh = Note is null;
+        var isDue = isFresh
+            ? Has(RecoverySignal) || Has(Files.StandbySignal)
+            : Has(Files.BackupLabel) || ControlFile.Of(Files).IsStandby;
+        var lines = isFresh ? Files.Owner.TextOf(Path.Combine(Files.Data, "postgresql.auto.conf")).Split('\n') : Lines;
+        return [.. lines.Where(line => isDue && OfRecovery.Contains(OverridingSettings.NameOf(line)))
+            .Where(line => !line.TrimEnd().EndsWith("''", StringComparison.Ordinal))];
+    }
+
+    private void Write(string note, string[] recovery)
+    {
+        Files.Owner.Store(Files.OwnAccess, $"local all \"{Files.Owner.Name}\" peer\n");
+        Files.Owner.Store(Files.OwnSettings, string.Join('\n', (string[])
+        [
+            $"{Header} {note}",
+            $"include {PostgresSections.Quote(_live.Settings)}",
+            $"include_if_exists {PostgresSections.Quote(_live.SharedSettings)}",
+            .. Fixed.Select(setting => setting.Split('=', 2)).Select(s => $"{s[0]} = {PostgresSections.Quote(s[1])}"),
+            .. PostgresSections.OfRestores.Select(name => $"{name} = ''"),
+            .. recovery,
+            "",
+        ]));
+    }
+
+    /// <summary>Returns when the server accepts sessions.</summary>
+    private async Task StartAsync(int starts, CancellationToken cancellationToken)
+    {
+        var log = new ServerLog(Files);
+        var (title, since) = ("", Stopwatch.GetTimestamp());
+        while (_server.Running is not { IsReady: true })
+        {
+            if (_server.Running is null)
+            {
+                if (starts++ == StartsMax) throw new DatabaseException(log.Reason() ?? $"it ends; see {Files.Log}");
+                RemoveTaken();
+                Prepare(Note ?? "");
+                await _server.StartAsync(Fixed, cancellationToken);
+            }
+            var now = string.Concat(Postmaster.Titles(Files).Where(t => t.Contains("startup", StringComparison.Ordinal))
+                .Select(t => t.Split(' ')[^1]));
+            if (now != title) (title, since) = (now, Stopwatch.GetTimestamp());
+            if (Stopwatch.GetElapsedTime(since) > FilePatience)
+                throw new DatabaseException($"it waits for WAL, and accepts no session; see {Files.Log}");
+            await Task.Delay(LookInterval, cancellationToken);
+        }
+    }
+
+    /// <summary>Leaves data that start as a standby of nothing, on their own timeline.</summary>
+    private async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await _server.StopAsync(cancellationToken);
+        RemoveTaken();
+        Prepare(Note ?? "");
+    }
+
+    private void RemoveTaken() => Files.Owner.Do(() =>
+    {
+        foreach (var file in Directory.GetFiles(Files.Wal, "*.history").Where(f => File.ReadAllText(f) == Taken))
+            File.Delete(file);
+    });
+}

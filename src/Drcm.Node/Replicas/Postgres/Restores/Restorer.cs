@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Restores;
+
+/// <summary>Restores PostgreSQL with pgBackRest, or takes what another tool has restored.</summary>
+internal sealed class Restorer(CopySite site) : IRestorer
+{
+    private const string Ending = "restored";
+
+    /// <summary>The replay ends at the first commit after its target, so there has to be one.</summary>
+    private const string Commit =
+        "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
+
+    /// <summary>An archive that lags may have the wanted time all the same.</summary>
+    private static readonly TimeSpan ArchivePatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+
+    private readonly DatabaseFiles _files = site.Files;
+
+    public string OwnFolder => SiblingFolders.Of(_files, Ending);
+
+    private bool IsRecorded => site.Folders.All.Any(folder => folder.Path == OwnFolder);
+
+    public bool HasRestored(DateTimeOffset time) => IsRecorded && ServerOn(OwnFolder).Note == NoteOn(time);
+
+    public async Task<ChosenBackup> ChooseAsync(DateTimeOffset time, int timeline, CancellationToken cancellationToken)
+    {
+        if (!IsRecorded && Path.Exists(OwnFolder))
+            throw new DatabaseException($"drcm has no record of {OwnFolder}, and needs that name; move it away");
+        var repository = await PgBackRest.OfAsync(site, cancellationToken);
+        var backup = await repository.ChooseAsync(time, timeline, cancellationToken);
+        var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
+        var why = tablespaces.Length > 0
+            ? "that backup has tablespaces; restore it with pgbackrest --tablespace-map into new folders, "
+                + "and name its data directory with --from"
+            : RestoredCheck.WhyNewer(_files, tablespaces);
+        why ??= RestoredCheck.WhyNotPlaced(_files, OwnFolder, facts: null)
+            ?? (IsRecorded ? null : BaseBackup.WhyNoRoom(_files, backup.Bytes, "the backup"));
+        return why is null ? backup : throw new DatabaseException(why);
+    }
+
+    public async Task ArchiveAsync(CancellationToken cancellationToken)
+    {
+        await using var local = new LocalSession(_files);
+        var session = await local.GetAsync(cancellationToken);
+        _ = await session.AskAsync(Commit, cancellationToken);
+        var file = await session.OneAsync("select pg_walfile_name(pg_switch_wal())", cancellationToken);
+        var (queue, began) = (new ArchiveQueue(_files), Stopwatch.GetTimestamp());
+        while (queue.Waits(file!) && Stopwatch.GetElapsedTime(began) < ArchivePatience)
+            await Task.Delay(LookInterval, cancellationToken);
+    }
+
+    public async Task RestoreAsync(ChosenBackup backup, CancellationToken cancellationToken)
+    {
+        var repository = await PgBackRest.OfAsync(site, cancellationToken);
+        await DiscardAsync(OwnFolder);
+        if (BaseBackup.WhyNoRoom(_files, backup.Bytes, "the backup") is { } why) throw new DatabaseException(why);
+        var folder = site.Folders.Make(OwnFolder, KeptData.Until);
+        var wal = WalDisk.Of(_files)?.Beside($"{Ending}-{SiblingFolders.Now}");
+        if (wal is not null)
+        {
+            _files.Owner.MakeFolder(wal);
+            site.Folders.Record(folder, KeptData.Until, wal);
+        }
+        try
+        {
+            string[] options = wal is null ? [] : [$"--link-map=pg_wal={wal}"];
+            await repository.RestoreAsync(backup, folder, options, cancellationToken);
+            ServerOn(folder).Prepare(NoteOn(backup.Time));
+        }
+        catch (DatabaseException)
+        {
+            // It may have filled the disk of the database.
+            await DiscardAsync(folder);
+            throw;
+        }
+    }
+
+    public void Check(string folder)
+    {
+        if (RestoredCheck.WhyNot(_files, ServerOn(folder)) is { } why) throw new DatabaseException(why);
+    }
+
+    public async Task<ImmutableArray<string>> OpenAsync(
+        string folder, Func<string, Task> say, CancellationToken cancellationToken)
+    {
+        Check(folder);
+        var server = ServerOn(folder);
+        try
+        {
+            var newest = await server.OpenAsync(say, cancellationToken);
+            var psql = $"psql -h {ShellWords.Quoted(server.Files.Data)} -p {_files.Port}";
+            return
+            [
+                newest is null ? $"{folder} is open." : $"{folder} has the commits up to {newest}.",
+                $"To look at its rows:  sudo -u {ShellWords.Quoted(_files.Owner.Name)} {psql}",
+            ];
+        }
+        catch (DatabaseException)
+        {
+            await server.EndAsync();
+            throw;
+        }
+    }
+
+    public async Task<(string Copy, WalEnd End)> FinishAsync(
+        string folder, int highest, CancellationToken cancellationToken)
+    {
+        var server = ServerOn(folder);
+        var end = await server.FinishAsync(highest, cancellationToken);
+        return (new RestoredExchange(site).Offer(server.Files.Data), end);
+    }
+
+    public async Task DiscardAsync(string folder)
+    {
+        var server = ServerOn(folder);
+        // Only the settings of a restore tell its server from that of the copy.
+        if (server.Note is not null) await server.EndAsync();
+        if (folder != OwnFolder || !IsRecorded) return;
+        site.Folders.Remove(recorded => recorded.Path == folder);
+        if (IsRecorded) throw new DatabaseException($"{folder} cannot be deleted; end what uses it");
+    }
+
+    private static string NoteOn(DateTimeOffset time) =>
+        string.Create(CultureInfo.InvariantCulture, $"to {time.UtcDateTime:O}");
+
+    private RestoredServer ServerOn(string folder) => new(_files, FileFacts.RealPath(folder).TrimEnd('/'));
+}

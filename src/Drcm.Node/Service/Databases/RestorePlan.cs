@@ -1,0 +1,154 @@
+using Drcm.Node.Replicas.Databases;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Decisions.Databases;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
+using Drcm.StateMachine.State.Rules;
+using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Text;
+
+namespace Drcm.Node.Service.Databases;
+
+/// <summary>The steps of a restore on this node. The database needs no primary for it. Until the one entry that names
+/// the restored data, nothing has changed but their folder; after it, the nodes need no job.</summary>
+internal sealed class RestorePlan : IJobPlan
+{
+    private readonly Job _job;
+    private readonly ControlRequest _request;
+    private readonly SlotId _slot;
+    private readonly string _self;
+    private readonly string? _primary;
+    private readonly IRestorer _restorer;
+    private readonly DatabaseState _database;
+    private readonly DatabaseView _view;
+    private readonly bool _staysStopped;
+    private ImmutableArray<string> _opened = [];
+    private (string Copy, WalEnd End) _finished;
+
+    /// <exception cref="JobException">No restore can be done now.</exception>
+    /// <exception cref="ReplicaException">This node does not find its copy.</exception>
+    public RestorePlan(Job job, ClusterStatus status, NodeSnapshot seen, ControlRequest request)
+    {
+        (_job, _request, _slot, _self) = (job, request, job.SlotIn(status), status.Cluster.Node);
+        (_database, _view) = Of(seen);
+        _restorer = job.OwnCopy?.Restorer
+            ?? throw Invalid($"{_self} has no copy of {job.Database}; run this on a node that has one");
+        _primary = job.LineIn(status)?.Primary;
+        _staysStopped = Stops.By(seen.State, _slot) is not null;
+        Nodes = [.. _view.Up.Select(node => node.Value)];
+    }
+
+    public ImmutableArray<string> Nodes { get; }
+
+    private string Folder => _request.File ?? _restorer.OwnFolder;
+
+    private string Source => _request.At is { } time ? $"its data of {TimeText.Exact(time)}" : Folder;
+
+    private string Command => _job.Database.Kind.Command($"restore {ShellWords.Quoted(_job.Database.Nickname)}");
+
+    public static bool IsOne(string? word) =>
+        word is DatabaseJobs.Restore or DatabaseJobs.UseRestored or DatabaseJobs.DiscardRestored;
+
+    public async IAsyncEnumerable<JobStep> StepsAsync()
+    {
+        if (_request.Type == DatabaseJobs.DiscardRestored)
+        {
+            var deletion = Folder == _restorer.OwnFolder ? ", and that folder is deleted" : "";
+            yield return new($"The server on {Folder} ends{deletion}.", () => _restorer.DiscardAsync(Folder));
+            yield break;
+        }
+        if (RestoredCopy.WhyNot(_database, _view) is { } why) throw new JobException(RefusalCode.NotYet, why);
+        if (Maintenance.Covers(_job.State, _job.Database, new NodeId(_self)))
+            throw new JobException(RefusalCode.Maintenance, $"{_self} is in maintenance; see drcm maintenance off");
+        if (_request.At is null == _request.File is null) throw Invalid("name either a time or a folder");
+        if (_request.At is { } time && !_restorer.HasRestored(time))
+        {
+            foreach (var step in await RestoreAsync(time)) yield return step;
+        }
+        else _restorer.Check(Folder);
+        yield return new(
+            $"A server that only {_self} can read starts on {Folder}, and replays the WAL.",
+            async () => _opened = await _restorer.OpenAsync(Folder, _job.SayAsync, _job.Stop));
+        if (_request.Type != DatabaseJobs.UseRestored) yield break;
+        yield return new("That server begins a new timeline, and ends.", FinishAsync);
+        yield return new(
+            $"All servers stop, and these data replace {_job.Database}. Each node keeps what it has for 7 days.",
+            ReplaceAsync);
+        if (!_staysStopped) yield return new($"{_self} becomes the primary.", UntilServingAsync);
+    }
+
+    public Task<ImmutableArray<string>> ResultAsync() => Task.FromResult<ImmutableArray<string>>(_request.Type switch
+    {
+        DatabaseJobs.Restore =>
+        [
+            .. _opened, $"{_job.Database} is unchanged.",
+            $"To replace it:        {Command} --from {Quoted}",
+            $"To end that server:   {Command} --discard{(_request.File is null ? "" : $" --from {Quoted}")}",
+        ],
+        DatabaseJobs.UseRestored =>
+        [
+            _staysStopped
+                ? $"Done. {_job.Database} stays stopped; drcm why {_job.Database} says how to start it."
+                : $"Done. {_self} is the primary of {_job.Database}, and the other nodes copy its data.",
+            "Take a full backup now.",
+        ],
+        _ => ["Done."],
+    });
+
+    private string Quoted => ShellWords.Quoted(Folder);
+
+    private static JobException Invalid(string why) => new(RefusalCode.Invalid, why);
+
+    private (DatabaseState Database, DatabaseView View) Of(NodeSnapshot seen)
+    {
+        var database = seen.State.Databases.GetValueOrDefault(_job.Database.Nickname);
+        var slot = Topology.Of(seen.State.Definition!).Slots.GetValueOrDefault(_slot);
+        return database is null || slot is null
+            ? throw Invalid($"{_job.Database} has not begun, so drcm leaves its data to you")
+            : (database, DatabaseViews.Of(seen.State, seen.View, slot));
+    }
+
+    private async Task<ImmutableArray<JobStep>> RestoreAsync(DateTimeOffset time)
+    {
+        var backup = await _restorer.ChooseAsync(time, RestoredCopy.TimelineAt(_database, _view, time), _job.Stop);
+        var restore = new JobStep(
+            $"The backup {backup.Label} ({Words.Size(backup.Bytes)}) is restored into {Folder}, "
+                + $"for {TimeText.Exact(time)}.",
+            () => _restorer.RestoreAsync(backup, _job.Stop));
+        return _primary is { } primary
+            ? [new($"{primary} archives its newest WAL.", () => _job.OnAsync(primary, CopyStep.Archive)), restore]
+            : [restore];
+    }
+
+    private async Task FinishAsync()
+    {
+        var (database, view) = Of(await _job.SnapshotAsync());
+        _finished = await _restorer.FinishAsync(Folder, RestoredCopy.HighestTimeline(database, view), _job.Stop);
+    }
+
+    private Task ReplaceAsync()
+    {
+        var request = new ControlRequest(
+            ControlProtocol.Version, ControlProtocol.DatabaseRestored, After: _finished.End.Position,
+            Name: _job.Database.Nickname, Node: _self, Words: [_finished.Copy, $"{_finished.End.Timeline}", Source]);
+        return _staysStopped
+            ? _job.CommandAsync(request)
+            : new PrimarySteps(_job, _slot).WhileStoppedAsync(() => _job.CommandAsync(request));
+    }
+
+    /// <summary>This node may apply the entries later than the leader has answered.</summary>
+    private async Task UntilServingAsync()
+    {
+        await _job.UntilAsync(
+            CopySteps.HoldTime,
+            _ => _job.State.Databases.GetValueOrDefault(_database.Name)?.Loss?.Copy == _finished.Copy
+                ? null
+                : "this node has not read the entry of the restore");
+        await new PrimarySteps(_job, _slot).UntilServingAsync();
+    }
+}

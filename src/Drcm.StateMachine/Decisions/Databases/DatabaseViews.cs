@@ -1,0 +1,49 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Decisions.Databases;
+
+/// <summary>Gathers what state, configuration and reports say about the database of a slot.</summary>
+public static class DatabaseViews
+{
+    public static DatabaseView Of(ClusterState state, LeaderView view, SlotTopology slot)
+    {
+        var (row, name) = ((DatabaseDefinition)slot.Resource, slot.Id.Resource.Nickname);
+        // A node that cannot keep the primary gets it only if no other has the newest rows. The last primary may have left the list.
+        NodeId[] listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
+        NodeId[] all = state.Databases.TryGetValue(name, out var database)
+            ? [.. listed.Union([database.Last.Node])]
+            : listed;
+        NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>()
+            .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))
+            .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name)))];
+        NodeId[] lost = [.. RecoveryState.StillLost(state)];
+        return new DatabaseView
+        {
+            Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<HeardCopy>()],
+            Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id)],
+            Remote = [.. row.RemoteNodes],
+            Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
+            WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, name) is null
+                && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == row.Id.ToString()) == true)
+                .Select(n => n.Id)],
+            Lost = [.. lost.Intersect(all)],
+            IsRestUp = nodes.All(n => n.Status == NodeStatus.Up || lost.Contains(n.Id)),
+            Needed = row.SyncCopies,
+            IsAlways = row.Sync == SyncMode.Always,
+            IsMaintained = Maintenance.Covers(state, slot.Id),
+            IsAlone = state.Pair is { IsSolo: true },
+            HasWatched = view.HasWatched,
+            TakeoverFor = view.TakeoverFor.GetValueOrDefault(database?.TakeoverAt ?? LogIndex.None),
+        };
+    }
+
+    private static HeardCopy? CopyOf(LeaderView view, NodeState node, string name) =>
+        CurrentReports.Of(view, node)?.Report.Databases.FirstOrDefault(d => d.Database == name) is { } report
+            ? new HeardCopy(node.Id, report) { IsOverdue = !CurrentReports.IsFresh(view, node) }
+            : null;
+}
