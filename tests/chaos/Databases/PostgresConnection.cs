@@ -28,12 +28,13 @@ internal sealed class PostgresConnection : IDisposable
     /// <param name="socket">Not connected yet; belongs to the connection, also when this fails.</param>
     /// <exception cref="IOException">The server is unreachable, or refused the connection.</exception>
     /// <exception cref="OperationCanceledException">The server did not answer in time.</exception>
-    public static async Task<PostgresConnection> OpenAsync(Socket socket, IPAddress address, CancellationToken cancellationToken)
+    public static async Task<PostgresConnection> OpenAsync(
+        Socket socket, IPAddress address, CancellationToken cancellationToken, int port = Port)
     {
         try
         {
             socket.NoDelay = true;
-            await socket.ConnectAsync(new IPEndPoint(address, Port), cancellationToken);
+            await socket.ConnectAsync(new IPEndPoint(address, port), cancellationToken);
             var connection = new PostgresConnection(socket);
             byte[] hello = [0, 0, 0, 0, 0, 0, 0, 0, .. "user\0postgres\0database\0postgres\0\0"u8];
             BinaryPrimitives.WriteInt32BigEndian(hello, hello.Length);

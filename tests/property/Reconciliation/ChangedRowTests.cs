@@ -62,6 +62,10 @@ public sealed class ChangedRowTests
         (typeof(PostgresDefinition), nameof(PostgresDefinition.SyncCopies), 1, 2, Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.HangTimeout),
             TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(9), Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.BeforeMove), "", "pause", Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.AfterMove), "", "resume", Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.BeforeMoveTimeout),
+            TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(9), Counts.AtOnce),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.User), "ann", "bob", Counts.AsAnotherResource),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.Group), "ann", "bob", Counts.AsAnotherResource),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.StartProgram), "run --port 80", "run --port 81", Counts.AsAnotherResource),
@@ -107,7 +111,10 @@ public sealed class ChangedRowTests
     public void IsAnotherStart_OptionOnlyDecidesWhereItRuns_IsNone()
     {
         string[] placement =
-            ["MigrationThreshold", "Failback", "Apart", "Foreign", "CatchUp", "Sync", "SyncCopies", "HangTimeout"];
+        [
+            "MigrationThreshold", "Failback", "Apart", "Foreign", "CatchUp", "Sync", "SyncCopies", "HangTimeout",
+            "BeforeMove", "AfterMove", "BeforeMoveTimeout",
+        ];
         foreach (var (type, name, before, after, _) in Decided)
         {
             foreach (var sample in Samples.Where(type.IsInstanceOfType))

@@ -11,7 +11,7 @@ internal interface IDatabaseServers
     /// <exception cref="ReplicaException">There is none, or this node cannot run it. It may be repeated.</exception>
     /// <exception cref="IOException">A disk refuses.</exception>
     Task<ICopyDriver> OpenAsync(
-        DatabaseDefinition row, Func<bool> hasBegun, bool isMaintained, Action progressed,
+        DatabaseDefinition row, Func<bool> hasBegun, bool isMaintained, MoveCommands moves, Action progressed,
         CancellationToken cancellationToken);
 
     /// <summary>Ends the server of a row at once, if drcm has started it. The data stay.</summary>

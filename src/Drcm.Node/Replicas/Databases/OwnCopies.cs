@@ -34,6 +34,9 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     /// <summary>Receives the main process of each running server, whose end has to be told to <see cref="LookAgain"/>.</summary>
     public Action<ResourceId, int>? Running { get; set; }
 
+    /// <summary>Receives what an administrator should know.</summary>
+    public Action<string> Notice { get; set; } = _ => { };
+
     /// <summary>The node has applied another entry of the log. Returns at once.</summary>
     public void Follow(ClusterState state)
     {
@@ -43,13 +46,20 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
             // Entries before the node's own introduction are history (O9): their promotions are over.
             if (state.Nodes.TryGetValue(self, out var node) ? node.Incarnation != incarnation : !_state.Nodes.ContainsKey(self)) return;
             foreach (var (id, copy) in _copies) copy.IsStopWanted = Stops.EndsServers(state, id);
-            if (ReferenceEquals(state.Definition, _state.Definition) && ReferenceEquals(state.Databases, _state.Databases)
-                && state.InMaintenance == _state.InMaintenance && ReferenceEquals(state.Maintained, _state.Maintained)) return;
-            _state = state;
-            Configure(state.Definition!);
-            foreach (var (id, copy) in _copies) copy.Follow(state.Databases.GetValueOrDefault(id.Nickname), Maintenance.Covers(state, id, self));
+            if (!IsSameForCopies(state))
+            {
+                _state = state;
+                Configure(state.Definition!);
+                foreach (var (id, copy) in _copies)
+                    copy.Follow(state.Databases.GetValueOrDefault(id.Nickname), Maintenance.Covers(state, id, self));
+            }
+            foreach (var (id, copy) in _copies) copy.Moves.Follow(MoveScene.Of(state, id, self));
         }
     }
+
+    private bool IsSameForCopies(ClusterState state) =>
+        ReferenceEquals(state.Definition, _state.Definition) && ReferenceEquals(state.Databases, _state.Databases)
+        && state.InMaintenance == _state.InMaintenance && ReferenceEquals(state.Maintained, _state.Maintained);
 
     /// <summary>The log has another history, in which the same index may mean something else.</summary>
     public void BeginAnew(ClusterState state)
@@ -127,10 +137,13 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         }
         foreach (var row in rows.Values.Where(r => !_copies.ContainsKey(r.Id)))
         {
+            var moves = new MoveCommands(self, TimeProvider.System, Notice);
+            // The first order may be a handover.
+            moves.Follow(MoveScene.Of(_state, row.Id, self));
             var copy = new OwnCopy(
                 self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname),
                 Maintenance.Covers(_state, row.Id, self), Servers[row.Id.Kind], Tell,
-                server => Running?.Invoke(row.Id, server));
+                server => Running?.Invoke(row.Id, server), moves);
             copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
             _copies.Add(row.Id, copy);
             _ = copy.Ended.ContinueWith(

@@ -34,6 +34,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     private readonly LastingProblem _ofArchive = new(TimeProvider.System);
     private readonly LastingProblem _ofSettings = new(TimeProvider.System);
     private readonly LastingProblem _ofPromotion = new(TimeProvider.System);
+    private readonly LastingProblem _ofClients = new(TimeProvider.System);
     private readonly Task _running;
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
@@ -50,14 +51,18 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <param name="isRunning">Receives the main process of a server that was not there before.</param>
     public OwnCopy(
         NodeId self, DatabaseDefinition row, DatabaseState? database, bool isMaintained, IDatabaseServers servers,
-        Action tell, Action<int> isRunning)
+        Action tell, Action<int> isRunning, MoveCommands moves)
     {
+        Moves = moves;
         (_self, Row, _servers, _tell, _isRunning) = (self, row, servers, tell, isRunning);
         (_database, _isMaintained) = (database, isMaintained);
         _running = Task.Run(RunAsync);
     }
 
     public DatabaseDefinition Row { get; }
+
+    /// <summary>They end with the copy.</summary>
+    public MoveCommands Moves { get; }
 
     /// <summary>Completes when nobody looks after the copy any more; faulted by a mistake in the program.</summary>
     public Task Ended => _running;
@@ -75,6 +80,7 @@ internal sealed class OwnCopy : IAsyncDisposable
         (DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text),
         (DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
         (DatabaseRemarks.Promotion(Row.Id.Nickname), _ofPromotion.Text),
+        (DatabaseRemarks.Clients(Row.Id.Nickname), _ofClients.Text),
     ]).Where(u => u.Why is not null).Select(u => new UnfitReport(u.What, u.Why!));
 
     /// <summary>The copy serves clients under the newest promotion.</summary>
@@ -214,6 +220,7 @@ internal sealed class OwnCopy : IAsyncDisposable
         await _running;
         if (_driver is { } driver) await driver.DisposeAsync();
         _driver = null;
+        await Moves.DisposeAsync();
     }
 
     private async Task RunAsync()
@@ -239,6 +246,7 @@ internal sealed class OwnCopy : IAsyncDisposable
             {
                 break;
             }
+            Moves.See(IsPrimary);
             Judge(problem);
             Interlocked.Exchange(ref _looked, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
             Task news = _news.WaitAsync(Pace(), _end.Token);
@@ -261,7 +269,7 @@ internal sealed class OwnCopy : IAsyncDisposable
             driver.IsMaintained = isMaintained;
             return driver;
         }
-        return await _servers.OpenAsync(Row, () => _database is not null, isMaintained, LookAgain, _end.Token);
+        return await _servers.OpenAsync(Row, () => _database is not null, isMaintained, Moves, LookAgain, _end.Token);
     }
 
     /// <summary>The host shuts down, and would otherwise kill the server, after it has failed to unmount its disk.</summary>
@@ -306,6 +314,7 @@ internal sealed class OwnCopy : IAsyncDisposable
             _ofArchive.See(_driver?.ArchiveProblem),
             _ofSettings.See(_driver?.SettingsProblem),
             _ofPromotion.See(_driver?.PromotionProblem),
+            _ofClients.See(Moves.Problem),
         ];
         if (changes.Contains(true)) _tell();
     }

@@ -13,10 +13,10 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
     : IDatabaseServers
 {
     public async Task<ICopyDriver> OpenAsync(
-        DatabaseDefinition row, Func<bool> hasBegun, bool isMaintained, Action progressed,
+        DatabaseDefinition row, Func<bool> hasBegun, bool isMaintained, MoveCommands moves, Action progressed,
         CancellationToken cancellationToken)
     {
-        var site = await siteOf((PostgresDefinition)row, cancellationToken);
+        var site = await siteOf((PostgresDefinition)row, cancellationToken) with { Moves = moves };
         var isEarly = !hasBegun();
         if (isEarly)
         {

@@ -23,6 +23,7 @@ internal static class PostgresAssembly
         var self = node.Identity.Id;
         var sites = Sites(node.Identity, keys, node.Loop, node.Commands, logger);
         copies.Servers[ResourceKind.Postgres] = new PostgresServers(sites.FindAsync) { GivesUp = sites.GiveUpCopy };
+        copies.Notice = text => logger.LogWarning("{Text}", text);
         var init = new InitHandler(self, node.Peers, node.Loop, copies, node.Commands);
         var restart = new RestartHandler(self, copies);
         node.Routes.Add(

@@ -64,7 +64,7 @@ public static class CmConfigReader
             Definition = bag.HasFatal ? null : definition,
             Local = local,
             Diagnostics = bag.Ordered(),
-            Sources = Positions.Collect(server, sections, sorted.Resources, checks, alerts),
+            Sources = Positions.Collect(server, sections, sorted.Resources, options, checks, alerts),
         };
     }
 

@@ -14,6 +14,7 @@ public static class DatabaseRemarks
     private const string OfArchive = "archive";
     private const string OfSettings = "settings";
     private const string OfPromotion = "promotion";
+    private const string OfClients = "clients";
 
     /// <summary>The WAL archive has a gap, or may get one.</summary>
     public static string Archive(string database) => $"{OfArchive}:{database}";
@@ -24,19 +25,23 @@ public static class DatabaseRemarks
     /// <summary>A promotion of this copy has failed lately.</summary>
     public static string Promotion(string database) => $"{OfPromotion}:{database}";
 
+    /// <summary>The command after a move fails on this node.</summary>
+    public static string Clients(string database) => $"{OfClients}:{database}";
+
     /// <summary>A clause; null: the name is that of something else.</summary>
     public static string? Title(string node, string what) => what.Split(':', 2) switch
     {
         [OfArchive, var database] => $"backups of {IdOf(database)} are at risk",
         [OfSettings, var database] => $"{node} would not serve {IdOf(database)} as its primary does",
         [OfPromotion, var database] => $"{node} has failed to become the primary of {IdOf(database)}",
+        [OfClients, var database] => $"clients of {IdOf(database)} may still be paused",
         _ => null,
     };
 
     /// <summary>Whether the name is that of a database, or of a remark about it.</summary>
     public static bool IsOfDatabase(string what) => what.Split(':', 2)[0] switch
     {
-        OfArchive or OfSettings or OfPromotion => true,
+        OfArchive or OfSettings or OfPromotion or OfClients => true,
         var word => ResourceKinds.TryParse(word, out var kind) && kind.IsDatabase(),
     };
 

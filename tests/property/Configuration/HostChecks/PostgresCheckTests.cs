@@ -36,5 +36,34 @@ public sealed class PostgresCheckTests
         Assert.Equal(expected, string.Concat(found.Select(d => $"{d.Severity} in line {d.Line}: {d.What}")));
     }
 
+    [Theory]
+    [InlineData("before_move=/opt/hook pause 'a b', after_move=/opt/hook, before_move_timeout=0.5", "")]
+    [InlineData("after_move=/opt/hook", "")]
+    [InlineData("before_move=/opt/hook", "7: postgres:shop has before_move, but no after_move")]
+    [InlineData("after_move=/opt/hook 'a", "7: after_move of postgres:shop is no command")]
+    [InlineData("after_move=/opt/hok", "7: the program /opt/hok in after_move of postgres:shop is missing")]
+    [InlineData("after_move=/srv/PG_VERSION", "7: the program /srv/PG_VERSION in after_move of postgres:shop is not")]
+    public void Check_CommandsAroundAMove_NamesTheLineOfAFault(string options, string expected)
+    {
+        var host = FakeHost.Complete().With("/opt/hook", 0b111_101_101).With("/srv/PG_VERSION", 0b110_000_000);
+        var file = CmConfigReader.Read($"""
+            [CM_SERVER]
+            [CM_POSTGRES]
+            shop, /srv
+
+            [CM_OPTIONS]
+            postgres:shop, sync=always
+            postgres:shop, {options}
+            {Node("home", 1)}
+            node_postgres = shop
+            """);
+
+        var errors = file.Diagnostics.Concat(HostCheck.Check(file, FakeHost.ConfigPath, new NodeId("home"), host))
+            .Where(d => d.What.Contains("_move", StringComparison.Ordinal)).Select(d => $"{d.Line}: {d.What}");
+
+        Assert.Equal(expected.Length == 0, !errors.Any());
+        Assert.All(errors, error => Assert.StartsWith(expected, error, StringComparison.Ordinal));
+    }
+
     private static string Node(string name, int number) => $"[CM_NODE]\nnodename = {name}\nhostname = {name}\nkeep_alive_ip = 192.0.2.{number}";
 }

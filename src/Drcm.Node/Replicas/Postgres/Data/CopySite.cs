@@ -1,3 +1,4 @@
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine;
@@ -23,6 +24,9 @@ internal sealed record CopySite(
 
     /// <summary>The lines that cm.cfg has for the server now.</summary>
     public Func<SharedSettings> WantedSettings { get; init; } = () => SharedSettings.None;
+
+    /// <summary>Null: nothing runs around a planned move.</summary>
+    public MoveCommands? Moves { get; init; }
 
     /// <summary>No other node is listed for the database.</summary>
     public Func<bool> IsOnlyCopy { get; init; } = () => true;

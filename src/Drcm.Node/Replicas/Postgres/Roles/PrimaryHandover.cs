@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Server;
 
@@ -48,6 +49,9 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
     /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s later.</summary>
     private const string Flush = "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
+    /// <summary>Null: nothing runs around the end of the sessions.</summary>
+    public MoveCommands? Commands { get; init; }
+
     /// <summary>Returns when the standby has all WAL, and the sessions of clients were told to end.
     /// The server lets no new client in until <see cref="DatabaseServer.LetClientsIn"/>.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -61,8 +65,23 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
             while (Stopwatch.GetElapsedTime(begun) < ArchivePatience && await session.OneAsync(IsArchiving, cancellationToken) is not null)
                 await Task.Delay(NearInterval, cancellationToken);
             while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null) await Task.Delay(NearInterval, cancellationToken);
-            if (await EndSessionsAsync(cancellationToken)) return;
+            if (await TryAsync(cancellationToken)) return;
             await Task.Delay(Pause, cancellationToken);
+        }
+    }
+
+    /// <summary>Clients that <c>before_move</c> has paused work again until the next try.</summary>
+    private async Task<bool> TryAsync(CancellationToken cancellationToken)
+    {
+        var isDone = false;
+        try
+        {
+            if (Commands is not null) await Commands.BeginAsync(cancellationToken);
+            return isDone = await EndSessionsAsync(cancellationToken);
+        }
+        finally
+        {
+            Commands?.End(isDone);
         }
     }
 

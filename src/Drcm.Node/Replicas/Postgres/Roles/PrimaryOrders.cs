@@ -61,7 +61,8 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         var session = await local.GetAsync(cancellationToken);
         // The standbys report that only at their next look.
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why) throw new DatabaseException(why);
-        await new PrimaryHandover(session, own.Running.Id, order.To).PrepareAsync(cancellationToken);
+        var handover = new PrimaryHandover(session, own.Running.Id, order.To) { Commands = site.Moves };
+        await handover.PrepareAsync(cancellationToken);
         // The takeover begins meanwhile.
         state.Progress = state.Progress with { IsHandedOver = true };
         await own.StopAtOnceAsync();

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Configuration.Syntax;
+
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
 /// <summary>The options that a row of <c>[CM_OPTIONS]</c> may set for a resource, in the order of the canonical text.</summary>
@@ -70,11 +72,34 @@ internal static class OptionKeys
             (r, value) => r is DatabaseDefinition database ? database with { HangTimeout = value } : r,
             "A PostgreSQL primary that gives no answer for this long is replaced. Commits no longer wait for a standby that confirms nothing for this long.",
             "postgres:shop, hang_timeout=7", level: FeatureLevel.Fourth, leftOut: "7", hasKey: (options, r) => IsOfDatabase(options, "hang_timeout", r)),
+        Key("before_move", KeyTypes.Text, new(_ => "", "nothing"),
+            r => r is DatabaseDefinition database ? database.BeforeMove : "",
+            (r, value) => r is DatabaseDefinition database ? database with { BeforeMove = value } : r,
+            "Command that runs before a planned move of a PostgreSQL ends the sessions, for example to pause a "
+            + "pooler (docs/postgresql-daily.md). It needs after_move. The move continues if it fails.",
+            "postgres:shop, before_move=/usr/local/bin/pause",
+            level: FeatureLevel.Fourth, hasKey: HasBeforeMove),
+        Key("after_move", KeyTypes.Text, new(_ => "", "nothing"),
+            r => r is DatabaseDefinition database ? database.AfterMove : "",
+            (r, value) => r is DatabaseDefinition database ? database with { AfterMove = value } : r,
+            "Command that undoes before_move. It runs after each move, cancelled move and takeover, and must do no "
+            + "harm if it runs again.",
+            "postgres:shop, after_move=/usr/local/bin/resume",
+            level: FeatureLevel.Fourth, hasKey: (options, r) => IsMoveCommand(options, "after_move", r)),
+        Key("before_move_timeout", KeyTypes.Seconds, DatabaseDefinition.BeforeMoveDefault,
+            r => r is DatabaseDefinition database ? database.BeforeMoveTimeout : DatabaseDefinition.BeforeMoveDefault,
+            (r, value) => r is DatabaseDefinition database ? database with { BeforeMoveTimeout = value } : r,
+            "Time limit of before_move. Then the command is killed, and the move continues.",
+            "postgres:shop, before_move_timeout=2", level: FeatureLevel.Fourth, leftOut: "2",
+            hasKey: (options, r) => IsOfDatabase(options, "before_move_timeout", r)),
     ];
 
     /// <summary>The options that decide where a resource runs, and not how it starts.</summary>
     public static ImmutableArray<ConfigKey<ResourceDefinition>> OfPlacement { get; } =
-        [.. All.Where(k => k.Name is "migration_threshold" or "failback" or "apart" or "foreign" or "catch_up" or "sync" or "sync_copies" or "hang_timeout")];
+    [
+        .. All.Where(k => k.Name is "migration_threshold" or "failback" or "apart" or "foreign" or "catch_up" or "sync"
+            or "sync_copies" or "hang_timeout" or "before_move" or "after_move" or "before_move_timeout"),
+    ];
 
     private static ConfigKey<ResourceDefinition, T> Key<T>(
         string name, KeyType<T> type, KeyDefault<ResourceDefinition, T> otherwise, Func<ResourceDefinition, T> get, Func<ResourceDefinition, T, ResourceDefinition> set,
@@ -150,6 +175,20 @@ internal static class OptionKeys
             || WithoutEffect(options, "restart", $"restart is for applications, and {resource.Id} is none",
                 "remove it; its script is called with watch, and a failed check starts it again");
     }
+
+    private static bool HasBeforeMove(KeyValues options, ResourceDefinition resource) =>
+        IsMoveCommand(options, "before_move", resource)
+        && (options.Find("before_move") is not { Text.Length: > 0 }
+            || options.Find("after_move") is { Text.Length: > 0 }
+            || WithoutEffect(options, "before_move", $"{resource.Id} has before_move, but no after_move to undo it",
+                "add after_move; if nothing has to be undone, write after_move=true"));
+
+    private static bool IsMoveCommand(KeyValues options, string key, ResourceDefinition resource) =>
+        IsOfDatabase(options, key, resource)
+        && (options.Find(key) is not { Text: { Length: > 0 } command }
+            || ShellWords.TrySplit(command, out _, out var problem)
+            || WithoutEffect(options, key, $"{key} of {resource.Id} is no command: {problem}",
+                "write a program and its arguments; put anything else into a script"));
 
     private static bool IsOfDatabase(KeyValues options, string key, ResourceDefinition resource) =>
         resource is DatabaseDefinition || WithoutEffect(

@@ -23,6 +23,18 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>A primary that hangs is then replaced within 10 s.</summary>
     internal static TimeSpan HangDefault => TimeSpan.FromSeconds(7);
 
+    /// <summary>Program and arguments that run before a planned move ends the sessions; empty: none.</summary>
+    public string BeforeMove { get; init; } = "";
+
+    /// <summary>Program and arguments that undo <see cref="BeforeMove"/>; empty: none.</summary>
+    public string AfterMove { get; init; } = "";
+
+    /// <summary>How long a planned move waits for <see cref="BeforeMove"/>.</summary>
+    public TimeSpan BeforeMoveTimeout { get; init; } = BeforeMoveDefault;
+
+    /// <summary>All clients of a pooler wait that long for one that keeps its transaction open.</summary>
+    internal static TimeSpan BeforeMoveDefault => TimeSpan.FromSeconds(2);
+
     /// <summary>Each move ends the sessions of its clients.</summary>
     internal override FailbackPolicy FailbackBy(FailbackPolicy cluster) => new(FailbackKind.Manual, TimeSpan.Zero);
 

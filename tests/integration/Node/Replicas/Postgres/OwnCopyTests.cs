@@ -142,7 +142,7 @@ public sealed class OwnCopyTests
         var searches = 0;
         await using var copy = new OwnCopy(
             Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, null, isMaintained: true,
-            Finding(() => Interlocked.Increment(ref searches) == 1 ? site : moved), () => { }, _ => { });
+            Finding(() => Interlocked.Increment(ref searches) == 1 ? site : moved), () => { }, _ => { }, NoCommands());
         await Wait.UntilAsync(() => copy.Report is not null, Test);
         Directory.Move(site.Files.Data, database.Beside("moved"));
         Directory.CreateSymbolicLink(site.Files.Data, database.Beside("moved"));
@@ -162,7 +162,7 @@ public sealed class OwnCopyTests
         var searches = 0;
         await using var copy = new OwnCopy(
             Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, null, isMaintained: false,
-            Finding(() => Interlocked.Increment(ref searches) == 1 ? early : site), () => { }, _ => { });
+            Finding(() => Interlocked.Increment(ref searches) == 1 ? early : site), () => { }, _ => { }, NoCommands());
         await Wait.UntilAsync(() => copy.Report is not null, Test);
 
         copy.Follow(Begun(site), isMaintained: false);
@@ -177,11 +177,13 @@ public sealed class OwnCopyTests
     private static DatabaseState Begun(CopySite site) =>
         new("shop") { Promotions = [new(new LogIndex(1), Self, site.Memory.Memory.Name, new WalEnd(1, long.MaxValue))], ListAt = new LogIndex(1) };
 
+    private static MoveCommands NoCommands() => new(Self, TimeProvider.System, _ => { });
+
     private static PostgresServers Finding(Func<CopySite> site) => new((_, _) => Task.FromResult(site()));
 
     private static OwnCopy Run(CopySite site, DatabaseState? state) => new(
         Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = site.Files.Data }, state, isMaintained: false,
-        Finding(() => site), () => { }, _ => { });
+        Finding(() => site), () => { }, _ => { }, NoCommands());
 
     private static string Files(TestDatabase database) =>
         $"{string.Join(' ', Directory.GetFiles(database.Files.Data).Order(StringComparer.Ordinal))}\n{File.ReadAllText(Path.Combine(database.Files.Data, "postgresql.auto.conf"))}";

@@ -1,6 +1,6 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Finds rows of <c>[CM_POSTGRES]</c> that name a PostgreSQL which this host does not have.</summary>
+/// <summary>Finds rows of <c>[CM_POSTGRES]</c> that name a PostgreSQL or a command which this host lacks.</summary>
 public static class PostgresCheck
 {
     /// <summary>Where the programs of a major version may be: on Debian, in the packages of PostgreSQL for Red Hat, and on Red Hat.</summary>
@@ -11,6 +11,8 @@ public static class PostgresCheck
     {
         foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(r => ReleaseRules.MayRun(here, r.Id)))
         {
+            foreach (var fault in Command(row, "before_move", row.BeforeMove, sources, host)) yield return fault;
+            foreach (var fault in Command(row, "after_move", row.AfterMove, sources, host)) yield return fault;
             var at = sources.Of(row.Id, "cluster");
             if (row.Cluster.Split('/') is not [{ Length: > 0 } version, _])
             {
@@ -28,6 +30,19 @@ public static class PostgresCheck
                 yield return Missing(at, row, "correct the name; pg_lsclusters lists those that exist");
             }
         }
+    }
+
+    /// <summary>The node can have the primary without the command.</summary>
+    private static IEnumerable<Diagnostic> Command(
+        PostgresDefinition row, string key, string command, SourceMap sources, IHostFacts host)
+    {
+        if (command.Length == 0) yield break;
+        var (program, at) = (ScriptWords.First(command), sources.Of(row.Id, key));
+        var what = $"the program {program} in {key} of {row.Id}";
+        if (ResourceCheck.PathOf(program, host) is not { } path || host.Stat(path) is not { IsDirectory: false } file)
+            yield return Diagnostic.Error(at, $"{what} is missing", "put it there on every node, or correct its path");
+        else if ((file.Mode & ResourceCheck.Executable) == UnixFileMode.None)
+            yield return Diagnostic.Error(at, $"{what} is not executable", $"chmod 755 {program}");
     }
 
     private static Diagnostic Missing(SourcePosition at, PostgresDefinition row, string remedy) => Diagnostic.Warning(
