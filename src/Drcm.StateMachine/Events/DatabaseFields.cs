@@ -58,6 +58,7 @@ internal static class DatabaseFields
         SiteSlots = f.HasMore(r?.SiteSlots.Length > 0) ? f.Text(r?.SiteSlots) : "",
         IgnoresSettings = f.HasMore(r?.IgnoresSettings == true) && f.Flag(r?.IgnoresSettings),
         Settings = f.HasValue(r?.Settings is not null) ? f.Part(r?.Settings, Settings) : null,
+        LacksTablespace = f.HasMore(r?.LacksTablespace == true) && f.Flag(r?.LacksTablespace),
     };
 
     private static CopySettings Settings(ref StoredFields f, CopySettings? s) => new(

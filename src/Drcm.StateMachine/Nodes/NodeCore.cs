@@ -216,7 +216,9 @@ public partial class NodeCore
                 ? _host.Unfit(State, State.Nodes.GetValueOrDefault(_options.Self))
                 : [],
             Addresses = _reconciler.Notices.Reports,
-            Databases = State.Level >= FeatureLevel.Third ? _host.Databases : [],
+            Databases = State.Level >= FeatureLevel.Fourth ? _host.Databases
+                : State.Level < FeatureLevel.Third ? []
+                : [.. _host.Databases.Select(copy => copy with { LacksTablespace = false })],
             Disks = State.Level >= FeatureLevel.Third ? _host.Disks : [],
         };
         if (_reported is not null && NodeReports.AreEqual(_reported, report)) return;

@@ -37,6 +37,9 @@ internal static class PeerKind
     /// <summary>The part of a node in a job on a database, such as a restart of all its servers.</summary>
     public const byte DatabaseJob = 30;
 
+    /// <summary>Whether the node can copy the tablespaces of a database, for <c>drcm postgres init</c>.</summary>
+    public const byte DatabaseTablespaces = 31;
+
     /// <summary>A piece of the node's files, for <c>drcm report</c>.</summary>
     public const byte ReportPiece = 32;
 

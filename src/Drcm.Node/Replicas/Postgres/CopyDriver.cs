@@ -32,6 +32,7 @@ internal sealed class CopyDriver : ICopyDriver
     private readonly CopyCare _care;
     private readonly ServerWatch _watch;
     private readonly IdleWatch _idle;
+    private readonly LackingTablespace _tablespace;
     private readonly MaintenanceHold _hold = new();
     private readonly DatabaseServer _server;
     private CopyOrder? _order;
@@ -53,6 +54,7 @@ internal sealed class CopyDriver : ICopyDriver
         _workSession = new LocalSession(site.Files);
         _watch = new ServerWatch(site);
         _idle = new IdleWatch(site, _hold);
+        _tablespace = new LackingTablespace(site.Files);
         _server = new DatabaseServer(site.Files);
         _care = new CopyCare(site, _hold);
         _state = new WorkState(() => Progressed?.Invoke());
@@ -75,7 +77,8 @@ internal sealed class CopyDriver : ICopyDriver
 
     public string? Problem => _watch.IsHung
         ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
-        : WalRoom.WhyFull(_site.Files) ?? _idle.Problem ?? _state.Failure ?? _state.Trouble;
+        : (_state.Progress.IsReturning ? null : _tablespace.Problem)
+            ?? WalRoom.WhyFull(_site.Files) ?? _idle.Problem ?? _state.Failure ?? _state.Trouble;
 
     public string? Faults => _state.Faults;
 
@@ -160,6 +163,7 @@ internal sealed class CopyDriver : ICopyDriver
         // A query that waits for a lock says nothing about the stream. The primary reports a standby that hangs.
         else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = Stopwatch.GetTimestamp();
         var isPrimary = look is { IsPrimary: true };
+        var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
         // Without a primary, a standby shows only what it has replayed.
         var end = progress.Silent ?? look switch
         {
@@ -172,7 +176,8 @@ internal sealed class CopyDriver : ICopyDriver
             Entry = progress.Entry,
             Used = memory.Name == before.Name ? before.Used : memory.Used,
             IsSilent = progress.Silent is not null && !isPrimary,
-            IsUnable = _watch.IsHung || WalRoom.IsTooSmall(_site.Files, isPrimary),
+            IsUnable = _watch.IsHung || lacksTablespace || WalRoom.IsTooSmall(_site.Files, isPrimary),
+            LacksTablespace = lacksTablespace,
             IsHung = _watch.IsHung,
             IsLate = _watch.IsLate,
             IsStray = memory.IsStray,

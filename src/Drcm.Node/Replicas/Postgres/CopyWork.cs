@@ -79,6 +79,7 @@ internal sealed class CopyWork
     public async Task LookAfterAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         if (order is FallSilent && !_own.Running.IsReady) return;
+        if (order is Follow) await _standby.RefuseWithoutTablespaceAsync(cancellationToken);
         // The order is repeated for a server that has ended.
         if (await _lost.StopsServerAsync(mayLackSocket: order is not (Follow or FallSilent), cancellationToken)) return;
         var gone = await _lost.FindAsync(_own.Running, cancellationToken);

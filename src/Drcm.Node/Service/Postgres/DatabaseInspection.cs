@@ -1,4 +1,5 @@
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine.Configuration.Model;
@@ -27,6 +28,8 @@ internal sealed record DatabaseInspection(
 
     /// <summary>What ends or is lost when the database begins.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
+
+    public Tablespace[] Tablespaces { get; init; } = [];
 
     /// <param name="address">Where the other nodes will connect.</param>
     /// <param name="nodes">How many nodes have a copy.</param>
@@ -61,6 +64,7 @@ internal sealed record DatabaseInspection(
                 Access = HostDifferences.NeededAccess(files),
             })
         {
+            Tablespaces = await Tablespace.OfAsync(session, cancellationToken),
             Warnings = facts[0] == "t" ? [] : [.. await InitWarnings.FindAsync(server, files, session, cancellationToken), .. InitWarnings.OfMounts(self, files)],
         };
     }

@@ -31,6 +31,7 @@ internal sealed class InitHandler
         (_self, _peers, _loop, _copies, _commands) = (self, peers, loop, copies, commands);
         Call.Serve(peers, (_, needs, cancellationToken) =>
             new HostInspection(_self, needs).RunAsync(cancellationToken));
+        TablespaceCheck.Serve(peers);
     }
 
     /// <param name="name">Nickname of the database.</param>
@@ -72,7 +73,13 @@ internal sealed class InitHandler
             var clients = ClientAddress.Of(topology.Definition, id);
             var own = await DatabaseInspection.TakeAsync(
                 _self.Value, row, address, clients, nodes.Length, cancellationToken);
-            var others = await Task.WhenAll(nodes.Where(n => n.Id != _self).Select(n => AskAsync(n.Id, own.Needs, cancellationToken)));
+            if (own.Tablespaces is [var first, ..] && state.Level < FeatureLevel.Fourth)
+            {
+                throw new DatabaseException($"the database has a tablespace in {first.Location}, which an earlier "
+                    + "release of drcm cannot copy; first update drcm on all nodes");
+            }
+            var others = await Task.WhenAll(
+                nodes.Where(n => n.Id != _self).Select(n => AskAsync(n.Id, own, cancellationToken)));
             return (plan with
             {
                 WhyNot = [.. own.Problems, .. others.Where(o => o.Problem.Length > 0).Select(o => $"{o.Node} cannot copy the data: {o.Problem}")],
@@ -89,11 +96,16 @@ internal sealed class InitHandler
         }
     }
 
-    private async Task<PostgresHost> AskAsync(NodeId node, PostgresNeeds needs, CancellationToken cancellationToken)
+    private async Task<PostgresHost> AskAsync(NodeId node, DatabaseInspection own, CancellationToken cancellationToken)
     {
         try
         {
-            return await Call.AskAsync(_peers, node.Value, needs, cancellationToken);
+            var inData = own.Needs with { Bytes = own.Needs.Bytes - own.Tablespaces.Sum(space => space.Bytes) };
+            var host = await Call.AskAsync(_peers, node.Value, inData, cancellationToken);
+            if (own.Tablespaces.Length == 0 || host.IsStandby || host.Problem.Length > 0) return host;
+            var needs = new TablespaceNeeds(own.Needs.Cluster, own.Needs.Bytes, own.Tablespaces);
+            var problem = await TablespaceCheck.AskAsync(_peers, node.Value, needs, cancellationToken);
+            return host with { Problem = problem ?? "" };
         }
         catch (PeerUnreachableException)
         {

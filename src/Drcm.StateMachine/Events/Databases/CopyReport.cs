@@ -32,6 +32,12 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>The server runs, but does not answer. It <see cref="IsUnable"/>, too.</summary>
     public bool IsHung { get; init; }
 
+    /// <summary>The files of a tablespace are missing. The copy <see cref="IsUnable"/>, too.</summary>
+    public bool LacksTablespace { get; init; }
+
+    /// <summary>Why a copy that is not hung <see cref="IsUnable"/>, as in "n2 lacks a tablespace".</summary>
+    internal string Inability => LacksTablespace ? "lacks a tablespace" : "has no room on its disk";
+
     /// <summary>The server has just left a question unanswered for an unusual time. Only the status uses that.</summary>
     public bool IsLate { get; init; }
 
@@ -101,6 +107,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
         && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
         && (IsHasty, HasGivenUp, Archive, IsArchiveBehind) == (other.IsHasty, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
         && (SiteSlots, IgnoresSettings, Settings) == (other.SiteSlots, other.IgnoresSettings, other.Settings)
+        && LacksTablespace == other.LacksTablespace
         && IsLate == other.IsLate && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 

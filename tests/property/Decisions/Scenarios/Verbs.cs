@@ -84,6 +84,8 @@ internal static class Verbs
         ["confirmed-late"] = (run, words) => Copies(run, words[..3], copy => copy.Say(r => r with { Late = [.. words.Skip(4)] })),
         ["gap"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { Archive = new(r.Used, 1, default) { GapBefore = 2 } })),
         ["ignoring"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IgnoresSettings = true })),
+        ["without-tablespace"] = (run, words) =>
+            Copies(run, words, copy => copy.Say(r => r with { IsUnable = true, LacksTablespace = true })),
         ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHasty = true })),
         ["site-slots"] = (run, words) =>
             Copies(run, words[..3], copy => copy.Say(r => r with { SiteSlots = string.Join(' ', words.Skip(3)) })),

@@ -17,6 +17,7 @@ using Drcm.Node.Replicas.Directories;
 using Drcm.Node.Resources.Checks;
 using Drcm.Node.Service.Databases;
 using Drcm.Node.Service.Http;
+using Drcm.Node.Service.Postgres;
 using Drcm.Node.Service.Rotation;
 using Drcm.Node.Service.Support;
 using Drcm.StateMachine;
@@ -115,6 +116,8 @@ internal static class JsonFields
         ("between nodes: key request", KeyJson.Default.KeyRequest),
         ("between nodes: a copy's needs", ControlJson.Default.PostgresNeeds),
         ("between nodes: job answer", JobJson.Default.CopyAnswer),
+        ("between nodes: tablespace question", TablespaceJson.Default.TablespaceNeeds),
+        ("between nodes: tablespace answer", TablespaceJson.Default.TablespaceAnswer),
         ("between nodes: job question", JobJson.Default.CopyQuestion),
         ("between nodes: look now", VisitJson.Default.LookQuestion),
         ("between nodes: visit answer", VisitJson.Default.VisitAnswer),

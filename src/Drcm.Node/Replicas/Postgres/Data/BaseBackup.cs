@@ -20,11 +20,8 @@ internal sealed partial class BaseBackup(CopySite site)
     private readonly DatabaseFiles _files = site.Files;
     private readonly LocalSettings _settings = new(site.Files, site.Folders);
 
-    /// <summary>Bytes of all databases, the directories of tablespaces, and whether the server is no primary yet.</summary>
-    private const string Question = """
-        select (select sum(pg_database_size(oid))::bigint from pg_database),
-          (select string_agg(pg_tablespace_location(oid), ', ') from pg_tablespace where oid >= 16384), pg_is_in_recovery()
-        """;
+    /// <summary>Bytes of all databases, and whether the server is no primary yet.</summary>
+    private const string Question = "select sum(pg_database_size(oid))::bigint, pg_is_in_recovery() from pg_database";
 
     /// <summary>WAL that arrives meanwhile.</summary>
     private const long SpareBytes = 1L << 28;
@@ -36,15 +33,20 @@ internal sealed partial class BaseBackup(CopySite site)
     public async Task<(string Data, string? Wal)> CopyAsync(PrimaryAddress primary, Action<double> progress, CancellationToken cancellationToken)
     {
         RemoveOld();
-        await CheckAsync(primary, cancellationToken);
+        var spaces = await CheckAsync(primary, cancellationToken);
         // Somebody may have removed it. The new data take its place.
         _files.Owner.MakeFolder(_files.Data);
         var ending = New + SiblingFolders.Now;
         var wal = WalDisk.Of(_files) is { } disk ? site.Folders.Make(disk.Beside(ending)) : null;
         var data = site.Folders.Make(SiblingFolders.Of(_files, ending));
+        string[] folders = [.. spaces.Select(s => site.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}"))];
+        // As parts of the new data, they lose their record in the moment in which those take the place of the former.
+        site.Folders.Record(data, until: null, wal is null ? folders : [wal, .. folders]);
         string[] words =
         [
-            "-D", data, "-d", primary.PublicInfo(Label), "-l", Label, "-c", "fast", "-X", "stream", "--progress", .. wal is null ? (string[])[] : ["--waldir", wal],
+            "-D", data, "-d", primary.PublicInfo(Label), "-l", Label, "-c", "fast", "-X", "stream", "--progress",
+            .. wal is null ? (string[])[] : ["--waldir", wal],
+            .. spaces.Zip(folders, (space, to) => $"--tablespace-mapping={Escaped(space.Location)}={Escaped(to)}"),
         ];
         try
         {
@@ -61,7 +63,8 @@ internal sealed partial class BaseBackup(CopySite site)
     /// <summary>Puts the new data in place. The server must be stopped. Until the former data are recorded at the end, nothing deletes
     /// them.</summary>
     /// <param name="until">How long the former data stay; null: until <see cref="RemoveOld"/>.</param>
-    /// <returns>Where the former data and their WAL are, for messages; and names of the site's files in them. With such files, they are never deleted.</returns>
+    /// <returns>Where the former data and their parts are, for messages; and names of the site's files in them. With
+    /// such files, they are never deleted.</returns>
     /// <exception cref="IOException">Not all is done; the copy counts as damaged.</exception>
     public async Task<(string Former, string[] Left)> UseAsync((string Data, string? Wal) copied, DateTimeOffset? until)
     {
@@ -70,30 +73,37 @@ internal sealed partial class BaseBackup(CopySite site)
         var left = _settings.Save();
         // The mode of the directory tells PostgreSQL whether the group may read its files.
         _files.Owner.Do(() => File.SetUnixFileMode(copied.Data, File.GetUnixFileMode(_files.Data)));
-        if (copied.Wal is not null) site.Folders.Forget(copied.Wal);
         await SiblingFolders.SwapAsync(_files.Data, copied.Data);
         SiblingFolders.Move(copied.Data, former);
         var wal = copied.Wal is not null && disk is not null ? await disk.ExchangeAsync(copied.Wal, former, ending) : null;
         _settings.Restore();
-        if (left.Length == 0) site.Folders.Record(former, until, wal);
-        return (wal is null ? former : $"{former} (with its WAL in {wal})", [.. left.Select(path => Path.GetFileName(path))]);
+        var spaces = KeptTablespaces.SetAside(_files, former, ending, why => site.Notice(
+            $"{site.Database}: a tablespace of {former} stays until you delete it, in {why}"));
+        if (left.Length == 0) site.Folders.Record(former, until, wal is null ? spaces : [wal, .. spaces]);
+        string[] parts =
+            [.. wal is null ? (string[])[] : [$"its WAL in {wal}"], .. spaces.Select(s => $"a tablespace in {s}")];
+        return (
+            parts.Length == 0 ? former : $"{former} (with {string.Join(", ", parts)})",
+            [.. left.Select(path => Path.GetFileName(path))]);
     }
 
     /// <summary>Removes former data that are not kept, and what an interrupted copy has left.</summary>
     public void RemoveOld() => site.Folders.Remove(f => f.Until is null && !LocalSettings.IsNeeded(f));
 
-    private async Task CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)
+    /// <returns>The tablespaces of the primary.</returns>
+    private async Task<Tablespace[]> CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
         await using var session = await DatabaseSession.OpenAsync(primary, _files.Owner, cancellationToken);
-        if (await session.AskAsync(Question, cancellationToken) is not [[var size, var places, var isStandby]]) return;
-        if (isStandby == "t") throw new DatabaseException("the primary is not ready yet");
-        if (places is not null)
-        {
-            throw new DatabaseException(
-                $"the primary has tablespaces in {places}, which drcm does not copy; move their tables to pg_default and drop them");
-        }
-        if ((WhyNotExchangeable(_files) ?? WhyNoRoom(_files, long.Parse(size!, CultureInfo.InvariantCulture))) is { } why) throw new DatabaseException(why);
+        var facts = (await session.AskAsync(Question, cancellationToken))[0];
+        if (facts[1] == "t") throw new DatabaseException("the primary is not ready yet");
+        var spaces = await Tablespace.OfAsync(session, cancellationToken);
+        var bytes = long.Parse(facts[0]!, CultureInfo.InvariantCulture);
+        return (WhyNotExchangeable(_files) ?? Tablespace.WhyNotCopied(spaces, _files, bytes)) is { } why
+            ? throw new DatabaseException(why)
+            : spaces;
     }
+
+    private static string Escaped(string path) => path.Replace("=", "\\=", StringComparison.Ordinal);
 
     /// <summary>A mount would move with the former data, and cover the new ones at the next boot.</summary>
     /// <returns>Null: the data directory can be exchanged.</returns>
@@ -105,9 +115,12 @@ internal sealed partial class BaseBackup(CopySite site)
     };
 
     /// <summary>Why the disk has no room for a copy of that size, besides the present data; null: it has.</summary>
-    public static string? WhyNoRoom(DatabaseFiles files, long bytes, string what = "the data")
+    public static string? WhyNoRoom(DatabaseFiles files, long bytes, string what = "the data") =>
+        WhyNoRoom(Path.GetDirectoryName(files.Data)!, bytes, what);
+
+    /// <inheritdoc cref="WhyNoRoom(DatabaseFiles, long, string)"/>
+    public static string? WhyNoRoom(string place, long bytes, string what = "the data")
     {
-        var place = Path.GetDirectoryName(files.Data)!;
         var free = new DriveInfo(place).AvailableFreeSpace;
         return free >= bytes + SpareBytes
             ? null

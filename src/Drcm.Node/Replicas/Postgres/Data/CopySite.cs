@@ -17,7 +17,12 @@ internal sealed record CopySite(
 {
     public NodeId Self { get; init; }
 
-    public OwnFolders Folders => LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@folders", Files.Owner, Tell));
+    public OwnFolders Folders => LazyInitializer.EnsureInitialized(
+        ref field, () => new($"{Memory.Path}@folders", Files.Owner, Tell)
+        {
+            Linked = () => TablespaceLink.In(Files.Data).Select(link => link.Location)
+                .Concat(new FileInfo(Files.Wal).LinkTarget is null ? [] : [Files.Wal]),
+        });
 
     public SettingsMemory Settings =>
         LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@settings"));

@@ -7,11 +7,14 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>The only class that deletes data of a database, and only folders that it has recorded in the spool, by path and inode. A folder
 /// that somebody has made, copied or renamed is the site's. Thread-safe.</summary>
-/// <param name="record">A line for each folder: inode, birth, end, and path; then the same for its WAL, if that is elsewhere.</param>
+/// <param name="record">A line for each folder: inode, birth, end, and path; then the same for its parts.</param>
 /// <param name="deleted">Receives each deleted folder with former data.</param>
 internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
 {
     private readonly Lock _lock = new();
+
+    /// <summary>Where the links of the present data lead. Somebody may have copied kept data back.</summary>
+    public Func<IEnumerable<string>> Linked { get; init; } = () => [];
 
     /// <summary>The recorded folders that are still there, the oldest first.</summary>
     public ImmutableArray<OwnFolder> All
@@ -36,19 +39,13 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
 
     /// <summary>Records a folder that drcm has put there.</summary>
     /// <param name="until">When it is deleted; null: when the work has ended.</param>
-    /// <param name="wal">The WAL of these data on another disk. It is deleted with them, and only with them.</param>
+    /// <param name="parts">WAL and tablespaces of these data on other disks. They are deleted with the data, and only
+    /// with them.</param>
     /// <exception cref="IOException">Not recorded: it is never deleted.</exception>
-    public void Record(string path, DateTimeOffset? until, string? wal = null)
+    public void Record(string path, DateTimeOffset? until, params string[] parts)
     {
-        var folder = OwnFolder.At(path, until) with { Wal = wal is null ? null : OwnFolder.At(wal, until) };
-        lock (_lock) Store(All.RemoveAll(f => f.Path == path).Add(folder));
-    }
-
-    /// <summary>The folder is the site's from now on.</summary>
-    /// <exception cref="IOException">It is still recorded.</exception>
-    public void Forget(string path)
-    {
-        lock (_lock) Store(All.RemoveAll(f => f.Path == path));
+        var folder = OwnFolder.At(path, until) with { Parts = [.. parts.Select(p => OwnFolder.At(p, until))] };
+        lock (_lock) Store(All.RemoveAll(f => f.Path == path || parts.Contains(f.Path)).Add(folder));
     }
 
     /// <summary>Deletes those of the recorded folders that are chosen. What cannot be deleted stays recorded.</summary>
@@ -57,8 +54,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
         // An earlier deletion may have taken long enough for somebody to rename the folder.
         foreach (var folder in All.Where(f => isChosen(f) && f.IsThere))
         {
-            // The WAL comes first, because its record ends with the data.
-            OwnFolder[] parts = folder.Wal is { IsThere: true } wal ? [wal, folder] : [folder];
+            // The parts come first, because their record ends with the data.
+            OwnFolder[] parts = [.. folder.Parts.Where(part => part.IsThere), folder];
             if (parts.Any(IsInUse)) continue;
             foreach (var part in parts)
             {
@@ -68,8 +65,13 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
         }
     }
 
-    /// <summary>A disk is mounted in it, or somebody has started a server on it.</summary>
-    private static bool IsInUse(OwnFolder folder) => MountEntry.Within(FileFacts.RealPath(folder.Path)).Any() || Postmaster.Processes(folder.Path).Any();
+    /// <summary>A disk is mounted in it, somebody has started a server on it, or the present data need it.</summary>
+    private bool IsInUse(OwnFolder folder)
+    {
+        var real = FileFacts.RealPath(folder.Path);
+        return MountEntry.Within(real).Any() || Postmaster.Processes(folder.Path).Any()
+            || Linked().Any(link => $"{FileFacts.RealPath(link)}/".StartsWith($"{real}/", StringComparison.Ordinal));
+    }
 
     private void Store(ImmutableArray<OwnFolder> all) => DurableFile.Replace(record, Encoding.UTF8.GetBytes(string.Concat(all.Select(f => $"{f.Line}\n"))));
 
@@ -93,8 +95,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
 /// <param name="Until">When it is deleted; null: when the work has ended.</param>
 internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeOffset? Until)
 {
-    /// <summary>Null: it has no WAL elsewhere.</summary>
-    public OwnFolder? Wal { get; init; }
+    /// <summary>Its WAL and tablespaces, as far as they are elsewhere.</summary>
+    public ImmutableArray<OwnFolder> Parts { get; init; } = [];
 
     public bool IsThere => FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
 
@@ -102,16 +104,24 @@ internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeO
     public bool HasFormerData => Until is not null || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);
 
     public string Line => string.Create(
-        CultureInfo.InvariantCulture, $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}{(Wal is null ? "" : $" {Wal.Line}")}");
+        CultureInfo.InvariantCulture, $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}")
+        + string.Concat(Parts.Select(part => $" {part.Line}"));
 
     /// <exception cref="IOException">There is no such folder.</exception>
     public static OwnFolder At(string path, DateTimeOffset? until) =>
         FileFacts.Of(path, followsLink: false) is { } facts ? new OwnFolder(path, facts.Inode, facts.Birth, until) : throw new IOException($"{path} is gone");
 
     /// <returns>Null: the line is damaged, or from a later release.</returns>
-    public static OwnFolder? Parse(string line) => line.Split(' ') is [var inode, var birth, var until, var path, .. var rest]
-        && ulong.TryParse(inode, out var number) && long.TryParse(birth, out var born) && uint.TryParse(until, out var end)
-        && (rest.Length == 0 ? null : Parse(string.Join(' ', rest))) is var wal && (rest.Length == 0 || wal is not null)
-        ? new OwnFolder(Uri.UnescapeDataString(path), number, born, end == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(end)) { Wal = wal }
+    public static OwnFolder? Parse(string line)
+    {
+        const int fields = 4;
+        OwnFolder?[] all = [.. line.Split(' ').Chunk(fields).Select(One)];
+        return all.Contains(null) ? null : all[0]! with { Parts = [.. all.Skip(1).OfType<OwnFolder>()] };
+    }
+
+    private static OwnFolder? One(string[] fields) => fields is [var inode, var birth, var until, var path]
+        && ulong.TryParse(inode, out var number) && long.TryParse(birth, out var born)
+        && uint.TryParse(until, out var end)
+        ? new(Uri.UnescapeDataString(path), number, born, end == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(end))
         : null;
 }

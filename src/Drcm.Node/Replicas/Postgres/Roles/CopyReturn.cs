@@ -40,7 +40,9 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Maintenan
     public async Task RunAsync(
         PrimaryAddress primary, ImmutableArray<Promotion> history, WalEnd end, CancellationToken cancellationToken)
     {
-        if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From: var fork } && CopyRewind.IsChosen(site.Files))
+        if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From: var fork }
+            && CopyRewind.IsChosen(site.Files)
+            && await CopyRewind.HasPlacesAsync(site.Files, primary, cancellationToken))
         {
             hold.RefuseChange();
             var rewind = new CopyRewind(site.Files, site.Folders);

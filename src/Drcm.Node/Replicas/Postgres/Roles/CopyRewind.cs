@@ -27,9 +27,18 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
     public static bool IsChosen(DatabaseFiles files) => WhyNotSafe(files) switch
     {
         null => true,
-        _ when (OfTablespaces(files) ?? BaseBackup.WhyNotExchangeable(files)) is null => false,
+        _ when BaseBackup.WhyNotExchangeable(files) is null => false,
         var why => throw new DatabaseException(why),
     };
+
+    /// <summary>Whether there is a place for each tablespace that was created while the copy was away.</summary>
+    /// <exception cref="DatabaseException">The primary does not answer.</exception>
+    public static async Task<bool> HasPlacesAsync(
+        DatabaseFiles files, PrimaryAddress primary, CancellationToken cancellationToken)
+    {
+        await using var session = await DatabaseSession.OpenAsync(primary, files.Owner, cancellationToken);
+        return (await Tablespace.OfAsync(session, cancellationToken)).All(space => space.AllowsRewind(files));
+    }
 
     /// <summary>Waits until the primary is ready for it, and saves the WAL that will be gone.</summary>
     /// <param name="fork">Where the primary has left the history of this copy.</param>
@@ -58,8 +67,7 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
         _settings.Restore();
     }
 
-    /// <summary>The directory of a tablespace may also have other files, such as those of another major version. A new copy is no way out, because
-    /// drcm copies no tablespaces.</summary>
+    /// <summary>The location of a tablespace may have other files, such as those of another major version.</summary>
     private static string? OfTablespaces(DatabaseFiles files) => files.Owner.Read(() => Directory.GetDirectories(Path.Combine(files.Data, "pg_tblspc"))
         .SelectMany(link => Directory.EnumerateFileSystemEntries(FileFacts.RealPath(link)))
         .FirstOrDefault(entry => !Path.GetFileName(entry).StartsWith($"PG_{files.Version}_", StringComparison.Ordinal))) is { } other

@@ -34,6 +34,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         {
             site.Memory.Use(order.Entry);
             site.Memory.Follow(order.Loss);
+            if (TablespaceLink.WhyLacking(site.Files) is { } why) throw new DatabaseException(why);
             var promotion = new StandbyPromotion(own.Server, own.Settings, own.Limits);
             var session = own.Running.IsReady ? await local.GetAsync(CancellationToken.None) : null;
             await care.Archive.PromoteAsync(order, session, () => session is null

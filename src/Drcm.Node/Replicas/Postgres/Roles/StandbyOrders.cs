@@ -18,7 +18,9 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         var primary = site.Addresses(order.Primary);
         var way = Return();
         if (own.Server.Running is null) hold.RefuseStart();
-        if (state.TakeReplacement() is { } asked)
+        var asked = state.TakeReplacement();
+        if (asked is null) await RefuseWithoutTablespaceAsync(cancellationToken);
+        if (asked is not null)
         {
             await ReplaceAsAskedAsync(way, primary, asked, cancellationToken);
         }
@@ -62,6 +64,18 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         _former.Forget();
         state.Trouble = null;
         await removal.RunAsync(way.Complete, cancellationToken);
+    }
+
+    /// <summary>A replay would write where the disk belongs, and a new copy would fill the disk below it.</summary>
+    /// <exception cref="DatabaseException">A tablespace is missing. The server is stopped, except in maintenance.
+    /// </exception>
+    public async Task RefuseWithoutTablespaceAsync(CancellationToken cancellationToken)
+    {
+        if (TablespaceLink.WhyLacking(site.Files) is null) return;
+        if (own.Server.Running is not null) await Task.Delay(TablespaceLink.DropTime, cancellationToken);
+        if (TablespaceLink.WhyLacking(site.Files) is not { } why) return;
+        if (!hold.IsOn) await own.StopAtOnceAsync();
+        throw new DatabaseException(why);
     }
 
     /// <summary>Is tried once: after a failure, the copy follows with the data that it has.</summary>

@@ -47,6 +47,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     {
         if (Running is null)
         {
+            if (TablespaceLink.WhyLacking(files) is { } why) throw new DatabaseException(why);
             await ClearAsync(cancellationToken);
             CopySlots.RemoveAll(files);
         }

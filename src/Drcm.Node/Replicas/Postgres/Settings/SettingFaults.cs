@@ -83,10 +83,13 @@ internal static class SettingFaults
         where lower(name) = 'port' order by seqno desc limit 1
         """;
 
-    /// <summary>Each change of them reaches the standbys, but a base backup does not.</summary>
+    /// <summary>They would leave with the data directory that a new copy replaces.</summary>
     private const string Tablespaces = """
-        select 'move the tables in ' || string_agg(pg_tablespace_location(oid), ', ') || ' to pg_default, and drop their tablespaces: drcm cannot copy them, and a standby without the directory stops'
-        from pg_tablespace where oid >= 16384 and not pg_is_in_recovery() having count(*) > 0
+        select 'move the tables in ' || string_agg(place, ', ') || ' to another tablespace, and drop theirs: '
+          || 'drcm cannot copy a tablespace inside the data directory'
+        from pg_tablespace, pg_tablespace_location(oid) place
+        where starts_with(place, current_setting('data_directory') || '/') and not pg_is_in_recovery()
+        having count(*) > 0
         """;
 
     /// <param name="address">Where the other nodes reach the server; null: they do not.</param>

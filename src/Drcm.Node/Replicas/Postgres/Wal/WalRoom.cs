@@ -27,11 +27,12 @@ internal static partial class WalRoom
     public static string? WhyFull(DatabaseFiles files) => WhyFull(files, Free);
 
     internal static string? WhyFull(DatabaseFiles files, Func<string, long> free) =>
-        Tables(files).Prepend(files.Wal).Select(folder => WhyFull(folder, free(folder)))
+        Tables(files).Prepend(files.Wal).Concat(Tablespaces(files)).Select(folder => WhyFull(folder, free(folder)))
             .FirstOrDefault(why => why is not null);
 
+    /// <summary>A full tablespace ends a standby. On a primary, only the writes to it fail.</summary>
     public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) =>
-        IsTooSmall(Free(files.Wal), Tables(files).Min(Free), isPrimary);
+        IsTooSmall(Free(files.Wal), Tables(files).Concat(isPrimary ? [] : Tablespaces(files)).Min(Free), isPrimary);
 
     internal static bool IsTooSmall(long forWal, long forTables, bool isPrimary) => isPrimary
         ? forWal < BytesMin - PromotionBytes || forTables < TableBytesMin / 4
@@ -46,6 +47,9 @@ internal static partial class WalRoom
 
     /// <summary>Some sites mount a disk at <c>base</c>.</summary>
     private static string[] Tables(DatabaseFiles files) => [files.Data, Path.Combine(files.Data, "base")];
+
+    private static IEnumerable<string> Tablespaces(DatabaseFiles files) =>
+        TablespaceLink.In(files.Data).Select(link => link.Location);
 
     internal static long Free(string folder)
     {

@@ -95,7 +95,7 @@ internal static class AcceptedLoss
         (_, null) => "has not reported its copy yet",
         (_, { Copied: not null } or { End.Timeline: 0 }) => "has no complete copy",
         (_, { IsHung: true }) => "does not answer",
-        (_, { IsUnable: true }) => "has no room on its disk",
+        (_, { IsUnable: true } report) => report.Inability,
         _ => null,
     };
 }

@@ -63,11 +63,12 @@ public sealed record DatabaseOutlook(
         if (node == State.Last.Node) return "is the last primary";
         if (View.Of(node) is not { } report) return "has not reported its copy yet";
         if (report.Copied is { } part) return $"still copies the data ({part} %)";
+        if (report.LacksTablespace) return report.Inability;
         if (report.Role == CopyRole.Down) return $"does not run {Slot.Resource.Kind.Server()}";
         if (report.IsStray) return "has left the history of the database, and is replaced";
         if (report.IsHung) return "does not answer";
         if (IsStalled(report) && report.Receipt != WalReceipt.Lost) return $"confirms no WAL of {State.Last.Node}";
-        if (report.IsUnable) return "has no room on its disk";
+        if (report.IsUnable) return report.Inability;
         if (report.IgnoresSettings) return "has an error in its settings";
         if (!IsDecidable) return "has no majority of the voters then";
         if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, Others.Where(c => View.IsUp(c) && !c.Report.IgnoresSettings))) return null;

@@ -18,7 +18,7 @@ internal static class PlannedSuccessor
         if (database.Failed.ContainsKey(node)) return $"{node} failed to become the primary of {name}";
         if (report is null) return $"{node} has not reported about its copy of {name}";
         if (report.IsHung) return $"{name} does not answer on {node}";
-        if (report.IsUnable) return $"{node} has no room on its disk for {name}";
+        if (report.IsUnable) return $"{node} {report.Inability} for {name}";
         if (report.IgnoresSettings) return $"{node} has an error in its settings of {name}";
         if (report.Receipt == WalReceipt.Lost || report.Entry != database.Last.At) return $"{node} does not receive {name} from {primary}";
         if (!database.Successors.Copies.Contains(report.Copy)) return $"{node} may not have all rows of {name} yet";

@@ -39,7 +39,7 @@ internal static class PlannedTarget
         _ when view.Parting.Contains(move.Node) => "is shutting down",
         null => null,
         { IsHung: true } => "does not answer",
-        { IsUnable: true } => "has no room on its disk",
+        { IsUnable: true } unable => unable.Inability,
         var report => report.Copied is not null || report.Copy != move.Copy ? "is replacing its copy" : null,
     };
 }

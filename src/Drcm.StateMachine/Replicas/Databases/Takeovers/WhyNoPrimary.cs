@@ -25,9 +25,9 @@ internal static class WhyNoPrimary
         if (Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
             if (!view.Copies.Any(view.IsAble)) return $"{name} has no node that can be its primary at present: {why}";
-            return ChoosePrimary.WithoutRoom(database, view) is { } full
-                ? $"{name} waits for room on the disk of {full}, which has the newest rows"
-                : null;
+            if (ChoosePrimary.WithoutRoom(database, view) is not { } unable) return null;
+            var lacking = view.Of(unable) is { LacksTablespace: true } ? "a tablespace" : "room on the disk";
+            return $"{name} waits for {lacking} of {unable}, which has the newest rows";
         }
         return database.Successors.IsNobody
             ? $"{name} waits for {last}, which alone has the newest rows: {why}{remedy}"

@@ -53,6 +53,36 @@ public sealed class ReturnTests
         Assert.Equal(old.Beside("wal"), new FileInfo(old.Files.Wal).LinkTarget);
     }
 
+    /// <summary>A rewind would give the later tablespace the folder that it has on the primary.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Follow_RowsAreInATablespace_IsRewoundUnlessItLacksALaterOne(bool hasLater)
+    {
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await TestDatabase.MakeAsync();
+        // Both servers are on this machine, so neither may have the whole place.
+        var location = old.Beside("drcm.copy-20260101-000000");
+        old.Files.Owner.MakeFolder(location);
+        await old.AskAsync($"create tablespace space location '{location}'");
+        await old.AskAsync("alter table t set tablespace space");
+        var backup = new BaseBackup(SiteOf(next, old, MemoryOf(next)));
+        await backup.UseAsync(await backup.CopyAsync(old.Address, _ => { }, None), until: null);
+        await next.StartAsync(old);
+        var end = await ForkAsync(old, next);
+        next.Files.Owner.MakeFolder(next.Beside("later"));
+        if (hasLater) await next.AskAsync($"create tablespace later location '{next.Beside("later")}'");
+        await next.AskAsync("checkpoint");
+        var memory = MemoryOf(old);
+        var name = memory.Memory.Name;
+
+        await FollowAsync(old, next, memory, end);
+
+        await old.UntilAsync(Rows, "1 3");
+        Assert.Equal(hasLater, name != memory.Memory.Name);
+        Assert.Equal(hasLater, TablespaceLink.In(old.Files.Data).All(link => link.Location != location));
+    }
+
     [Fact]
     public async Task Follow_DataDirectoryIsAMountPoint_IsRewoundAndKeepsItsFiles()
     {

@@ -70,6 +70,20 @@ public sealed class OwnFoldersTests : IDisposable
     }
 
     [Fact]
+    public void Remove_PresentDataLinkToAPart_LeavesAllUntilTheyDoNot()
+    {
+        string[] parts = [_directory.Make("wal kept"), _directory.Make("one kept"), _directory.Make("two kept")];
+        Folders.Record(_directory.Make("main kept"), KeptData.Until, parts);
+
+        new OwnFolders(_directory["record"], FileOwner.Of(_directory.Root), _deleted.Add) { Linked = () => [parts[2]] }
+            .Remove(_ => true);
+
+        Assert.Empty(_deleted);
+        Folders.Remove(_ => true);
+        Assert.Equal([.. parts, _directory["main kept"]], _deleted.Select(f => f.Path));
+    }
+
+    [Fact]
     [Calm]
     public async Task Remove_DiskIsMountedInside_LeavesItsFiles()
     {

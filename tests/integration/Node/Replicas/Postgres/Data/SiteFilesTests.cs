@@ -47,7 +47,8 @@ public sealed class SiteFilesTests
         Assert.Equal(Posix.EffectiveUser(), FileFacts.Of($"{data}/of-root")?.User);
         Assert.Equal(wal, FileFacts.RealPath(own.Files.Wal));
         var kept = Assert.Single(site.Folders.All, f => f.Until > DateTimeOffset.UtcNow.AddDays(6));
-        Assert.Contains(_notices, n => n.Contains($"stays in {kept.Path} (with its WAL in {kept.Wal?.Path}) for 7 days", StringComparison.Ordinal));
+        var notice = $"stays in {kept.Path} (with its WAL in {kept.Parts[0].Path}) for 7 days";
+        Assert.Contains(_notices, n => n.Contains(notice, StringComparison.Ordinal));
         Directory.Move(kept.Path, own.Beside("mine"));
         site.Folders.Remove(_ => true);
         Assert.Equal("f", await AskKeptAsync(own, own.Beside("mine"), "select pg_is_in_recovery()"));
@@ -164,7 +165,7 @@ public sealed class SiteFilesTests
     }
 
     [Fact]
-    public async Task IsChosen_DirectoryOfATablespaceHasOtherFiles_RefusesUntilTheyAreMoved()
+    public async Task IsChosen_DirectoryOfATablespaceHasOtherFiles_NoRewindUntilTheyAreMoved()
     {
         await using var database = await TestDatabase.MakePrimaryAsync();
         var place = database.Beside("space");
@@ -172,7 +173,7 @@ public sealed class SiteFilesTests
         await database.AskAsync($"create tablespace space location '{place}'");
         Write($"{place}/dumps/monday", "mine");
 
-        Assert.StartsWith($"a rewind would delete {place}/dumps;", Assert.Throws<DatabaseException>(() => CopyRewind.IsChosen(database.Files)).Message, StringComparison.Ordinal);
+        Assert.False(CopyRewind.IsChosen(database.Files));
 
         Directory.Move($"{place}/dumps", database.Beside("dumps"));
         Assert.True(CopyRewind.IsChosen(database.Files));

@@ -167,10 +167,10 @@ public sealed class SettingFaultsTests
     }
 
     [Fact]
-    public async Task FindAsync_Tablespace_SaysWhereItsTablesBelong()
+    public async Task FindAsync_TablespaceInTheDataDirectory_SaysWhereItsTablesBelong()
     {
         await using var database = await TestDatabase.MakePrimaryAsync();
-        var place = database.Beside("fast");
+        var place = Path.Combine(database.Files.Data, "fast");
         Directory.CreateDirectory(place);
         FileOwner.Give(place, database.Files.Owner);
         await database.AskAsync($"create tablespace fast location '{place}'");
@@ -178,7 +178,7 @@ public sealed class SettingFaultsTests
 
         var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None));
 
-        Assert.StartsWith($"move the tables in {place} to pg_default", fault, StringComparison.Ordinal);
+        Assert.StartsWith($"move the tables in {place} to another", fault, StringComparison.Ordinal);
     }
 
     /// <summary>Up to PostgreSQL 15, drcm reads that file. Later versions include it.</summary>
