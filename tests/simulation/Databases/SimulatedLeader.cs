@@ -75,11 +75,17 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         var database = world.Log.Database;
         if (AcceptedLoss.Of(database, View(), world.Copies[node].Node, []).Accepted is not { } accepted) return;
         Append(accepted);
-        foreach (var copy in world.Copies.Where(c => c.Node == database.Last.Node || c.Role == CopyRole.Primary)) copy.Reboot();
+        SwitchOffPrimaries(database);
     }
 
-    /// <summary>An operator stops the database, replaces it by a backup on the node, and starts it. The nodes may read
-    /// of that at any later time, so the former primary may still serve.</summary>
+    private void SwitchOffPrimaries(DatabaseState database)
+    {
+        foreach (var copy in world.Copies.Where(c => c.Node == database.Last.Node || c.Role == CopyRole.Primary))
+            copy.Reboot();
+    }
+
+    /// <summary>An operator stops the database, replaces it by a backup on the node, and starts it. A primary has
+    /// stopped, or the operator has switched its host off. Other nodes may read of that at any later time.</summary>
     public void Restore(int node)
     {
         var (name, copy) = (DatabaseLog.Name, world.Copies[node]);
@@ -89,6 +95,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         if (RestoredCopy.Use(database, view, new HeardCopy(copy.Node, restored), "a backup").Used is { } used)
         {
             Append(used);
+            SwitchOffPrimaries(database);
             if (world.Timelines.Numbers.Contains(restored.End.Timeline)) world.Fail("a restore repeats a timeline");
         }
         Append(new ReasonedEvent(new DatabaseStarted(name), "an operator starts it"));

@@ -75,11 +75,12 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         {
             if (_isDisposed || _scene is not { Row.BeforeMove.Length: > 0 } scene) return;
             (_undo, _debt, limit) = (scene.Row.AfterMove, null, scene.Row.BeforeMoveTimeout);
-            ran = Start(Call(scene, "before_move", scene.Row.BeforeMove, limit), result =>
+            Start(Call(scene, "before_move", scene.Row.BeforeMove, limit), result =>
             {
                 if (result is not ({ Succeeded: true } or { Killed: true, TimedOut: false }))
                     notice($"{scene.Row.Id}: before_move has failed, and the move continues: {result.Summary}");
             });
+            ran = _running;
         }
         await ran.WaitAsync(limit, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
@@ -104,11 +105,12 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
     {
         lock (_lock)
         {
-            if (!_isDisposed) _cancel.Cancel();
+            if (_isDisposed) return;
             _isDisposed = true;
-            _cancel.Dispose();
         }
+        await _cancel.CancelAsync();
         await _running;
+        _cancel.Dispose();
     }
 
     private void Step()
@@ -127,7 +129,7 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         else if (time.GetElapsedTime(debt.Since) >= (debt.Pause ?? (isServed ? TimeSpan.Zero : ReachPatience)))
         {
             var running = _debt = debt with { IsRunning = true };
-            _ = Start(Call(scene, "after_move", command, AfterTimeout), result => Settle(running, result));
+            Start(Call(scene, "after_move", command, AfterTimeout), result => Settle(running, result));
         }
     }
 
@@ -147,13 +149,13 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
     }
 
     /// <summary>Kills the command before it, so that a late pause cannot follow its own end.</summary>
-    private Task Start(ScriptCall call, Action<ScriptResult> ended)
+    private void Start(ScriptCall call, Action<ScriptResult> ended)
     {
         _cancel.Cancel();
         _cancel.Dispose();
         _cancel = new CancellationTokenSource();
         var (former, token) = (_running, _cancel.Token);
-        return _running = Task.Run(
+        _running = Task.Run(
             async () =>
             {
                 await former;

@@ -66,6 +66,12 @@ internal sealed class RestorePlan : IJobPlan
         if (Maintenance.Covers(_job.State, _job.Database, new NodeId(_self)))
             throw new JobException(RefusalCode.Maintenance, $"{_self} is in maintenance; see drcm maintenance off");
         if (_request.At is null == _request.File is null) throw Invalid("name either a time or a folder");
+        if (_database.Last.Node is var last && !_view.Up.Contains(last))
+        {
+            yield return new(
+                $"warning: {last}, the last primary, is down. Switch it off: it may still acknowledge rows.",
+                () => Task.CompletedTask);
+        }
         if (_request.At is { } time && !_restorer.HasRestored(time))
         {
             foreach (var step in await RestoreAsync(time)) yield return step;

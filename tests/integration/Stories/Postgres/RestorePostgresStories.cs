@@ -71,9 +71,15 @@ public sealed class RestorePostgresStories : IDisposable
     [Full]
     [Timed]
     [Fact]
-    public async Task Restore_PowerCutsAfterTheLookAndAfterTheEntry_EndsWithTheRestoredRowsAndCanBeUndone()
+    public async Task Restore_WithATablespaceAndPowerCuts_EndsWithTheRestoredRowsAndCanBeUndone()
     {
         await using var shop = await BeginAsync(ClusterTiming.Story);
+        foreach (var daemon in shop.Hosts.Daemons) await ShopCluster.RunAsync(daemon, "owner mkdir /var/copied/fast");
+        await ShopCluster.RunAsync(shop[1], """
+            sql "create tablespace fast location '/var/copied/fast'"
+            sql 'alter table t set tablespace fast'
+            backrest backup
+            """);
         var first = await InsertAsync(shop[1], 1);
         await InsertAsync(shop[1], 2);
         await ShopCluster.RunAsync(shop[2], $"! drcm postgres restore shop --to '{first}' </dev/null");

@@ -86,6 +86,8 @@ internal static class Verbs
         ["ignoring"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IgnoresSettings = true })),
         ["delay"] = (run, words) => Copies(run, words[..3], copy => copy.Say(
             r => r with { DelayMs = 1000 * long.Parse(words[3], CultureInfo.InvariantCulture) })),
+        ["without-tablespace"] = (run, words) =>
+            Copies(run, words, copy => copy.Say(r => r with { IsUnable = true, LacksTablespace = true })),
         ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHasty = true })),
         ["site-slots"] = (run, words) =>
             Copies(run, words[..3], copy => copy.Say(r => r with { SiteSlots = string.Join(' ', words.Skip(3)) })),

@@ -65,15 +65,15 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
             : $"{Program} has no backup of this database; see {Program} info");
     }
 
-    /// <summary>The tablespaces of a backup, by their numbers.</summary>
+    /// <summary>The tablespaces of a backup, without their sizes.</summary>
     /// <exception cref="DatabaseException">The repository does not answer.</exception>
-    public async Task<string[]> TablespacesAsync(ChosenBackup backup, CancellationToken cancellationToken)
+    public async Task<Tablespace[]> TablespacesAsync(ChosenBackup backup, CancellationToken cancellationToken)
     {
-        // JSON has them only from pgBackRest 2.51 on.
+        // Older versions have them only in their text: "name (number) => location".
         var text = await RunAsync(["info", $"--set={backup.Label}"], InfoPatience, cancellationToken);
         var lines = text.Split('\n').SkipWhile(line => line.Trim() != "tablespaces:");
-        return [.. lines.Where(l => l.Contains(") => ", StringComparison.Ordinal))
-            .Select(l => l.Split(") => ")[0].Split('(')[^1])];
+        return [.. lines.Select(line => line.Split(") => ", 2)).Where(parts => parts.Length == 2)
+            .Select(parts => new Tablespace(parts[0].Split('(')[^1], parts[1].Trim(), Bytes: 0))];
     }
 
     /// <param name="options">Where the WAL and the tablespaces go.</param>

@@ -26,11 +26,11 @@ internal static class RestoredCheck
     }
 
     /// <summary>The numbers of the tablespaces of a data directory.</summary>
-    public static string[] Tablespaces(DatabaseFiles files) =>
+    private static string[] Tablespaces(DatabaseFiles files) =>
         [.. Links(files).Select(link => Path.GetFileName(link))];
 
     /// <summary>Its WAL creates such a tablespace in the folder of the present one, and may empty that folder.</summary>
-    public static string? WhyNewer(DatabaseFiles live, string[] restored) =>
+    public static string? WhyNewer(DatabaseFiles live, IEnumerable<string> restored) =>
         Tablespaces(live).Except(restored, StringComparer.Ordinal).FirstOrDefault() is { } number
             ? $"the tablespace {number} is newer than that backup, and the replay could overwrite its present files; "
                 + "restore on a host that has no copy, stop that server, and bring the data here for --from"

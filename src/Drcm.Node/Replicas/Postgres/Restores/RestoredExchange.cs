@@ -40,7 +40,6 @@ internal sealed class RestoredExchange(CopySite site)
             await new DatabaseServer(_files).StopAsync(cancellationToken);
             left = settings.Save();
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
-            site.Folders.Forget(restored.Path);
             await SiblingFolders.SwapAsync(_files.Data, restored.Path);
         }
         if (Directory.Exists(restored.Path)) Keep(restored.Path, isRecorded: left.Length == 0);
@@ -52,11 +51,14 @@ internal sealed class RestoredExchange(CopySite site)
     /// <param name="isRecorded">False: they have files of the site, and are never deleted.</param>
     private void Keep(string former, bool isRecorded)
     {
-        var kept = SiblingFolders.Unused(SiblingFolders.Of(_files, KeptData.Replaced + SiblingFolders.Now));
+        var ending = KeptData.Replaced + SiblingFolders.Now;
+        var kept = SiblingFolders.Unused(SiblingFolders.Of(_files, ending));
         SiblingFolders.Move(former, kept);
         // A folder that is the top of its disk also has the restored WAL.
-        var wal = WalDisk.Of(_files with { Data = kept }) is { IsMountPoint: false } disk ? disk.Place : null;
-        if (isRecorded) site.Folders.Record(kept, KeptData.Until, wal);
+        string[] wal = WalDisk.Of(_files with { Data = kept }) is { IsMountPoint: false } disk ? [disk.Place] : [];
+        var spaces = KeptTablespaces.SetAside(_files, kept, ending, why => site.Notice(
+            $"{site.Database}: a tablespace of {kept} stays until you delete it, in {why}"));
+        if (isRecorded) site.Folders.Record(kept, KeptData.Until, [.. wal, .. spaces]);
         site.Notice($"{site.Database}: restored data are in use, and the former data of this node stay in {kept} "
             + (isRecorded ? $"for {KeptData.Age.TotalDays:0} days" : "until you delete them"));
     }

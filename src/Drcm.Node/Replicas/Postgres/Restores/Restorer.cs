@@ -37,12 +37,9 @@ internal sealed class Restorer(CopySite site) : IRestorer
         var repository = await PgBackRest.OfAsync(site, cancellationToken);
         var backup = await repository.ChooseAsync(time, timeline, cancellationToken);
         var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
-        var why = tablespaces.Length > 0
-            ? "that backup has tablespaces; restore it with pgbackrest --tablespace-map into new folders, "
-                + "and name its data directory with --from"
-            : RestoredCheck.WhyNewer(_files, tablespaces);
-        why ??= RestoredCheck.WhyNotPlaced(_files, OwnFolder, facts: null)
-            ?? (IsRecorded ? null : BaseBackup.WhyNoRoom(_files, backup.Bytes, "the backup"));
+        var why = RestoredCheck.WhyNewer(_files, tablespaces.Select(space => space.Number))
+            ?? RestoredCheck.WhyNotPlaced(_files, OwnFolder, facts: null)
+            ?? (IsRecorded ? null : WhyNoRoom(backup, tablespaces));
         return why is null ? backup : throw new DatabaseException(why);
     }
 
@@ -61,18 +58,12 @@ internal sealed class Restorer(CopySite site) : IRestorer
     {
         var repository = await PgBackRest.OfAsync(site, cancellationToken);
         await DiscardAsync(OwnFolder);
-        if (BaseBackup.WhyNoRoom(_files, backup.Bytes, "the backup") is { } why) throw new DatabaseException(why);
+        var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
+        if (WhyNoRoom(backup, tablespaces) is { } why) throw new DatabaseException(why);
         var folder = site.Folders.Make(OwnFolder, KeptData.Until);
-        var wal = WalDisk.Of(_files)?.Beside($"{Ending}-{SiblingFolders.Now}");
-        if (wal is not null)
-        {
-            _files.Owner.MakeFolder(wal);
-            site.Folders.Record(folder, KeptData.Until, wal);
-        }
         try
         {
-            string[] options = wal is null ? [] : [$"--link-map=pg_wal={wal}"];
-            await repository.RestoreAsync(backup, folder, options, cancellationToken);
+            await repository.RestoreAsync(backup, folder, MakeParts(folder, tablespaces), cancellationToken);
             ServerOn(folder).Prepare(NoteOn(backup.Time));
         }
         catch (DatabaseException)
@@ -126,6 +117,33 @@ internal sealed class Restorer(CopySite site) : IRestorer
         if (folder != OwnFolder || !IsRecorded) return;
         site.Folders.Remove(recorded => recorded.Path == folder);
         if (IsRecorded) throw new DatabaseException($"{folder} cannot be deleted; end what uses it");
+    }
+
+    /// <summary>A backup does not tell the size of each tablespace, so the present one stands for it.</summary>
+    private string? WhyNoRoom(ChosenBackup backup, Tablespace[] tablespaces)
+    {
+        var present = TablespaceLink.In(_files.Data)
+            .ToLookup(link => Path.GetFileName(link.Link), link => link.TablesOf(_files));
+        long BytesOf(Tablespace space) => present[space.Number].OfType<string>()
+            .Sum(tables => BestEffort.Read(() => SiteEntries.BytesOf(new DirectoryInfo(tables)), 0));
+        Tablespace[] sized = [.. tablespaces.Select(space => space with { Bytes = BytesOf(space) })];
+        return Tablespace.WhyNotCopied(sized, _files, Math.Max(backup.Bytes, sized.Sum(space => space.Bytes)));
+    }
+
+    /// <summary>Gives the WAL and each tablespace a new folder on its disk.</summary>
+    /// <returns>The options that send them there.</returns>
+    private string[] MakeParts(string folder, Tablespace[] tablespaces)
+    {
+        var ending = BaseBackup.New + SiblingFolders.Now;
+        (string Option, string Path)[] parts =
+        [
+            .. from space in tablespaces
+               select ($"--tablespace-map={space.Number}", $"{space.Place}/{TablespaceLink.OwnPrefix}{ending}"),
+        ];
+        if (WalDisk.Of(_files) is { } disk) parts = [.. parts, ("--link-map=pg_wal", disk.Beside(ending))];
+        parts = [.. parts.Select(part => part with { Path = site.Folders.Make(part.Path, KeptData.Until) })];
+        site.Folders.Record(folder, KeptData.Until, [.. parts.Select(part => part.Path)]);
+        return [.. parts.Select(part => $"{part.Option}={part.Path}")];
     }
 
     private static string NoteOn(DateTimeOffset time) =>
