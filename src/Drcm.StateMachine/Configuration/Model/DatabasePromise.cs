@@ -15,7 +15,8 @@ internal static class DatabasePromise
 
     /// <summary>Active nodes with a copy that may take over, the home node first.</summary>
     public static NodeId[] NodesOf(ClusterDefinition definition, SlotTopology slot) =>
-        [.. slot.Candidates.Select(c => definition.Nodes[c]).Where(n => n is { IsActive: true, IsWitness: false }).Select(n => n.Id)
+        [.. slot.Candidates.Select(c => definition.Nodes[c]).Where(n => n is { IsActive: true, IsWitness: false })
+            .Select(n => n.Id)
             .Except(((DatabaseDefinition)slot.Resource).RemoteNodes)];
 
     private static string OfRemote(DatabaseDefinition database) => database.RemoteNodes.IsEmpty

@@ -13,7 +13,8 @@ public static class DatabaseViews
     public static DatabaseView Of(ClusterState state, LeaderView view, SlotTopology slot)
     {
         var (row, name) = ((DatabaseDefinition)slot.Resource, slot.Id.Resource.Nickname);
-        // A node that cannot keep the primary gets it only if no other has the newest rows. The last primary may have left the list.
+        // A node that cannot keep the primary gets it only if no other has the newest rows. The last primary may have
+        // left the list.
         NodeId[] listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
         NodeId[] all = state.Databases.TryGetValue(name, out var database)
             ? [.. listed.Union([database.Last.Node])]
@@ -25,7 +26,8 @@ public static class DatabaseViews
         return new DatabaseView
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<HeardCopy>()],
-            Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id)],
+            Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id))
+                .Select(n => n.Id)],
             Remote = [.. row.RemoteNodes],
             Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
             WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, name) is null

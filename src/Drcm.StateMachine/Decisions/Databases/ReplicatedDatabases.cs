@@ -108,7 +108,8 @@ internal static class ReplicatedDatabases
         var found = ImmutableArray.CreateBuilder<DatabaseOutlook>();
         foreach (var slot in Topology.Of(definition).Databases)
         {
-            if (Stops.By(state, slot.Id) is null) found.Add(OutlookOf(state, DatabaseViews.Of(state, view, slot), slot));
+            if (Stops.By(state, slot.Id) is null)
+                found.Add(OutlookOf(state, DatabaseViews.Of(state, view, slot), slot));
         }
         return found.DrainToImmutable();
     }

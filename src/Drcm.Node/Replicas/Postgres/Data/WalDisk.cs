@@ -13,7 +13,8 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
     /// <summary>A folder on that disk, with a name of its own. It has to be inside if the disk is mounted at <see cref="Place"/>.</summary>
     public string Beside(string ending) => IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}") : $"{Place}.{ending}";
 
-    public bool IsMountPoint => FileFacts.Of(Place)?.Device != FileFacts.Of(Path.GetDirectoryName(Place) ?? "/")?.Device;
+    public bool IsMountPoint =>
+        FileFacts.Of(Place)?.Device != FileFacts.Of(Path.GetDirectoryName(Place) ?? "/")?.Device;
 
     /// <returns>Null: the WAL is in the data directory.</returns>
     /// <exception cref="DatabaseException">The link leads nowhere.</exception>

@@ -79,10 +79,12 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     /// <param name="options">Where the WAL and the tablespaces go.</param>
     /// <exception cref="DatabaseException">It has failed.</exception>
     public Task RestoreAsync(
-        ChosenBackup backup, string folder, IEnumerable<string> options, CancellationToken cancellationToken) => RunAsync(
+        ChosenBackup backup, string folder, IEnumerable<string> options, CancellationToken cancellationToken) =>
+            RunAsync(
         [
             "restore", $"--pg1-path={folder}", $"--set={backup.Label}", "--type=time", "--target-action=pause",
-            string.Create(CultureInfo.InvariantCulture, $"--target={backup.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff}+00"),
+            string.Create(CultureInfo.InvariantCulture,
+                $"--target={backup.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff}+00"),
             $"--target-timeline={backup.Timeline}", "--log-level-console=warn", .. options,
         ],
         RestorePatience, cancellationToken);

@@ -29,7 +29,8 @@ internal static class RestoredCheck
     private static string[] Tablespaces(DatabaseFiles files) =>
         [.. Links(files).Select(link => Path.GetFileName(link))];
 
-    /// <summary>Its WAL creates such a tablespace in the folder of the present one, and may empty that folder.</summary>
+    /// <summary>Its WAL creates such a tablespace in the folder of the present one, and may empty that
+    /// folder.</summary>
     public static string? WhyNewer(DatabaseFiles live, IEnumerable<string> restored) =>
         Tablespaces(live).Except(restored, StringComparer.Ordinal).FirstOrDefault() is { } number
             ? $"the tablespace {number} is newer than that backup, and the replay could overwrite its present files; "

@@ -8,7 +8,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>A server on restored data beside the copy. It has no TCP port, archives nothing, and nothing subscribes from
+/// <summary>A server on restored data beside the copy. It has no TCP port, archives nothing, and nothing subscribes
+/// from
 /// it. Each step may be repeated after a crash.</summary>
 internal sealed class RestoredServer
 {
@@ -75,7 +76,8 @@ internal sealed class RestoredServer
         .. Files.Version < FirstWithoutStatisticsFolder ? (string[])["stats_temp_directory=pg_stat_tmp"] : [],
     ];
 
-    /// <summary>Takes what the restoring tool has set into drcm's own file, where it counts for this server only.</summary>
+    /// <summary>Takes what the restoring tool has set into drcm's own file, where it counts for this server
+    /// only.</summary>
     /// <exception cref="IOException">The disk refuses.</exception>
     public void Prepare(string note)
     {
@@ -95,7 +97,8 @@ internal sealed class RestoredServer
         {
             if (_server.Running is not { IsReady: true }) await StartAsync(starts++, cancellationToken);
             var session = await local.GetAsync(cancellationToken);
-            if (await session.AskAsync(Replay, cancellationToken) is not [[var isStandby, var waits, var newest]]) continue;
+            if (await session.AskAsync(Replay, cancellationToken) is not [[var isStandby, var waits, var newest]])
+                continue;
             if (await new ServerLimits(Files).HoldUpAsync(session, cancellationToken)) await _server.StopAtOnceAsync();
             else if (isStandby == "f" || waits == "RecoveryPause") return newest;
             else if (waits == "RecoveryRetrieveRetryInterval")
