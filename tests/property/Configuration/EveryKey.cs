@@ -83,7 +83,7 @@ internal static class EveryKey
         [CM_OPTIONS]
         cron:jobs, catch_up=once
         service:site, foreign=stop
-        postgres:orders, sync=always
+        postgres:orders, sync=always, replication_tls=verify-ca, replication_ca={program}
         application:worker, status_program={program} status, restart=always
         ip:web, with=check:answers, exclusive=yes, migration_threshold=3, failback=auto
         [CM_CHECKS]

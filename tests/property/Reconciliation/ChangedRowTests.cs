@@ -62,6 +62,9 @@ public sealed class ChangedRowTests
         (typeof(PostgresDefinition), nameof(PostgresDefinition.SyncCopies), 1, 2, Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.HangTimeout),
             TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(9), Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.Tls),
+            ReplicationTls.Prefer, ReplicationTls.Require, Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.TlsAuthorities), "/a", "/b", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.BeforeMove), "", "pause", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.AfterMove), "", "resume", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.BeforeMoveTimeout),
@@ -113,7 +116,7 @@ public sealed class ChangedRowTests
         string[] placement =
         [
             "MigrationThreshold", "Failback", "Apart", "Foreign", "CatchUp", "Sync", "SyncCopies", "HangTimeout",
-            "BeforeMove", "AfterMove", "BeforeMoveTimeout",
+            "BeforeMove", "AfterMove", "BeforeMoveTimeout", "Tls", "TlsAuthorities",
         ];
         foreach (var (type, name, before, after, _) in Decided)
         {

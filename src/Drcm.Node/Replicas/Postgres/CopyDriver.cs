@@ -42,6 +42,7 @@ internal sealed class CopyDriver : ICopyDriver
     private volatile CopyOrder? _done;
     private volatile bool _hasFailedToBegin;
     private bool _isToRepeat;
+    private TlsDemand? _tls;
     private long? _firstFailure;
 
     /// <summary>The first look that has found no stream since the last one that did, or since the order; 0: none.
@@ -107,8 +108,11 @@ internal sealed class CopyDriver : ICopyDriver
 
     public void Take(CopyOrder order)
     {
+        // A standby would otherwise keep trying with a demand that cm.cfg has taken back.
+        var tls = _site.Tls();
         var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType()
-            && !Interlocked.Exchange(ref _isToRepeat, false);
+            && !Interlocked.Exchange(ref _isToRepeat, false) && (tls == _tls || order is not Follow);
+        _tls = tls;
         if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order))) return;
         if (!isSame) _unconnectedAt = 0;
         _order = order;

@@ -22,7 +22,7 @@ internal sealed class CopySites(
     private readonly DatabaseSearch _search = new();
 
     /// <summary>A node that has left the configuration keeps the primary until another one has it.</summary>
-    private readonly ConcurrentDictionary<NodeId, string> _addresses = [];
+    private readonly ConcurrentDictionary<NodeId, NodeDefinition> _known = [];
 
     /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
@@ -51,11 +51,13 @@ internal sealed class CopySites(
         }
         var files = await _search.FindAsync(row.Cluster, cancellationToken);
         return new CopySite(
-            name, files, Memory(name), node => AddressOf(node, name, files.Port), configured().Timing.DeadAfter, notice)
+            name, files, Memory(name), node => AddressOf(node, Present(row), files.Port), configured().Timing.DeadAfter,
+            notice)
         {
             Self = self,
             Unit = DistributionUnit.Of(row),
-            HungAfter = () => (configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row).HangTimeout,
+            HungAfter = () => Present(row).HangTimeout,
+            Tls = () => TlsDemand.Of(Present(row), name: ""),
             MayGiveUp = () => MayGiveUp(name),
             HeardCopies = () => HeardCopies(name),
             Deleted = folder => Deleted(name, folder),
@@ -68,12 +70,18 @@ internal sealed class CopySites(
         };
     }
 
+    private PostgresDefinition Present(PostgresDefinition row) =>
+        configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row;
+
     /// <summary>All copies of a database have the same port, because clients reach each of them through one address.</summary>
-    private PrimaryAddress AddressOf(NodeId node, string database, int port)
+    private PrimaryAddress AddressOf(NodeId node, PostgresDefinition row, int port)
     {
-        foreach (var known in configured().Nodes) _addresses[known.Id] = known.KeepAliveAddresses[0];
-        return _addresses.TryGetValue(node, out var address)
-            ? new PrimaryAddress(address, port, PrimaryAddress.Role, keys.PasswordOf(database))
+        foreach (var known in configured().Nodes) _known[known.Id] = known;
+        return _known.TryGetValue(node, out var host)
+            ? new(host.KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(row.Id.Nickname))
+            {
+                Tls = TlsDemand.Of(row, host.Hostname),
+            }
             : throw new DatabaseException($"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary");
     }
 

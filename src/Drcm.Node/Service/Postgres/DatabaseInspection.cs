@@ -46,6 +46,8 @@ internal sealed record DatabaseInspection(
         var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken)).ToBuilder();
         if ((await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoClients(clients) is { } deaf)
             problems.Add(deaf);
+        if (row.Tls != ReplicationTls.Prefer && await session.OneAsync("show ssl", cancellationToken) == "off")
+            problems.Add(OwnTls.Off);
         var timeline = int.Parse(facts[2]!, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         problems.AddRange(facts[0] == "t"
             ? [$"PostgreSQL on {self} is a standby; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it"]

@@ -43,7 +43,14 @@ public sealed class PostgresCheckTests
     [InlineData("after_move=/opt/hook 'a", "7: after_move of postgres:shop is no command")]
     [InlineData("after_move=/opt/hok", "7: the program /opt/hok in after_move of postgres:shop is missing")]
     [InlineData("after_move=/srv/PG_VERSION", "7: the program /srv/PG_VERSION in after_move of postgres:shop is not")]
-    public void Check_CommandsAroundAMove_NamesTheLineOfAFault(string options, string expected)
+    [InlineData("replication_tls=require", "")]
+    [InlineData("replication_tls=verify-ca, replication_ca=/opt/hook", "")]
+    [InlineData("replication_tls=verify-full", "7: postgres:shop has no authority")]
+    [InlineData("replication_tls=require, replication_ca=/opt/hook", "7: replication_ca has no effect")]
+    [InlineData("replication_tls=verify-full, replication_ca=ca.crt", "7: replication_ca of postgres:shop is no abs")]
+    [InlineData("replication_tls=verify-full, replication_ca=/ca.crt", "7: the file /ca.crt in replication_ca")]
+    [InlineData("replication_tls=requird", "7: replication_tls is")]
+    public void Check_OptionsOfADatabase_NamesTheLineOfAFault(string options, string expected)
     {
         var host = FakeHost.Complete().With("/opt/hook", 0b111_101_101).With("/srv/PG_VERSION", 0b110_000_000);
         var file = CmConfigReader.Read($"""
@@ -59,7 +66,7 @@ public sealed class PostgresCheckTests
             """);
 
         var errors = file.Diagnostics.Concat(HostCheck.Check(file, FakeHost.ConfigPath, new NodeId("home"), host))
-            .Where(d => d.What.Contains("_move", StringComparison.Ordinal)).Select(d => $"{d.Line}: {d.What}");
+            .Where(d => d.Line == 7).Select(d => $"{d.Line}: {d.What}");
 
         Assert.Equal(expected.Length == 0, !errors.Any());
         Assert.All(errors, error => Assert.StartsWith(expected, error, StringComparison.Ordinal));

@@ -40,13 +40,13 @@ internal sealed class DatabaseSession : IAsyncDisposable
     /// <exception cref="DatabaseException">The server does not accept the session.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The attempt ends by itself.</exception>
     public static Task<DatabaseSession> OpenAsync(PrimaryAddress address, Account owner, CancellationToken cancellationToken) =>
-        OpenAsync(address.Login, Database, owner, cancellationToken);
+        OpenAsync(address.Login, Database, owner, address.Tls, cancellationToken);
 
     /// <summary>As the superuser of the local server.</summary>
     /// <exception cref="DatabaseException">The server does not accept the session.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The attempt ends by itself.</exception>
     public static Task<DatabaseSession> OpenAsync(Postmaster server, Account owner, CancellationToken cancellationToken, string database = Database) =>
-        OpenAsync(() => Local(server, owner), database, owner, cancellationToken);
+        OpenAsync(() => Local(server, owner), database, owner, tls: null, cancellationToken);
 
     /// <summary>Asks the local server for the end of its flushed WAL (<c>IDENTIFY_SYSTEM</c>). On a standby, it may
     /// leave out received WAL: see <see cref="StandbySilence"/>.</summary>
@@ -119,9 +119,10 @@ internal sealed class DatabaseSession : IAsyncDisposable
     }
 
     private static async Task<DatabaseSession> OpenAsync(
-        Func<NpgsqlConnectionStringBuilder> login, string database, Account owner, CancellationToken cancellationToken)
+        Func<NpgsqlConnectionStringBuilder> login, string database, Account owner, TlsDemand? tls,
+        CancellationToken cancellationToken)
     {
-        var opening = AccountThread.RunAsync(owner, () => Open(login(), database));
+        var opening = AccountThread.RunAsync(owner, () => Open(login(), database, tls));
         try
         {
             return await opening.WaitAsync(cancellationToken);
@@ -134,15 +135,20 @@ internal sealed class DatabaseSession : IAsyncDisposable
     }
 
     /// <summary>Connects on this thread, so that the server sees its user.</summary>
-    private static DatabaseSession Open(NpgsqlConnectionStringBuilder login, string database)
+    private static DatabaseSession Open(NpgsqlConnectionStringBuilder login, string database, TlsDemand? tls)
     {
         login.Database = database;
         login.Options = Settings;
         login.ApplicationName = Name;
         login.Pooling = false;
         login.CommandTimeout = 0;
-        var source = new NpgsqlSlimDataSourceBuilder(login.ConnectionString)
-            .ConfigureTypeLoading(types => types.EnableTypeLoading(false)).Build();
+        if (tls is not null) (login.SslMode, login.GssEncryptionMode) = (SslMode.Require, GssEncryptionMode.Disable);
+        var builder = new NpgsqlSlimDataSourceBuilder(login.ConnectionString)
+            .ConfigureTypeLoading(types => types.EnableTypeLoading(false));
+        string? refusal = null;
+        if (tls?.Handshake(why => refusal = why) is { } handshake)
+            builder.EnableTransportSecurity().UseSslClientAuthenticationOptionsCallback(handshake);
+        var source = builder.Build();
         try
         {
             return new DatabaseSession(source, source.OpenConnection());
@@ -150,7 +156,7 @@ internal sealed class DatabaseSession : IAsyncDisposable
         catch (Exception e) when (IsOfServer(e))
         {
             source.Dispose();
-            throw new DatabaseException(TextOf(e), e);
+            throw new DatabaseException(refusal ?? TextOf(e), e);
         }
     }
 

@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Configuration.Model;
 using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
@@ -12,6 +13,12 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
     public const string Role = "drcm";
 
     private const int ConnectSeconds = 5;
+
+    /// <summary>Null: PostgreSQL's programs use TLS if the server offers it, and drcm's sessions do not.</summary>
+    public TlsDemand? Tls { get; init; }
+
+    /// <summary>What a standby shows as its <c>sender_host</c>.</summary>
+    public string ShownHost => Tls is { Mode: ReplicationTls.VerifyFull } tls ? tls.Name : Host;
 
     /// <summary>The password and the settings for PostgreSQL's own programs.</summary>
     public ImmutableArray<string> Environment =>
@@ -28,7 +35,11 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
 
     /// <summary>For the arguments of a program, which every user of the host can see.</summary>
     public string PublicInfo(string name) =>
-        $"host={Quote(Host)} port={Port} user={Quote(User)} application_name={Quote(name)} connect_timeout={ConnectSeconds}";
+        $"host={Quote(ShownHost)} port={Port} user={Quote(User)} application_name={Quote(name)} "
+        + $"connect_timeout={ConnectSeconds}"
+        // libpq would prefer Kerberos to TLS.
+        + (Tls is null ? "" : $" hostaddr={Quote(Host)} sslmode={Tls.Word} gssencmode=disable")
+        + (Tls is { Verifies: true } ? $" sslrootcert={Quote(Tls.Authorities)}" : "");
 
     public NpgsqlConnectionStringBuilder Login() => new()
     {

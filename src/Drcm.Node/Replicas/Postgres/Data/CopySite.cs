@@ -33,6 +33,9 @@ internal sealed record CopySite(
     /// <summary>Null: nothing runs around a planned move.</summary>
     public MoveCommands? Moves { get; init; }
 
+    /// <summary>What cm.cfg demands now, without the name of a host; null: nothing.</summary>
+    public Func<TlsDemand?> Tls { get; init; } = () => null;
+
     /// <summary>No other node is listed for the database.</summary>
     public Func<bool> IsOnlyCopy { get; init; } = () => true;
 

@@ -14,11 +14,11 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     /// <summary>Each comparison is a session on the primary.</summary>
     private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(30);
 
-    private readonly DatabaseSettings _settings = new(site.Files, site.Nodes, site.Settings);
+    private readonly DatabaseSettings _settings = new(site.Files, site.Nodes, site.Settings, site.Tls);
     private readonly StandbyLikeness _likeness = new(site);
     private readonly CopySlots _slots = new();
     private readonly UnappliedCommits _unapplied = new(site);
-    private (long At, bool IsPrimary, CopySettings Own, CopySettings? OfPrimary)? _compared;
+    private (long At, bool IsPrimary, CopySettings Own, CopySettings? OfPrimary, TlsDemand? Tls)? _compared;
     private string? _closed;
     private bool _isMasked;
 
@@ -136,10 +136,10 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         // The two get new lines of cm.cfg one after the other.
         var other = ofPrimary ?? CopySettings.None;
         if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", "")) return;
-        var isFresh = _compared is { } last && (last.Own, last.OfPrimary) == (own, ofPrimary)
+        var isFresh = _compared is { } last && (last.Own, last.OfPrimary, last.Tls) == (own, ofPrimary, site.Tls())
             && Stopwatch.GetElapsedTime(last.At) < CompareInterval;
         if (isFresh || Postmaster.Of(site.Files) is not { } server) return;
-        _compared = (Stopwatch.GetTimestamp(), order is Serve, own, ofPrimary);
+        _compared = (Stopwatch.GetTimestamp(), order is Serve, own, ofPrimary, site.Tls());
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(site.LostAfter);
         try

@@ -45,7 +45,7 @@ internal sealed record ServerFacts(
         var isPrimary = await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "f";
         var rows = isPrimary
             ? await session.AskAsync(Primary, cancellationToken)
-            : await session.AskAsync(Standby, cancellationToken, followed?.Host ?? "", $"{followed?.Port ?? 0}");
+            : await session.AskAsync(Standby, cancellationToken, followed?.ShownHost ?? "", $"{followed?.Port ?? 0}");
         return rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed, var primaryEnd]]
             ? new ServerFacts(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known), streams == "t",
                 WalText.Position(replayed) ?? 0, WalText.Position(primaryEnd))

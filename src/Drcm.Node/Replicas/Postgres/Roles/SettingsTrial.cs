@@ -24,7 +24,7 @@ internal sealed class SettingsTrial(CopySite site)
 
     public const string DigestInUse = $"select coalesce(current_setting('{SharedSettings.DigestName}', true), '')";
 
-    private readonly DatabaseSettings _files = new(site.Files, site.Nodes, site.Settings);
+    private readonly DatabaseSettings _files = new(site.Files, site.Nodes, site.Settings, site.Tls);
     private readonly DatabaseServer _server = new(site.Files);
 
     /// <summary>Checks all files with these lines, has the server read them, and opens a new session.</summary>

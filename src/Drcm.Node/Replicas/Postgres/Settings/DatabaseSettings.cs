@@ -9,8 +9,10 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <c>config_file</c>. It includes the administrator's file, which stays as it is.</summary>
 /// <param name="nodes">Addresses of the nodes that copy the data; null: none.</param>
 /// <param name="shared">Has the lines of cm.cfg; null: there are none.</param>
+/// <param name="tls">See <see cref="CopySite.Tls"/>; null: nothing is demanded.</param>
 internal sealed class DatabaseSettings(
-    DatabaseFiles files, Func<ImmutableArray<string>>? nodes = null, SettingsMemory? shared = null)
+    DatabaseFiles files, Func<ImmutableArray<string>>? nodes = null, SettingsMemory? shared = null,
+    Func<TlsDemand?>? tls = null)
 {
     /// <summary>Not on any server: a member of <see cref="MarkedList"/>.</summary>
     private const string Mark = "drcm_mark";
@@ -62,7 +64,8 @@ internal sealed class DatabaseSettings(
         var lines = shared?.Present ?? SharedSettings.None;
         var isOther = files.Owner.TextOf(files.SharedSettings) != lines.FileText;
         if (isOther) files.Owner.Store(files.SharedSettings, lines.FileText);
-        return new HostAccess(files).Write(nodes?.Invoke() ?? [], lines.Access) || isOther;
+        var access = new HostAccess(files) { RequiresTls = tls?.Invoke() is not null };
+        return access.Write(nodes?.Invoke() ?? [], lines.Access) || isOther;
     }
 
     /// <summary>A standby streams on with a disk that has no room or inode left, but could not take over.</summary>

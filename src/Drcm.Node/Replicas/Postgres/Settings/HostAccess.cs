@@ -20,6 +20,12 @@ internal sealed partial class HostAccess(DatabaseFiles files)
         where user_name = array['{PrimaryAddress.Role}'] and database = array['postgres', 'replication']
         """;
 
+    /// <summary>A <c>hostssl</c> line would count as an error while <c>ssl</c> is off.</summary>
+    private const string WithoutTls = $"hostnossl postgres,replication {PrimaryAddress.Role} all reject\n";
+
+    /// <summary>The nodes may log in only with TLS.</summary>
+    public bool RequiresTls { get; init; }
+
     /// <summary>Stores the file if it has to change. PostgreSQL uses it after its next start or a reload.</summary>
     /// <param name="nodes">Addresses of the nodes that copy the data.</param>
     /// <param name="shared">The lines of cm.cfg.</param>
@@ -27,10 +33,12 @@ internal sealed partial class HostAccess(DatabaseFiles files)
     /// <exception cref="IOException">Not stored, or the administrator's file cannot be read.</exception>
     public bool Write(ImmutableArray<string> nodes, IEnumerable<string> shared)
     {
+        var ofNodes = nodes.Select(n => $"host postgres,replication {PrimaryAddress.Role} {RangeOf(n)} scram-sha-256\n")
+            .Prepend(RequiresTls ? WithoutTls : "");
         var text = $"""
             # Written by drcm. Changes here are lost: make yours in {files.Access}
             local postgres,replication "{files.Owner.Name}" peer
-            {string.Concat(nodes.Select(n => $"host postgres,replication {PrimaryAddress.Role} {RangeOf(n)} scram-sha-256\n"))}
+            {string.Concat(ofNodes)}
             {string.Concat(shared.Select(line => $"{line}\n"))}{Others()}
 
             """;

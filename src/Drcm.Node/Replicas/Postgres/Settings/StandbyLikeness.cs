@@ -73,6 +73,7 @@ internal sealed class StandbyLikeness(CopySite site)
     {
         if ((await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(site.Clients()) is { } deaf)
             return deaf;
+        if (await OwnTls.WhyRefusedAsync(site, own, cancellationToken) is { } distrusted) return distrusted;
         if (await NeededLibraries.OfSessionsAsync(own, cancellationToken) is { } refused) return refused;
         foreach (var row in await own.AskAsync(Locales, cancellationToken))
         {

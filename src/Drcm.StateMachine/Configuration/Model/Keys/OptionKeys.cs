@@ -92,13 +92,28 @@ internal static class OptionKeys
             "Time limit of before_move. Then the command is killed, and the move continues.",
             "postgres:shop, before_move_timeout=2", level: FeatureLevel.Fourth, leftOut: "2",
             hasKey: (options, r) => IsOfDatabase(options, "before_move_timeout", r)),
+        Key("replication_tls", TlsWords, ReplicationTls.Prefer,
+            r => r is DatabaseDefinition database ? database.Tls : ReplicationTls.Prefer,
+            (r, value) => r is DatabaseDefinition database ? database with { Tls = value } : r,
+            "What the nodes of a PostgreSQL demand of its primary (docs/postgresql-daily.md). prefer: nothing. "
+            + "require: TLS. verify-ca: also a certificate that replication_ca has signed. verify-full: also that it "
+            + "is for the hostname of the node.",
+            "postgres:shop, replication_tls=verify-full", level: FeatureLevel.Fourth, leftOut: "prefer",
+            hasKey: HasTls),
+        Key("replication_ca", KeyTypes.Text, new(_ => "", "nothing"),
+            r => r is DatabaseDefinition database ? database.TlsAuthorities : "",
+            (r, value) => r is DatabaseDefinition database ? database with { TlsAuthorities = value } : r,
+            "PEM file on each node with the authorities for verify-ca and verify-full.",
+            "postgres:shop, replication_ca=/etc/postgresql/ca.crt", level: FeatureLevel.Fourth,
+            hasKey: HasAuthorities),
     ];
 
     /// <summary>The options that decide where a resource runs, and not how it starts.</summary>
     public static ImmutableArray<ConfigKey<ResourceDefinition>> OfPlacement { get; } =
     [
         .. All.Where(k => k.Name is "migration_threshold" or "failback" or "apart" or "foreign" or "catch_up" or "sync"
-            or "sync_copies" or "hang_timeout" or "before_move" or "after_move" or "before_move_timeout"),
+            or "sync_copies" or "hang_timeout" or "before_move" or "after_move" or "before_move_timeout"
+            or "replication_tls" or "replication_ca"),
     ];
 
     private static ConfigKey<ResourceDefinition, T> Key<T>(
@@ -133,6 +148,10 @@ internal static class OptionKeys
         KeyTypes.Word(("no", RestartPolicy.No), ("on-failure", RestartPolicy.OnFailure), ("always", RestartPolicy.Always));
 
     private static KeyType<SyncMode> SyncWords => KeyTypes.Word(("available", SyncMode.Available), ("always", SyncMode.Always));
+
+    private static KeyType<ReplicationTls> TlsWords => KeyTypes.Word(
+        ("prefer", ReplicationTls.Prefer), ("require", ReplicationTls.Require), ("verify-ca", ReplicationTls.VerifyCa),
+        ("verify-full", ReplicationTls.VerifyFull));
 
     private static KeyType<CatchUp> CatchUpWords => KeyTypes.Word(("none", CatchUp.None), ("once", CatchUp.Once));
 
@@ -189,6 +208,23 @@ internal static class OptionKeys
             || ShellWords.TrySplit(command, out _, out var problem)
             || WithoutEffect(options, key, $"{key} of {resource.Id} is no command: {problem}",
                 "write a program and its arguments; put anything else into a script"));
+
+    private static bool HasTls(KeyValues options, ResourceDefinition resource) =>
+        IsOfDatabase(options, "replication_tls", resource)
+        && (options.Has("replication_ca")
+            || options.Find("replication_tls")?.Text.StartsWith("verify-", StringComparison.OrdinalIgnoreCase) != true
+            || WithoutEffect(options, "replication_tls", $"{resource.Id} has no authority to verify certificates with",
+                "add replication_ca with the path of its file"));
+
+    private static bool HasAuthorities(KeyValues options, ResourceDefinition resource) => resource switch
+    {
+        DatabaseDefinition { Tls: < ReplicationTls.VerifyCa } => WithoutEffect(options, "replication_ca",
+            $"replication_ca has no effect, because {resource.Id} verifies no certificate",
+            "add replication_tls=verify-full, or remove replication_ca"),
+        DatabaseDefinition when options.Find("replication_ca") is not { Text: ['/', ..] } => WithoutEffect(
+            options, "replication_ca", $"replication_ca of {resource.Id} is no absolute path", "begin it with /"),
+        _ => IsOfDatabase(options, "replication_ca", resource),
+    };
 
     private static bool IsOfDatabase(KeyValues options, string key, ResourceDefinition resource) =>
         resource is DatabaseDefinition || WithoutEffect(

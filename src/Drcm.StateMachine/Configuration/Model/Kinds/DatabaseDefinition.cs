@@ -35,6 +35,12 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>All clients of a pooler wait that long for one that keeps its transaction open.</summary>
     internal static TimeSpan BeforeMoveDefault => TimeSpan.FromSeconds(2);
 
+    /// <summary>What nodes demand of the primary when they connect to it.</summary>
+    public ReplicationTls Tls { get; init; }
+
+    /// <summary>File with the authorities that sign the certificates of the servers; empty: none.</summary>
+    public string TlsAuthorities { get; init; } = "";
+
     /// <summary>Each move ends the sessions of its clients.</summary>
     internal override FailbackPolicy FailbackBy(FailbackPolicy cluster) => new(FailbackKind.Manual, TimeSpan.Zero);
 
@@ -52,4 +58,20 @@ public enum SyncMode
 
     /// <summary>Commits wait until enough standbys have them.</summary>
     Always,
+}
+
+/// <summary><c>replication_tls</c> of a database. Each value includes those before it.</summary>
+public enum ReplicationTls
+{
+    /// <summary>WAL and copies are encrypted if the server offers that.</summary>
+    Prefer,
+
+    /// <summary>All connections between the nodes are encrypted.</summary>
+    Require,
+
+    /// <summary>A known authority has signed the certificate of the server.</summary>
+    VerifyCa,
+
+    /// <summary>The certificate is for the host name of its node.</summary>
+    VerifyFull,
 }

@@ -1,6 +1,6 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Finds rows of <c>[CM_POSTGRES]</c> that name a PostgreSQL or a command which this host lacks.</summary>
+/// <summary>Finds rows of <c>[CM_POSTGRES]</c> that name a PostgreSQL or a file which this host lacks.</summary>
 public static class PostgresCheck
 {
     /// <summary>Where the programs of a major version may be: on Debian, in the packages of PostgreSQL for Red Hat, and on Red Hat.</summary>
@@ -13,6 +13,12 @@ public static class PostgresCheck
         {
             foreach (var fault in Command(row, "before_move", row.BeforeMove, sources, host)) yield return fault;
             foreach (var fault in Command(row, "after_move", row.AfterMove, sources, host)) yield return fault;
+            if (row.TlsAuthorities.Length > 0 && host.Stat(row.TlsAuthorities) is not { IsDirectory: false })
+            {
+                yield return Diagnostic.Error(sources.Of(row.Id, "replication_ca"),
+                    $"the file {row.TlsAuthorities} in replication_ca of {row.Id} is missing",
+                    "put it there on every node, or correct its path");
+            }
             var at = sources.Of(row.Id, "cluster");
             if (row.Cluster.Split('/') is not [{ Length: > 0 } version, _])
             {

@@ -1,0 +1,31 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Npgsql;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Whether the other nodes would accept this server as their primary, if cm.cfg demands TLS.</summary>
+internal static class OwnTls
+{
+    public const string Off = "set ssl = on, with a key and a certificate: replication_tls lets no standby connect";
+
+    /// <returns>A clause with the remedy; null: they would, as far as is known.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<string?> WhyRefusedAsync(
+        CopySite site, DatabaseSession own, CancellationToken cancellationToken)
+    {
+        if (site.Tls() is null) return null;
+        if (await own.OneAsync("show ssl", cancellationToken) == "off") return Off;
+        try
+        {
+            var self = site.Addresses(site.Self);
+            await using var session = await DatabaseSession.OpenAsync(self, site.Files.Owner, cancellationToken);
+            return null;
+        }
+        catch (DatabaseException e) when (!e.IsTimeout)
+        {
+            // An error of the server comes after the handshake.
+            return e.InnerException is PostgresException ? null : $"no standby can connect to it: {e.Message}";
+        }
+    }
+}
