@@ -65,6 +65,9 @@ public sealed class ChangedRowTests
         (typeof(PostgresDefinition), nameof(PostgresDefinition.Remote), "", "n2", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.RemoteDelay),
             TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(9), Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.Tls),
+            ReplicationTls.Prefer, ReplicationTls.Require, Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.TlsAuthorities), "/a", "/b", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.BeforeMove), "", "pause", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.AfterMove), "", "resume", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.BeforeMoveTimeout),
@@ -116,7 +119,7 @@ public sealed class ChangedRowTests
         string[] placement =
         [
             "MigrationThreshold", "Failback", "Apart", "Foreign", "CatchUp", "Sync", "SyncCopies", "HangTimeout",
-            "BeforeMove", "AfterMove", "BeforeMoveTimeout", "Remote", "RemoteDelay",
+            "BeforeMove", "AfterMove", "BeforeMoveTimeout", "Remote", "RemoteDelay", "Tls", "TlsAuthorities",
         ];
         foreach (var (type, name, before, after, _) in Decided)
         {

@@ -56,6 +56,7 @@ internal static class JsonFields
         ("drcm postgres reinit", ControlJson.Default.CommandAnswer),
         ("drcm postgres reload", ControlJson.Default.CommandAnswer),
         ("drcm postgres restart", ControlJson.Default.CommandAnswer),
+        ("drcm postgres restore", ControlJson.Default.CommandAnswer),
         ("drcm postgres switchover", ControlJson.Default.CommandAnswer),
         ("drcm config apply", ControlJson.Default.CommandAnswer),
         ("drcm config rollback", ControlJson.Default.CommandAnswer),

@@ -78,16 +78,16 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
 
     /// <param name="options">Where the WAL and the tablespaces go.</param>
     /// <exception cref="DatabaseException">It has failed.</exception>
-    public Task RestoreAsync(
-        ChosenBackup backup, string folder, IEnumerable<string> options, CancellationToken cancellationToken) =>
-            RunAsync(
+    public Task RestoreAsync(ChosenBackup backup, string folder, string[] options, CancellationToken cancellationToken)
+    {
+        var time = backup.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
+        string[] arguments =
         [
-            "restore", $"--pg1-path={folder}", $"--set={backup.Label}", "--type=time", "--target-action=pause",
-            string.Create(CultureInfo.InvariantCulture,
-                $"--target={backup.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff}+00"),
-            $"--target-timeline={backup.Timeline}", "--log-level-console=warn", .. options,
-        ],
-        RestorePatience, cancellationToken);
+            "restore", $"--pg1-path={folder}", $"--set={backup.Label}", "--log-level-console=warn", .. options,
+            "--type=time", $"--target={time}+00", $"--target-timeline={backup.Timeline}", "--target-action=pause",
+        ];
+        return RunAsync(arguments, RestorePatience, cancellationToken);
+    }
 
     /// <summary>Where the timelines before this one were left. A standby lacks the files of former histories.</summary>
     private async Task<ImmutableArray<WalEnd>> HistoryAsync(int timeline, CancellationToken cancellationToken)

@@ -9,8 +9,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
 /// <summary>A server on restored data beside the copy. It has no TCP port, archives nothing, and nothing subscribes
-/// from
-/// it. Each step may be repeated after a crash.</summary>
+/// from it. Each step may be repeated after a crash.</summary>
 internal sealed class RestoredServer
 {
     private const string Header = "# Written by drcm for a restore";
