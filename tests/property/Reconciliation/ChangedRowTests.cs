@@ -62,6 +62,8 @@ public sealed class ChangedRowTests
         (typeof(PostgresDefinition), nameof(PostgresDefinition.SyncCopies), 1, 2, Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.HangTimeout),
             TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(9), Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.KeepsLogicalSlots), false, true, Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.PhysicalSlots), "", "barman", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.Remote), "", "n2", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.RemoteDelay),
             TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(9), Counts.AtOnce),
@@ -120,6 +122,7 @@ public sealed class ChangedRowTests
         [
             "MigrationThreshold", "Failback", "Apart", "Foreign", "CatchUp", "Sync", "SyncCopies", "HangTimeout",
             "BeforeMove", "AfterMove", "BeforeMoveTimeout", "Remote", "RemoteDelay", "Tls", "TlsAuthorities",
+            "KeepsLogicalSlots", "PhysicalSlots",
         ];
         foreach (var (type, name, before, after, _) in Decided)
         {

@@ -88,7 +88,8 @@ internal sealed class CopyDriver : ICopyDriver
 
     public string? ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : null;
 
-    public string? SettingsProblem => (_order is Follow ? _work.ReplayProblem : null) ?? _care.Unlike;
+    public string? SettingsProblem =>
+        _order is Follow ? _work.ReplayProblem ?? _care.Unlike ?? _care.Slots.Lacking : _care.Unlike;
 
     public string? WhySettingsRefused => _site.Settings.Refused?.Why;
 
@@ -197,7 +198,7 @@ internal sealed class CopyDriver : ICopyDriver
             IgnoresSettings = _care.IgnoresSettings,
             Settings = _care.Settings,
             IsHasty = isPrimary && _care.IsHasty,
-            SiteSlots = isPrimary ? _care.SiteSlots : "",
+            SiteSlots = isPrimary ? _care.Slots.Left : "",
             HasGivenUp = HasGivenUp,
             Archive = _care.Archive.Mark,
             IsArchiveBehind = isPrimary && _care.Archive.IsBehind,

@@ -50,6 +50,7 @@ internal sealed class CopySites(
             await missing.CreateAsync(cancellationToken);
         }
         var files = await _search.FindAsync(row.Cluster, cancellationToken);
+        WantedSlots Slots() => WantedSlots.Of(Present(row), files.Version);
         return new CopySite(
             name, files, Memory(name), node => AddressOf(node, Present(row), files.Port), configured().Timing.DeadAfter,
             notice)
@@ -64,9 +65,10 @@ internal sealed class CopySites(
             SetAside = why => SetAside(name, why),
             Nodes = () => [.. NodesOf(row.Id).SelectMany(node => node.KeepAliveAddresses)],
             IsOnlyCopy = () => NodesOf(row.Id).All(node => node.Id == self),
-            WantedSettings = () => SharedSettings.Of(configured(), name),
+            WantedSettings = () => SharedSettings.Of(configured(), name, Slots().Settings),
+            Slots = Slots,
             Clients = () => ClientAddress.Of(configured(), row.Id),
-            HasSlots = () => configured().Resources.OfType<PostgresDefinition>().Any(r => r.Id == row.Id && r.SyncCopies > 1),
+            HasSlots = () => Present(row).SyncCopies > 1 || Slots().Logical,
         };
     }
 

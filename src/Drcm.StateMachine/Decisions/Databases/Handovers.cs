@@ -2,6 +2,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -21,7 +22,7 @@ internal static class Handovers
         {
             if (plan.State.Databases.GetValueOrDefault(id.Nickname) is not { } database || database.PrimaryNode == cause.Target) continue;
             isAwaited |= id == unit.Databases[0];
-            Order(plan, primaries.ReportOf(cause.Target!.Value, database.Name), database, cause, names);
+            Order(plan, primaries, database, cause, names);
         }
         return isAwaited;
     }
@@ -43,7 +44,7 @@ internal static class Handovers
             else
             {
                 var cause = new Cause(CauseCode.Group, from, to, leading.FullName);
-                Order(plan, primaries.ReportOf(to, database.Name), database, cause, database.FullName);
+                Order(plan, primaries, database, cause, database.FullName);
             }
         }
     }
@@ -94,9 +95,10 @@ internal static class Handovers
         return true;
     }
 
-    private static void Order(Plan plan, CopyReport? target, DatabaseState database, Cause cause, string names)
+    private static void Order(Plan plan, Primaries primaries, DatabaseState database, Cause cause, string names)
     {
         var (name, node) = (database.FullName, cause.Target!.Value);
+        var target = primaries.ReportOf(node, database.Name);
         plan.KeepMoving(database.Name);
         if (target is null || database.AwaitsPrimary) return;
         if (database.Successors != database.List)
@@ -107,7 +109,8 @@ internal static class Handovers
         {
             plan.Emit(
                 new DatabaseMoveOrdered(database.Name, database.Last.At, node, target.Copy),
-                $"{CauseText.Why(cause, names)}: {database.Last.Node} hands {name} over to {node}");
+                $"{CauseText.Why(cause, names)}: {database.Last.Node} hands {name} over to {node}"
+                    + DatabaseView.SlotsLeft(primaries.ReportOf(database.Last.Node, database.Name)));
         }
     }
 }

@@ -77,7 +77,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>A primary: so much WAL waits for the archive that standbys may no longer have all of it.</summary>
     public bool IsArchiveBehind { get; init; }
 
-    /// <summary>A primary: the site's own replication slots, as a list for people; empty: it has none.</summary>
+    /// <summary>A primary: the site's slots that other nodes lack, as a list for people; empty: it has none.</summary>
     public string SiteSlots { get; init; } = "";
 
     /// <summary>Null: cm.cfg has no settings for the server, and its own need no attention.</summary>

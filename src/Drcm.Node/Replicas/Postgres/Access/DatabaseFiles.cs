@@ -18,6 +18,9 @@ internal sealed record DatabaseFiles(
     /// <summary>Has the settings of cm.cfg.</summary>
     public string SharedSettings => Path.Combine(Data, "drcm_cluster.conf");
 
+    /// <summary>On a primary, names the slots for which logical consumers wait.</summary>
+    public string SlotSettings => Path.Combine(Data, "drcm_slots.conf");
+
     /// <summary>The administrator's <c>pg_hba.conf</c>, which drcm never changes.</summary>
     public string Access { get; init; } = "";
 

@@ -31,7 +31,8 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
     /// <param name="name">Shown by the primary as <c>application_name</c>.</param>
     /// <param name="passwords">A file with <see cref="PasswordLine"/>.</param>
     public string ConnInfo(string name, string passwords = "") =>
-        Password.Length > 0 ? $"{PublicInfo(name)} passfile={Quote(passwords)}" : PublicInfo(name);
+        // Only the process that copies logical slots uses the database.
+        $"{PublicInfo(name)} dbname=postgres{(Password.Length > 0 ? $" passfile={Quote(passwords)}" : "")}";
 
     /// <summary>For the arguments of a program, which every user of the host can see.</summary>
     public string PublicInfo(string name) =>

@@ -36,6 +36,8 @@ internal sealed record CopySite(
     /// <summary>What cm.cfg demands now, without the name of a host; null: nothing.</summary>
     public Func<TlsDemand?> Tls { get; init; } = () => null;
 
+    public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
+
     /// <summary>No other node is listed for the database.</summary>
     public Func<bool> IsOnlyCopy { get; init; } = () => true;
 
@@ -68,7 +70,8 @@ internal sealed record CopySite(
 
     public Func<ImmutableArray<ClientAddress>> Clients { get; init; } = () => [];
 
-    /// <summary>Commits wait for more than one standby, so each needs a slot (<see cref="CopySlots"/>).</summary>
+    /// <summary>Each standby needs a slot (<see cref="CopySlots"/>): commits wait for several, or they copy logical
+    /// slots.</summary>
     public Func<bool> HasSlots { get; init; } = () => false;
 
     /// <summary>The copy has to reconnect, through a slot.</summary>

@@ -35,8 +35,13 @@ internal sealed record SharedSettings(ImmutableArray<string> Settings, Immutable
         "",
     ]);
 
-    public static SharedSettings Of(ClusterDefinition definition, string database) => new(
-        [.. PostgresSections.Settings.LinesOf(definition, database).Order(StringComparer.Ordinal)],
+    /// <param name="implied">Settings that options of the database need. A row with the same name counts.</param>
+    public static SharedSettings Of(
+        ClusterDefinition definition, string database, ImmutableArray<string> implied) => new(
+        [
+            .. PostgresSections.Settings.LinesOf(definition, database)
+                .UnionBy(implied, PostgresSections.NameOf, StringComparer.Ordinal).Order(StringComparer.Ordinal),
+        ],
         PostgresSections.Access.LinesOf(definition, database));
 
     /// <summary>These lines, but for some names those of <paramref name="other"/>.</summary>

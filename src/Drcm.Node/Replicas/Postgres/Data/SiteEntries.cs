@@ -21,7 +21,7 @@ internal sealed class SiteEntries(DatabaseFiles files)
         "pg_snapshots", "pg_stat", "pg_stat_tmp", "pg_subtrans", "pg_tblspc", "pg_twophase", "pg_wal", "pg_xact", "postmaster.opts", "postmaster.pid",
         "current_logfiles", "backup_label", "backup_label.old", "backup_manifest", "tablespace_map", "tablespace_map.old", "standby.signal",
         "recovery.signal", "recovery.conf", "recovery.done", "promote", "logrotate", "drcm.conf", "drcm_hba.conf", "drcm.pass", "drcm.untouched",
-        "drcm.link", "drcm.conf.new", "drcm_cluster.conf", Work,
+        "drcm.link", "drcm.conf.new", "drcm_cluster.conf", "drcm_slots.conf", Work,
     ];
 
     /// <summary>A cluster that drcm has created has none.</summary>

@@ -44,8 +44,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     /// <summary>See <see cref="CopyReport.IgnoresSettings"/>.</summary>
     public bool IgnoresSettings { get; private set; }
 
-    /// <summary>See <see cref="CopyReport.SiteSlots"/>.</summary>
-    public string SiteSlots { get; private set; } = "";
+    public SiteSlots Slots { get; } = new(site);
 
     /// <summary>Follows changes of the nodes, and of the administrator's <c>pg_hba.conf</c>.</summary>
     /// <returns>Why the former lines stay in force; null: they do not.</returns>
@@ -72,14 +71,18 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         if (order is Serve serve)
         {
             await LetNodesInAsync(session, cancellationToken);
-            SiteSlots = await CopySlots.OfSiteAsync(session, cancellationToken);
+            await Slots.ServeAsync(serve.List, session, cancellationToken);
             await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
         }
         Primary = order is Follow
             ? (await site.HeardCopies().WaitAsync(cancellationToken)).FirstOrDefault(c => c.Role == CopyRole.Primary && c.Used == order.Entry)
             : null;
-        if (order is Follow) await Archive.FollowAsync(order, cancellationToken);
+        if (order is Follow follow)
+        {
+            await Archive.FollowAsync(order, cancellationToken);
+            await Slots.FollowAsync(site.Addresses(follow.Primary), session, cancellationToken);
+        }
         if (order is Serve or Follow)
         {
             await CompareAsync(order, session, cancellationToken);
@@ -94,6 +97,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         [
             unwritable,
             Shared.Fault,
+            Slots.Fault,
             new ServerFolders(site.Files).WhyNoLog(),
             await TlsFiles.FindAsync(session, cancellationToken),
             .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),

@@ -23,7 +23,10 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
 
     public ReplayHolds Holds { get; } = new(site, hold);
 
-    public DatabaseSettings Settings { get; } = new(site.Files, site.Nodes, site.Settings, site.Tls);
+    public DatabaseSettings Settings { get; } = new(site.Files, site.Nodes, site.Settings, site.Tls)
+    {
+        Slots = site.Slots,
+    };
 
     public RewindMark Rewound { get; } = new(site.Files);
 

@@ -80,6 +80,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
         own.EndOverrides();
         await care.LetNodesInAsync(session, cancellationToken);
+        if (site.Slots().Logical) await care.Slots.ServeAsync(order.List, session, cancellationToken);
         var proof = new ListProof(site.Files, own.Settings).EnforceAsync(own.Running, session, order.List, cancellationToken);
         await ((Task)proof.WaitAsync(ProofPatience, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of standbys; see whether its checkpointer hangs on the disk");

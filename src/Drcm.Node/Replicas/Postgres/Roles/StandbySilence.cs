@@ -15,9 +15,11 @@ internal sealed class StandbySilence(DatabaseFiles files)
     /// <summary>A reload takes some milliseconds.</summary>
     private static readonly TimeSpan ReloadPatience = TimeSpan.FromSeconds(1);
 
-    /// <summary><c>pg_stat_wal_receiver</c> is empty while a receiver connects, but its process is there.</summary>
+    /// <summary><c>pg_stat_wal_receiver</c> is empty while a receiver connects, but its process is there. A
+    /// promotion would wait for the process that copies slots, which may wait for the lost primary.</summary>
     private const string Question = """
-        select (select string_agg(pid::text, ' ') from pg_stat_activity where backend_type = 'walreceiver'),
+        select (select string_agg(pid::text, ' ') from pg_stat_activity
+            where backend_type in ('walreceiver', 'slotsync worker')),
           current_setting('primary_conninfo'), pg_last_wal_receive_lsn(),
           (select wait_event from pg_stat_activity where backend_type = 'startup')
         where pg_is_in_recovery()

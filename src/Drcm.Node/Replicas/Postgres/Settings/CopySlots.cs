@@ -28,27 +28,11 @@ internal sealed class CopySlots
 
     private const string Remove = "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and not active";
 
-    /// <summary>Their names are in each keep-alive.</summary>
-    private const int NamedMax = 4;
-
-    private const string OfSite = $$"""
-        select slot_name from pg_replication_slots where not temporary and slot_name !~ '^{{Prefix}}[0-9a-f]{8}$' order by 1
-        """;
-
     private string[] _unused = [];
 
     /// <returns>Empty: the copy needs none.</returns>
     public static string Of(string copy) =>
         CopyName.HasSlot(copy) ? Prefix + copy[..^CopyName.WithSlot.Length][^IdChars..] : "";
-
-    /// <returns>See <see cref="CopyReport.SiteSlots"/>.</returns>
-    /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<string> OfSiteAsync(DatabaseSession session, CancellationToken cancellationToken)
-    {
-        var rows = await session.AskAsync(OfSite, cancellationToken);
-        return string.Join(", ", rows.Take(NamedMax).Select(row => row[0]))
-            + (rows.Count > NamedMax ? $" and {rows.Count - NamedMax} more" : "");
-    }
 
     /// <summary>Before a standby connects: ends its former connection, and makes its slot.</summary>
     /// <param name="session">On the primary, as the role of the nodes.</param>

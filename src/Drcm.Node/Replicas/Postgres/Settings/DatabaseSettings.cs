@@ -20,6 +20,8 @@ internal sealed class DatabaseSettings(
     /// <summary>From this version on, no file promotes a standby.</summary>
     private const int FirstWithoutTrigger = 16;
 
+    public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
+
     /// <summary>Stores the settings. PostgreSQL uses them after its next start or <see cref="ReloadAsync"/>.</summary>
     /// <param name="primary">Connection to the server to follow; empty: no WAL is received.</param>
     /// <param name="list">Copies that commits wait for. That of a standby is <see cref="SyncList.Closed"/>: if somebody promotes it by hand, it
@@ -46,6 +48,7 @@ internal sealed class DatabaseSettings(
     /// <exception cref="IOException">Not all are removed.</exception>
     public static void Remove(DatabaseFiles files) => files.Owner.Do(() =>
     {
+        File.Delete(files.SlotSettings);
         foreach (var path in (string[])[files.OwnSettings, files.OwnPassword, files.OwnAccess, files.SharedSettings])
             File.Delete(path);
     });
@@ -62,6 +65,8 @@ internal sealed class DatabaseSettings(
     public bool WriteIncluded()
     {
         var lines = shared?.Present ?? SharedSettings.None;
+        // PostgreSQL logs each file that is missing.
+        if (!File.Exists(files.SlotSettings)) files.Owner.Store(files.SlotSettings, "");
         var isOther = files.Owner.TextOf(files.SharedSettings) != lines.FileText;
         if (isOther) files.Owner.Store(files.SharedSettings, lines.FileText);
         var access = new HostAccess(files) { RequiresTls = tls?.Invoke() is not null };
@@ -119,9 +124,10 @@ internal sealed class DatabaseSettings(
     private string TextOf(SyncList list, string names, string primary = "", string slot = "") => $"""
         # Written by drcm. Changes here are lost: make yours in {files.Settings}
         listen_addresses = '*'
-        wal_keep_size = '1GB'{(list.Copies.Any(CopyName.HasSlot) ? "\nmax_slot_wal_keep_size = '1GB'" : "")}
+        wal_keep_size = '1GB'{(LimitsSlots(list) ? "\nmax_slot_wal_keep_size = '1GB'" : "")}
         include {Quote(files.Settings)}
         include_if_exists {Quote(files.SharedSettings)}
+        include_if_exists {Quote(files.SlotSettings)}
         hba_file = {Quote(files.OwnAccess)}
         hot_standby = on
         update_process_title = on
@@ -136,6 +142,9 @@ internal sealed class DatabaseSettings(
         synchronous_standby_names = {Quote(names)}
 
         """;
+
+    /// <summary>The limit would also end a slot of the site, whose consumer only pauses.</summary>
+    private bool LimitsSlots(SyncList list) => list.Copies.Any(CopyName.HasSlot) && !Slots().IsAny;
 
     private static string NamesFor(SyncList list) => list.IsNobody ? "" : $"ANY {list.Needed} ({Names(list)})";
 

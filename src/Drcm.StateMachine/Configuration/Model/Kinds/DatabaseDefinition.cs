@@ -20,16 +20,24 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>Time without an answer after which a server counts as hung, and a standby as stalled.</summary>
     public TimeSpan HangTimeout { get; init; } = HangDefault;
 
-    /// <summary>The nodes of <see cref="RemoteNodes"/>, separated by blanks; or <c>none</c>.</summary>
+    /// <summary>The <see cref="Names"/> of <see cref="RemoteNodes"/>.</summary>
     public string Remote { get; init; } = "";
 
     /// <summary>Nodes for which no commit waits, and which take over only if an operator chooses them.</summary>
-    public ImmutableArray<NodeId> RemoteNodes => Remote is "" or "none"
-        ? []
-        : [.. Remote.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Select(name => new NodeId(name))];
+    public ImmutableArray<NodeId> RemoteNodes => [.. Names(Remote).Select(name => new NodeId(name))];
 
     /// <summary>The age of the data on such a node that raises an alert.</summary>
     public TimeSpan RemoteDelay { get; init; } = RemoteDelayDefault;
+
+    /// <summary>The standbys copy the slots of logical consumers that ask for it.</summary>
+    public bool KeepsLogicalSlots { get; init; }
+
+    /// <summary>The <see cref="Names"/> of slots that exist on each node.</summary>
+    public string PhysicalSlots { get; init; } = "";
+
+    /// <summary>The names in an option: separated by blanks, or <c>none</c>.</summary>
+    public static ImmutableArray<string> Names(string? option) =>
+        option is null or "none" ? [] : [.. option.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)];
 
     internal static TimeSpan RemoteDelayDefault => TimeSpan.FromSeconds(60);
 

@@ -12,7 +12,8 @@ internal static class BeginTakeover
         // Without successors that could answer, the last primary may still return as it is.
         if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp))) return null;
         return new ReasonedEvent(
-            new DatabaseTakeoverBegun(database.Name, database.Last.At), $"{why}: its standbys report how much they have");
+            new DatabaseTakeoverBegun(database.Name, database.Last.At),
+            $"{why}: its standbys report how much they have{DatabaseView.SlotsLeft(view.Of(database.Last.Node))}");
     }
 
     /// <summary>A clause; null: the last primary serves, or is about to.</summary>

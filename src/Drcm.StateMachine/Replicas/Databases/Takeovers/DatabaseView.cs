@@ -62,6 +62,11 @@ public sealed record DatabaseView
             ? Math.Max(0, last.End.Position - copy.End.Position)
             : null;
 
+    /// <summary>Ends the reason of an event that may replace the primary; empty: it has no such slots.</summary>
+    public static string SlotsLeft(CopyReport? primary) => primary is { SiteSlots: [_, ..] slots }
+        ? $"; another primary will not have the replication slots {slots}"
+        : "";
+
     public bool IsUp(HeardCopy copy) => Up.Contains(copy.Node);
 
     /// <summary>Commits may wait for the copy.</summary>
