@@ -19,7 +19,7 @@ internal interface IRestorer
     /// <summary>On the primary: has it archive all that it has committed. Gives up after a while.</summary>
     Task ArchiveAsync(CancellationToken cancellationToken);
 
-    /// <summary>Fills <see cref="OwnFolder"/> anew.</summary>
+    /// <summary>Replaces the content of <see cref="OwnFolder"/>.</summary>
     Task RestoreAsync(ChosenBackup backup, CancellationToken cancellationToken);
 
     /// <summary>Refuses a folder that cannot replace the copy. Changes nothing.</summary>
