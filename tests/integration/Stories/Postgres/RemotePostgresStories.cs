@@ -28,7 +28,10 @@ public sealed class RemotePostgresStories
             async _ => await ShopCluster.RunAsync(shop[3], "sql \"select to_regclass('sent')\"") == "sent",
             Test);
         await Task.WhenAll(shop[1].Host.PowerOffAsync(Test), shop[2].Host.PowerOffAsync(Test));
-        await shop.Hosts.UntilAsync(shop[3], "node3 has no majority", s => !s.Cluster.HasQuorum, Test);
+        await shop.Hosts.UntilAsync(
+            "node3 has given the others up",
+            async limit => (await shop[3].Control.RecoveryAsync(limit)).WhyNot.Length == 0,
+            Test);
         Assert.Equal("t", await ShopCluster.RunAsync(shop[3], "sql 'select pg_is_in_recovery()'"));
 
         await ShopCluster.RunAsync(shop[3], "drcm cluster recover --yes");
