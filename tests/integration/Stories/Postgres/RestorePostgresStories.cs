@@ -99,6 +99,28 @@ public sealed class RestorePostgresStories : IDisposable
         Assert.Equal("1 2", await RowsAsync(shop[1]));
     }
 
+    [Full]
+    [Fact]
+    public async Task Restore_AllDataAreGoneAndTheArchiveLacksATimeline_RestoresAndFillsTheGap()
+    {
+        await using var shop = await BeginAsync();
+        var first = await InsertAsync(shop[1], 1);
+        await InsertAsync(shop[1], 2);
+        await ShopCluster.RunAsync(shop[1], "backrest check; drcm resource stop group:shop");
+        await shop.Hosts.UntilEventAsync(shop[2], "it has stopped", e => e.Event == "database.stopped", Test);
+        // The database stays stopped, so the timeline of this restore is never archived.
+        await ShopCluster.RunAsync(shop[1], $"drcm postgres restore shop --to '{first}' --yes");
+        await ShopCluster.RunAsync(shop[2], "cd $PGDATA; rm -r $(ls | grep -v '^p.*conf$')");
+
+        await ShopCluster.RunAsync(shop[2], $"drcm postgres restore shop --to '{first}' --yes");
+        await ShopCluster.RunAsync(shop[2], "drcm resource start group:shop");
+        await shop.UntilAsync("node2 serves", s => s.Databases is [{ Primary: "node2" }]);
+
+        Assert.Equal("1", await RowsAsync(shop[2]));
+        var archived = await ShopCluster.RunAsync(shop[2], "backrest check; backrest repo-ls archive/shop --recurse");
+        Assert.All([2, 3, 4, 5], n => Assert.Contains($"{n:X8}.history", archived, StringComparison.Ordinal));
+    }
+
     private static Task<string> RowsAsync(HostDaemon on) => ShopCluster.RunAsync(on, $"sql \"{Rows}\"");
 
     /// <returns>A whole second after that commit and before the next one.</returns>

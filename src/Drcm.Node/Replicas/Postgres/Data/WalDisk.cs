@@ -11,7 +11,8 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
     public string? SiteEntry => IsMountPoint ? Files.Owner.Read(() => Directory.EnumerateFileSystemEntries(Place).FirstOrDefault(e => !IsOfPostgres(e))) : null;
 
     /// <summary>A folder on that disk, with a name of its own. It has to be inside if the disk is mounted at <see cref="Place"/>.</summary>
-    public string Beside(string ending) => IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}") : $"{Place}.{ending}";
+    public string Beside(string ending) =>
+        IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}") : $"{OwnEnding().Replace(Place, "")}.{ending}";
 
     public bool IsMountPoint =>
         FileFacts.Of(Place)?.Device != FileFacts.Of(Path.GetDirectoryName(Place) ?? "/")?.Device;
@@ -58,6 +59,10 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
         @"^([0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|xlogtemp\.\d+|RECOVERYXLOG|RECOVERYHISTORY)$",
         RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex OwnName();
+
+    /// <summary>Restored data keep their WAL in the folder that drcm has made.</summary>
+    [GeneratedRegex(@"\.(copy|replaced)-\d{8}-\d{6}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex OwnEnding();
 
     private void Link(string data, string wal) => Files.Owner.Do(() =>
     {

@@ -54,15 +54,15 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     /// <exception cref="DatabaseException">There is none.</exception>
     public async Task<ChosenBackup> ChooseAsync(DateTimeOffset time, int timeline, CancellationToken cancellationToken)
     {
-        var history = await HistoryAsync(timeline, cancellationToken);
-        var all = await BackupsAsync(cancellationToken);
+        var (archive, all) = await InfoAsync(cancellationToken);
+        var history = await HistoryAsync(archive, timeline, cancellationToken);
         var usable = all.Where(b => b.End.Timeline == timeline || history.Any(fork => b.End.Timeline == fork.Timeline
             && b.End.Position <= fork.Position)).ToArray();
         if (usable.Where(b => b.Stop < time).MaxBy(b => b.Stop) is { } chosen)
             return new ChosenBackup(chosen.Label, chosen.Bytes, time, timeline);
-        throw new DatabaseException(usable.MinBy(b => b.Stop) is { } first
-            ? $"the first backup has ended at {TimeText.Exact(first.Stop)}; name a later time"
-            : $"{Program} has no backup of this database; see {Program} info");
+        throw usable.MinBy(b => b.Stop) is { } first
+            ? new DatabaseException($"the first backup has ended at {TimeText.Exact(first.Stop)}; name a later time")
+            : NoBackup();
     }
 
     /// <summary>The tablespaces of a backup, without their sizes.</summary>
@@ -89,42 +89,53 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         return RunAsync(arguments, RestorePatience, cancellationToken);
     }
 
-    /// <summary>Where the timelines before this one were left. A standby lacks the files of former histories.</summary>
-    private async Task<ImmutableArray<WalEnd>> HistoryAsync(int timeline, CancellationToken cancellationToken)
+    /// <summary>The timelines whose history file the archive has.</summary>
+    /// <exception cref="DatabaseException">The repository does not answer.</exception>
+    public async Task<int[]> TimelinesAsync(CancellationToken cancellationToken) =>
+        await TimelinesAsync((await InfoAsync(cancellationToken)).Archive, cancellationToken);
+
+    private static DatabaseException NoBackup() => new($"{Program} has no backup of this database; see {Program} info");
+
+    private async Task<int[]> TimelinesAsync(string archive, CancellationToken cancellationToken) =>
+    [
+        .. from name in (await RunAsync(["repo-ls", archive], InfoPatience, cancellationToken)).Split('\n')
+           where name.Length > TimelineChars && name[TimelineChars..] == ".history"
+           select Convert.ToInt32(name[..TimelineChars], 16),
+    ];
+
+    /// <summary>Where the timelines before this one were left. <c>archive-get</c> would need the present data, which
+    /// may be gone.</summary>
+    private async Task<ImmutableArray<WalEnd>> HistoryAsync(
+        string archive, int timeline, CancellationToken cancellationToken)
     {
         if (timeline == 1) return [];
-        var file = Path.Combine(Path.GetDirectoryName(files.Data)!, $"drcm-{Guid.NewGuid():N}.history");
-        try
+        if (!(await TimelinesAsync(archive, cancellationToken)).Contains(timeline))
         {
-            string[] arguments = ["archive-get", $"{timeline:X8}.history", file, "--no-archive-async"];
-            _ = await RunAsync(arguments, InfoPatience, cancellationToken);
-            return TimelineFile.Parse(files.Owner.TextOf(file));
+            throw new DatabaseException(
+                $"the archive lacks timeline {timeline}, which the database had then; make the archive work, or "
+                + $"restore with {Program} into a folder beside {files.Data}, and name that with --from");
         }
-        catch (DatabaseException e)
-        {
-            throw new DatabaseException($"the archive lacks the history of timeline {timeline}: {e.Message}", e);
-        }
-        finally
-        {
-            _ = BestEffort.Do(() => files.Owner.Do(() => File.Delete(file)));
-        }
+        string[] arguments = ["repo-get", $"{archive}/{timeline:X8}.history"];
+        return TimelineFile.Parse(await RunAsync(arguments, InfoPatience, cancellationToken));
     }
 
-    private async Task<Backup[]> BackupsAsync(CancellationToken cancellationToken)
+    /// <returns>The folder of the WAL in the repository, and the backups that belong to it.</returns>
+    private async Task<(string Archive, Backup[] Backups)> InfoAsync(CancellationToken cancellationToken)
     {
         var text = await RunAsync(["info", "--output=json"], InfoPatience, cancellationToken);
         try
         {
             using var info = JsonDocument.Parse(text[Math.Max(0, text.IndexOf("[{", StringComparison.Ordinal))..]);
             if (info.RootElement.GetArrayLength() != 1) throw new DatabaseException($"{Setting} names no stanza");
-            var stanza = info.RootElement[0];
+            var (stanza, system) = (info.RootElement[0], RestoredCheck.SystemOf(files));
             // After a major upgrade, the repository also has the backups of the former version.
-            var system = ControlFile.Of(files).System;
-            var own = stanza.GetProperty("db").EnumerateArray()
-                .Where(db => system == 0 || db.GetProperty("system-id").GetUInt64() == system)
-                .Select(db => db.GetProperty("id").GetInt32()).ToArray();
-            return [.. stanza.GetProperty("backup").EnumerateArray()
-                .Where(b => own.Contains(b.GetProperty("database").GetProperty("id").GetInt32())).Select(Backup.Of)];
+            var id = stanza.GetProperty("db").EnumerateArray()
+                .Where(db => db.GetProperty("version").GetString() == $"{files.Version}")
+                .Where(db => system is null || db.GetProperty("system-id").GetUInt64() == system)
+                .Max(db => (int?)db.GetProperty("id").GetInt32()) ?? throw NoBackup();
+            var backups = stanza.GetProperty("backup").EnumerateArray()
+                .Where(backup => backup.GetProperty("database").GetProperty("id").GetInt32() == id);
+            return ($"archive/{stanza.GetProperty("name")}/{files.Version}-{id}", [.. backups.Select(Backup.Of)]);
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
         {

@@ -14,16 +14,21 @@ internal static class RestoredCheck
     {
         var (files, folder) = (restored.Files, restored.Files.Data);
         var version = files.Owner.TextOf(Path.Combine(folder, "PG_VERSION")).Trim();
-        var (system, own) = (ControlFile.Of(files).System, ControlFile.Of(live).System);
+        var (system, own) = (ControlFile.Of(files).System, SystemOf(live));
         if (FileFacts.Of(folder) is not { } facts) return $"{folder} does not exist on this node";
         if (IsWithin(folder, live.Data) || IsWithin(live.Data, folder)) return $"{folder} has the data that are in use";
         if (facts.User != live.Owner.User) return $"{folder} has to belong to {live.Owner.Name}, with all its files";
         if (version.Length == 0 || system == 0) return $"{folder} is no complete data directory";
         if (version != $"{live.Version}") return $"{folder} belongs to PostgreSQL {version}, not to {live.Version}";
-        if (own != 0 && system != own) return $"{folder} is another database: its system identifier differs";
+        if (own is not null && system != own) return $"{folder} is another database: its system identifier differs";
         if (Postmaster.Of(files)?.IsOwn(files) == false) return $"a server runs on {folder}; stop it first";
         return WhyNotPlaced(live, folder, facts) ?? WhyShared(live, restored);
     }
+
+    /// <summary>The identifier of the database; null: the copy is gone, and an empty cluster may be in its
+    /// place.</summary>
+    public static ulong? SystemOf(DatabaseFiles live) =>
+        File.Exists(live.OwnSettings) && ControlFile.Of(live).System is not 0 and var system ? system : null;
 
     /// <summary>The numbers of the tablespaces of a data directory.</summary>
     private static string[] Tablespaces(DatabaseFiles files) =>

@@ -109,9 +109,10 @@ internal sealed class RestoredServer
     }
 
     /// <summary>Promotes the open server to a timeline above <paramref name="highest"/>, and stops it.</summary>
+    /// <param name="archived">The timelines that the archive has; null: unknown.</param>
     /// <exception cref="DatabaseException">It fails.</exception>
     /// <exception cref="IOException">The disk refuses.</exception>
-    public async Task<WalEnd> FinishAsync(int highest, CancellationToken cancellationToken)
+    public async Task<WalEnd> FinishAsync(int highest, int[]? archived, CancellationToken cancellationToken)
     {
         if (_server.Running is { IsPrimary: true })
         {
@@ -119,10 +120,7 @@ internal sealed class RestoredServer
             _ = await OpenAsync(_ => Task.CompletedTask, cancellationToken);
         }
         // PostgreSQL takes the first number after its own for which it finds no file.
-        foreach (var file in Enumerable.Range(2, Math.Max(0, highest - 1)).Select(HistoryFile))
-        {
-            if (FileFacts.Of(file) is null) Files.Owner.Store(file, Taken);
-        }
+        Take(Enumerable.Range(2, Math.Max(0, highest - 1)));
         await using (var local = new LocalSession(Files))
         {
             var session = await local.GetAsync(cancellationToken);
@@ -134,7 +132,11 @@ internal sealed class RestoredServer
         if (!ControlFile.Of(Files).IsStoppedPrimary) throw new DatabaseException($"it has crashed; see {Files.Log}");
         var timeline = TimelineFile.Newest(Files);
         // A restore to the newest timeline stops at the first history file that the archive lacks.
-        new ArchiveQueue(Files).Add(Enumerable.Range(highest + 1, timeline - highest).Select(t => new WalEnd(t, 0)));
+        var left = Math.Min(highest, TimelineFile.Parents(TimelineFile.ForksOf(Files, timeline)).Min());
+        var later = Enumerable.Range(left + 1, timeline - left);
+        int[] lacking = [.. later.Where(number => number > highest || archived?.Contains(number) == false)];
+        Take(lacking);
+        new ArchiveQueue(Files).Add(lacking.Select(t => new WalEnd(t, 0)));
         return new WalEnd(timeline, ControlFile.Of(Files).Checkpoint);
     }
 
@@ -148,7 +150,13 @@ internal sealed class RestoredServer
         $"the archive has no commit after that time; {(newest is null ? "" : $"its newest one is of {newest}; ")}"
         + $"name an earlier time, or see in {Files.Log} whether a file is missing";
 
-    private string HistoryFile(int timeline) => Path.Combine(Files.Wal, $"{timeline:X8}.history");
+    private void Take(IEnumerable<int> timelines)
+    {
+        foreach (var file in timelines.Select(timeline => Path.Combine(Files.Wal, $"{timeline:X8}.history")))
+        {
+            if (FileFacts.Of(file) is null) Files.Owner.Store(file, Taken);
+        }
+    }
 
     /// <summary>The lines that fetch WAL and end the replay. After a promotion, they would lead off the new
     /// timeline.</summary>

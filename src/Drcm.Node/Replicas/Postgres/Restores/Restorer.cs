@@ -14,6 +14,9 @@ internal sealed class Restorer(CopySite site) : IRestorer
 {
     private const string Ending = "restored";
 
+    /// <summary>What a replay leaves to the database on each disk: four segments of WAL.</summary>
+    private const long ReserveBytes = 64 << 20;
+
     /// <summary>The replay ends at the first commit after its target, so there has to be one.</summary>
     private const string Commit =
         "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
@@ -86,7 +89,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
         var server = ServerOn(folder);
         try
         {
-            var newest = await server.OpenAsync(say, cancellationToken);
+            var newest = await WhileRoomAsync(server, end => server.OpenAsync(say, end), cancellationToken);
             var psql = $"psql -h {ShellWords.Quoted(server.Files.Data)} -p {_files.Port}";
             return
             [
@@ -105,7 +108,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
         string folder, int highest, CancellationToken cancellationToken)
     {
         var server = ServerOn(folder);
-        var end = await server.FinishAsync(highest, cancellationToken);
+        var end = await server.FinishAsync(highest, await ArchivedAsync(cancellationToken), cancellationToken);
         return (new RestoredExchange(site).Offer(server.Files.Data), end);
     }
 
@@ -117,6 +120,42 @@ internal sealed class Restorer(CopySite site) : IRestorer
         if (folder != OwnFolder || !IsRecorded) return;
         site.Folders.Remove(recorded => recorded.Path == folder);
         if (IsRecorded) throw new DatabaseException($"{folder} cannot be deleted; end what uses it");
+    }
+
+    /// <summary>The WAL may need far more room than the backup, on the disks of the database that serves.</summary>
+    private async Task<string?> WhileRoomAsync(
+        RestoredServer server, Func<CancellationToken, Task<string?>> replay, CancellationToken cancellationToken)
+    {
+        var files = server.Files;
+        string[] places = [files.Data, files.Wal, .. TablespaceLink.In(files.Data).Select(link => link.Location)];
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var replayed = replay(end.Token);
+        while (await Task.WhenAny(replayed, Task.Delay(LookInterval, CancellationToken.None)) != replayed)
+        {
+            if (places.FirstOrDefault(IsNearlyFull) is not { } full) continue;
+            await end.CancelAsync();
+            await ((Task)replayed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await DiscardAsync(files.Data);
+            throw new DatabaseException(
+                $"the replay would fill the disk of {full}; make room there, or restore on another node");
+        }
+        return await replayed;
+    }
+
+    private static bool IsNearlyFull(string place) =>
+        BestEffort.Read(() => new DriveInfo(place).AvailableFreeSpace < ReserveBytes, false);
+
+    /// <returns>Null: another tool has the archive, or it does not answer.</returns>
+    private async Task<int[]?> ArchivedAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await (await PgBackRest.OfAsync(site, cancellationToken)).TimelinesAsync(cancellationToken);
+        }
+        catch (DatabaseException)
+        {
+            return null;
+        }
     }
 
     /// <summary>A backup does not tell the size of each tablespace, so the present one stands for it.</summary>

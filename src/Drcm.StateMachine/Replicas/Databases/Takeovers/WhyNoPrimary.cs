@@ -17,6 +17,11 @@ internal static class WhyNoPrimary
                 : null;
         }
         if (view.IsMaintained && !database.AwaitsPrimary) return $"{name} has no primary and is in maintenance: {why}";
+        if (database.IsJustRestored && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+        {
+            return $"{name} waits for the restored data on {last}; if that node is lost, run "
+                + $"{database.Id.Kind.Command("restore")} on another one";
+        }
         var remedy = AcceptedLoss.Remedy(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
             return $"{name} waits for the other node, which may have continued alone with newer rows{AcceptedLoss.Remedy(database, view, "that node")}";
