@@ -52,6 +52,7 @@ internal static class OperatorCommands
         [PostgresDeleted] = (_, r) => OfNode(r, node => new ReportDeletion(r.Name ?? "", node, FirstWord(r))),
         [PostgresSetAside] = (_, r) => OfNode(r, node => new ReportStrayCopy(r.Name ?? "", node, FirstWord(r))),
         [ControlProtocol.DatabaseRestored] = (_, r) => ReadRestored(r),
+        [DatabaseUpgraded] = (_, r) => ReadUpgraded(r),
         [SyncReport] = (_, r) => ReadPush(r.Push),
         [AlertsDelivered] = ReadDelivery,
     };
@@ -125,6 +126,16 @@ internal static class OperatorCommands
         && int.TryParse(timeline, CultureInfo.InvariantCulture, out var number)
             ? (new UseRestoredCopy(database, new NodeId(node), copy, new WalEnd(number, request.After), source), [])
             : (null, ["there is no database with its copy in the request"]);
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadUpgraded(ControlRequest request)
+    {
+        if (request is not { Name: { } database, Node: { } node, Words: [var copy, var position] }
+            || !long.TryParse(position, CultureInfo.InvariantCulture, out var end))
+            return (null, ["there is no database with its copy in the request"]);
+        var (read, whyNot) = ReadConfiguration(request.File, node);
+        var upgraded = new UpgradedCopy(database, new(request.After), new(node), copy, new WalEnd(1, end));
+        return (read is Configure next ? new UseUpgradedCopy(upgraded, next) : null, whyNot);
+    }
 
     private static (Command? Command, ImmutableArray<string> WhyNot) ReadPush(PushedReport? push) =>
         push is not null && SlotId.TryParse(push.Slot, out var slot)

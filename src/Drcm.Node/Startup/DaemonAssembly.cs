@@ -198,7 +198,8 @@ internal static class DaemonAssembly
         words.AddAlerts(alerts);
         words.AddDirectories(replicator);
         PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>());
-        var jobs = new JobParts(loop, view, commands, forecasts, new CopySteps(identity.Id, log.Requests, databases));
+        var steps = new CopySteps(identity.Id, log.Requests, databases);
+        var jobs = new JobParts(loop, view, commands, forecasts, steps, identity.ConfigFile);
         new JobHandler(identity.Id, jobs, loggers.CreateLogger<JobHandler>()).AddTo(words.Routes);
         var disks = DrbdAssembly.Assemble(words, () => log.Leadership.IsSelf);
         PartHandler.Open(log.Requests, new ReportPlace(identity.ConfigFile, local), view);

@@ -21,6 +21,9 @@ public sealed record Configure(string Definition, string File = "") : Command
     /// <summary>The node on which an operator applied it; empty: none.</summary>
     public string On { get; init; } = "";
 
+    /// <summary>See <see cref="ClusterConfigured.Upgraded"/>. Only <see cref="UseUpgradedCopy"/> sets it.</summary>
+    internal UpgradedCopy? Upgraded { get; init; }
+
     /// <summary>Newest report of each reachable node, including the leader. They show whether all nodes know the features that the configuration needs.</summary>
     public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } = ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
 }
@@ -91,6 +94,14 @@ public sealed record BeginDatabase(string Database, NodeId Node, string Copy, in
 /// <summary>Restored data on a node replace all copies of a stopped database.</summary>
 /// <param name="Source">What was restored, for the sentence.</param>
 public sealed record UseRestoredCopy(string Database, NodeId Node, string Copy, WalEnd End, string Source) : Command
+{
+    /// <summary>What the leader knows beyond the log.</summary>
+    public LeaderView View { get; init; } = LeaderView.Blind;
+}
+
+/// <summary>A stopped database continues with the data that its primary has upgraded.</summary>
+/// <param name="Next">The configuration in force, with the place of these data in the row of the database.</param>
+public sealed record UseUpgradedCopy(UpgradedCopy Copy, Configure Next) : Command
 {
     /// <summary>What the leader knows beyond the log.</summary>
     public LeaderView View { get; init; } = LeaderView.Blind;

@@ -23,6 +23,7 @@ internal static class Completion
                 : [],
         },
         UseRestoredCopy restored => restored with { View = view },
+        UseUpgradedCopy upgraded => upgraded with { View = view },
         ReportDisk disk => disk with
         {
             HasWatched = view.HasWatched,

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Events;
 
@@ -19,6 +20,9 @@ public sealed record ClusterConfigured(string Definition, string File = "") : Cl
     /// <summary>The node on which an operator applied it; empty: it came from the nodes' own files, or the cluster has an earlier feature
     /// level.</summary>
     public string On { get; init; } = "";
+
+    /// <summary>The data for the new row of a database; null: none. Either both come into force, or neither.</summary>
+    public UpgradedCopy? Upgraded { get; init; }
 
     /// <summary>Does the longest part of applying it beforehand, on any thread: the node's loop sends no keep-alive
     /// while it applies an entry.</summary>

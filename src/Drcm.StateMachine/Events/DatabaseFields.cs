@@ -64,6 +64,9 @@ internal static class DatabaseFields
         LacksTablespace = f.HasMore(r?.LacksTablespace == true) && f.Flag(r?.LacksTablespace),
     };
 
+    public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>
+        new(f.Name(u?.Database), f.Index(u?.After), f.Node(u?.Node), f.Name(u?.Copy), f.Part(u?.End ?? default, End));
+
     private static CopySettings Settings(ref StoredFields f, CopySettings? s) => new(
         f.Text(s?.Used), f.Text(s?.Refused), f.Text(s?.Pending), f.Text(s?.Differing), f.Flag(s?.Lowers));
 

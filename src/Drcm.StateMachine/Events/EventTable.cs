@@ -11,7 +11,11 @@ internal static class EventTable
     public static readonly EventType ClusterConfigured = Add<ClusterConfigured>(
         "cluster.configured",
         (ref f, e) => f.Definition(e?.Definition) is var text && f.HasMore(e?.File.Length > 0)
-            ? new(text, f.File(e?.File)) { On = f.HasMore(e?.On.Length > 0) ? f.Name(e?.On) : "" }
+            ? new(text, f.File(e?.File))
+            {
+                On = f.HasMore(e?.On.Length > 0) ? f.Name(e?.On) : "",
+                Upgraded = f.HasValue(e?.Upgraded is not null) ? f.Part(e?.Upgraded, DatabaseFields.Upgraded) : null,
+            }
             : new(text),
         (_, _) => new());
 

@@ -23,6 +23,7 @@ internal static class DatabaseBreaks
         ["last"] = new(DatabaseRules.All with { Last = false }),
         ["remote"] = new(DatabaseRules.All with { Remote = false }, DatabaseRun.FirstWithSites),
         ["restore"] = new(DatabaseRules.All with { Restore = false }, DatabaseRun.FirstWithSites),
+        ["upgrade"] = new(DatabaseRules.All with { Upgrade = false }, DatabaseRun.FirstWithSites),
         ["target"] = new(DatabaseRules.All with { Target = false }, 732),
         ["empty"] = new(DatabaseRules.All with { Empty = false }),
         ["copies"] = new(DatabaseRules.All with { Copies = false }),

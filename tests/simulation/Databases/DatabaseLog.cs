@@ -44,6 +44,17 @@ internal sealed class DatabaseLog
         return applied.Events[0].IsEffective;
     }
 
+    /// <summary>The entry of an upgrade, without the configuration, which this log does not have.</summary>
+    /// <returns>False: it had no effect.</returns>
+    public bool Append(UpgradedCopy copy)
+    {
+        var (last, at) = (_states[^1], new LogIndex(_states.Count));
+        if (_rules.Upgrade ? DatabaseRecords.WhyOutdated(last, copy) is not null : !Database.IsStopped) return false;
+        var databases = last.Databases.SetItem(Name, DatabaseRecords.Upgraded(copy, at));
+        _states.Add(last with { Version = at, Databases = databases });
+        return true;
+    }
+
     private ClusterState Broken(ClusterState state, DatabaseState former, ClusterEvent happened)
     {
         if (happened is DatabaseRestored && !_rules.Restore)

@@ -68,6 +68,9 @@ internal sealed record DatabaseRules
     /// <summary>Rule 7: … and so they are after a restore, whose copy alone may be promoted.</summary>
     public bool Restore { get; init; } = true;
 
+    /// <summary>Upgraded data count only if the database has not started since they were made.</summary>
+    public bool Upgrade { get; init; } = true;
+
     /// <summary>Rule 7: a copy is rewound only to a newer timeline.</summary>
     public bool Newer { get; init; } = true;
 

@@ -6,7 +6,8 @@ namespace Drcm.Simulation.Databases;
 /// a while. Then all faults end, and a primary has to acknowledge rows.</summary>
 internal sealed class DatabaseRun
 {
-    /// <summary>From this seed on, some have a remote copy or restores. Those before keep their meaning.</summary>
+    /// <summary>From this seed on, some have a remote copy, restores or upgrades. Those before keep their meaning.
+    /// </summary>
     public const ulong FirstWithSites = 30_001;
 
     private const int Steps = 6000;
@@ -21,6 +22,7 @@ internal sealed class DatabaseRun
     private readonly SplitMix64 _random;
     private readonly (Action Run, double Weight)[] _steps;
     private readonly double[] _weather;
+    private readonly SimulatedUpgrade _upgrade;
 
     public DatabaseRun(ulong seed, DatabaseRules rules)
     {
@@ -41,6 +43,9 @@ internal sealed class DatabaseRun
             if (seed >= FirstWithSites && seed % 3 == 1) steps.Add((() => World.Leader.Restore(node), 0.005));
             if (hasBackups) steps.Add((copy.Restore, 0.02));
         }
+        _upgrade = new SimulatedUpgrade(World);
+        if (seed >= FirstWithSites && seed % 3 == 2)
+            steps.AddRange([(_upgrade.Stop, 0.05), (_upgrade.Run, 2), (_upgrade.Commit, 0.3), (_upgrade.Start, 0.3)]);
         _steps = [.. steps];
         _weather = new double[_steps.Length];
         CanSettle = !hasBackups;
@@ -82,6 +87,7 @@ internal sealed class DatabaseRun
         NodeId? target = null;
         foreach (var copy in World.Copies) copy.Server.IsFull = false;
         World.Leader.MakeRemote(null);
+        _upgrade.Start();
         for (var i = 0; i < CalmRounds && World.Violation.Length == 0; i++)
         {
             if (i == CalmRounds / 2) rows = World.Acknowledged.Length;

@@ -7,12 +7,18 @@ namespace Drcm.Simulation.Databases;
 /// <summary>A node's PostgreSQL, with the part of drcmd that drives it as <see cref="CopyOrder"/> demands.</summary>
 internal sealed class SimulatedCopy(DatabaseWorld world, int number)
 {
-    /// <summary>The WAL of restored data, by their name as a copy.</summary>
+    /// <summary>The WAL of restored or upgraded data, by their name as a copy.</summary>
     private readonly Dictionary<string, string> _restored = new(StringComparer.Ordinal);
 
     private int _applied;
     private int _names = 1;
     private LogIndex _used;
+
+    /// <summary>The newest promotion under which it has become the primary.</summary>
+    private LogIndex _served;
+
+    /// <summary>The name of its upgraded data, until the former version starts again.</summary>
+    private string? _upgraded;
 
     /// <summary>The accepted loss that the data follow.</summary>
     private LogIndex _loss;
@@ -73,6 +79,17 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         return new CopyReport(DatabaseLog.Name, name, CopyRole.Down, new WalEnd(world.Timelines.Of(wal), wal.Length));
     }
 
+    /// <summary>A primary that has stopped upgrades its data.</summary>
+    /// <returns>Null: it is no such primary.</returns>
+    public (UpgradedCopy Copy, string Wal)? UpgradeBeside()
+    {
+        if (Role != CopyRole.Down || _upgraded is not null) return null;
+        if (Order() is not StayStopped stop || stop.Entry != _served) return null;
+        _upgraded = $"{Node}.{++_names}{CopyName.WithSlot}";
+        var wal = _restored[_upgraded] = Wal + world.Timelines.BeginUpgraded();
+        return (new UpgradedCopy(DatabaseLog.Name, _served, Node, _upgraded, new WalEnd(1, wal.Length)), wal);
+    }
+
     /// <summary>One step towards what the newest applied entry demands.</summary>
     public void Obey()
     {
@@ -82,6 +99,11 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
             Server.Replace(restored);
             Rename(isNew: false);
             (Copy, _used) = (first, LogIndex.None);
+        }
+        if (_upgraded is { } undone && Order() is not StayStopped)
+        {
+            _restored.Remove(undone);
+            _upgraded = null;
         }
         if (Role == CopyRole.Down)
         {
@@ -216,6 +238,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         Show();
         world.CheckNextTimeline(Wal);
         Server.BecomePrimary(list);
+        _served = _used;
     }
 
     private void Show() => world.Show(this, world.Log.At(_applied)!.Loss?.At ?? LogIndex.None);

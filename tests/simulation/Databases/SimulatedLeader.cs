@@ -53,6 +53,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public bool Move(int node)
     {
         var (database, next) = (world.Log.Database, world.Copies[node].Node);
+        if (database.IsStopped) return false;
         if (next == database.Last.Node || database.Successors != database.List || View().Of(next) is not { } report) return false;
         if (PlannedSuccessor.WhyNot(database, next, report) is not null) return false;
         return Append(new ReasonedEvent(
@@ -73,6 +74,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public void AcceptLoss(int node)
     {
         var database = world.Log.Database;
+        if (database.IsStopped) return;
         if (AcceptedLoss.Of(database, View(), world.Copies[node].Node, []).Accepted is not { } accepted) return;
         Append(accepted);
         SwitchOffPrimaries(database);
@@ -110,6 +112,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public void Decide()
     {
         var database = world.Log.Database;
+        if (database.IsStopped) return;
         _takeoverFor = database.AwaitsPrimary ? _takeoverFor + DecisionTime : TimeSpan.Zero;
         var view = View();
         if (DatabaseDecider.Next(Misread(database), Misheard(database, view)) is not { } decided) return;

@@ -26,14 +26,19 @@ internal sealed class Timelines
 
     /// <summary>The same for restored data, which serve no client on that timeline.</summary>
     /// <param name="after">History files keep the numbers up to this one from being used.</param>
-    public char BeginRestored(string wal, int after)
-    {
-        _numbers.Add(Math.Max(Of(wal), after) + 1);
-        return (char)(FirstWal[0] + _numbers.Count - 1);
-    }
+    public char BeginRestored(string wal, int after) => Add(Math.Max(Of(wal), after) + 1);
+
+    /// <summary>The same for upgraded data, whose timelines begin again.</summary>
+    public char BeginUpgraded() => Add(1);
 
     /// <summary>The history file: each earlier timeline, with the position where it was left.</summary>
     public WalEnd[] ForksOf(string wal) => [.. Enumerable.Range(1, wal.Length - 1).Where(i => wal[i] != wal[i - 1]).Select(i => new WalEnd(Of(wal[i - 1]), i))];
+
+    private char Add(int timeline)
+    {
+        _numbers.Add(timeline);
+        return (char)(FirstWal[0] + _numbers.Count - 1);
+    }
 
     private int Of(char record) => _numbers[record - FirstWal[0]];
 }

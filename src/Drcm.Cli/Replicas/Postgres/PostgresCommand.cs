@@ -7,6 +7,6 @@ internal static class PostgresCommand
         "postgres", "PostgreSQL with streaming standbys ([CM_POSTGRES]): its copies, and what a takeover would lose",
         PostgresInitCommand.Create(), PostgresStatusCommand.Create(), PostgresJobCommands.Reload(),
         PostgresJobCommands.Restart(), PostgresJobCommands.Switchover(), PostgresJobCommands.Reinit(),
-        PostgresRestoreCommand.Create(),
+        PostgresRestoreCommand.Create(), PostgresUpgradeCommand.Create(),
         PostgresAcceptLossCommand.Create());
 }

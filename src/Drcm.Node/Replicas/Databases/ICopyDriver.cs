@@ -51,6 +51,8 @@ internal interface ICopyDriver : IAsyncDisposable
 
     IRestorer Restorer { get; }
 
+    IUpgrader Upgrader { get; }
+
     /// <summary>Checks the files of the server with the settings of cm.cfg, and has it read them. Completes only
     /// while it serves or follows.</summary>
     /// <returns>Why it keeps its former settings; null: it does not.</returns>

@@ -128,12 +128,16 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         // A node that is no longer listed keeps the primary until another one has it.
         var rows = Topology.Of(definition).InOrder.Where(s => s.Lists(definition, self) || _state.Databases.GetValueOrDefault(s.Id.Resource.Nickname)?.Last.Node == self)
             .Select(s => s.Resource).OfType<DatabaseDefinition>().DistinctBy(r => r.Id).ToDictionary(r => r.Id);
+        var upgraded = new Dictionary<ResourceId, Task>();
         foreach (var (id, copy) in _copies.ToArray())
         {
             if (rows.TryGetValue(id, out var row) && row.Cluster == copy.Row.Cluster) continue;
             _copies.Remove(id);
             _ending.RemoveAll(e => e.IsCompleted);
-            _ending.Add(copy.StopAsync());
+            // Only an upgrade lets a database continue under another row.
+            if (row is not null && _state.Databases.GetValueOrDefault(id.Nickname)?.Loss is not null)
+                upgraded[id] = Task.Run(() => copy.DisposeAsync().AsTask());
+            else _ending.Add(copy.StopAsync());
         }
         foreach (var row in rows.Values.Where(r => !_copies.ContainsKey(r.Id)))
         {
@@ -143,7 +147,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
             var copy = new OwnCopy(
                 self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname),
                 Maintenance.Covers(_state, row.Id, self), Servers[row.Id.Kind], Tell,
-                server => Running?.Invoke(row.Id, server), moves);
+                server => Running?.Invoke(row.Id, server), moves, upgraded.GetValueOrDefault(row.Id));
             copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
             _copies.Add(row.Id, copy);
             _ = copy.Ended.ContinueWith(

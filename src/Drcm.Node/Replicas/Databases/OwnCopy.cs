@@ -49,14 +49,15 @@ internal sealed class OwnCopy : IAsyncDisposable
 
     /// <param name="tell">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
     /// <param name="isRunning">Receives the main process of a server that was not there before.</param>
+    /// <param name="former">The end of the copy before an upgrade, which has the same files in the spool.</param>
     public OwnCopy(
         NodeId self, DatabaseDefinition row, DatabaseState? database, bool isMaintained, IDatabaseServers servers,
-        Action tell, Action<int> isRunning, MoveCommands moves)
+        Action tell, Action<int> isRunning, MoveCommands moves, Task? former = null)
     {
         Moves = moves;
         (_self, Row, _servers, _tell, _isRunning) = (self, row, servers, tell, isRunning);
         (_database, _isMaintained) = (database, isMaintained);
-        _running = Task.Run(RunAsync);
+        _running = Task.Run(() => RunAsync(former ?? Task.CompletedTask));
     }
 
     public DatabaseDefinition Row { get; }
@@ -162,7 +163,12 @@ internal sealed class OwnCopy : IAsyncDisposable
     }
 
     /// <exception cref="ReplicaException">The node does not find its copy.</exception>
-    public IRestorer Restorer => _driver?.Restorer
+    public IRestorer Restorer => Found.Restorer;
+
+    /// <exception cref="ReplicaException">The node does not find its copy.</exception>
+    public IUpgrader Upgrader => Found.Upgrader;
+
+    private ICopyDriver Found => _driver
         ?? throw new ReplicaException(Problem ?? $"{_self} has not found its copy of {Row.Id} yet");
 
     /// <summary>See <see cref="ICopyDriver.Lowers"/>.</summary>
@@ -227,8 +233,9 @@ internal sealed class OwnCopy : IAsyncDisposable
         await Moves.DisposeAsync();
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(Task former)
     {
+        await former;
         while (!_end.IsCancellationRequested && !HasStopped())
         {
             string? problem = null;

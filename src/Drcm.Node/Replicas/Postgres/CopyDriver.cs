@@ -6,6 +6,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Restores;
 using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Upgrades;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases;
@@ -36,7 +37,8 @@ internal sealed class CopyDriver : ICopyDriver
     private readonly LackingTablespace _tablespace;
     private readonly MaintenanceHold _hold = new();
     private readonly DatabaseServer _server;
-    private CopyOrder? _order;
+    private readonly Upgrader _upgrader;
+    private volatile CopyOrder? _order;
     private CancellationTokenSource _cancel = new();
     private Task _running = Task.CompletedTask;
     private readonly ReplayDelay _delay = new();
@@ -59,6 +61,7 @@ internal sealed class CopyDriver : ICopyDriver
         _tablespace = new LackingTablespace(site.Files);
         _server = new DatabaseServer(site.Files);
         _care = new CopyCare(site, _hold);
+        _upgrader = new Upgrader(site, () => _order is StayStopped && _done is StayStopped stop ? stop.Entry : null);
         _state = new WorkState(() => Progressed?.Invoke());
         _work = new CopyWork(site, _workSession, _hold, _care, _state);
     }
@@ -69,6 +72,8 @@ internal sealed class CopyDriver : ICopyDriver
     public bool IsFoundEarly { get; init; }
 
     public IRestorer Restorer => new Restorer(_site);
+
+    public IUpgrader Upgrader => _upgrader;
 
     public DatabaseFiles Files => _site.Files;
 
@@ -217,6 +222,7 @@ internal sealed class CopyDriver : ICopyDriver
     {
         await _cancel.CancelAsync();
         await _running;
+        await _upgrader.DisposeAsync();
         // The next driver of this database may need the folder that is being removed.
         await _care.Removal.Ended;
         _cancel.Dispose();
@@ -269,7 +275,8 @@ internal sealed class CopyDriver : ICopyDriver
             var isCostly = false;
             try
             {
-                if (!HasGivenUp || order is StopCopy) await StepAsync(order, cancellationToken);
+                if (!HasGivenUp || order is StopCopy)
+                    await _upgrader.InTurnAsync(order, () => StepAsync(order, cancellationToken), cancellationToken);
                 if (order is StopCopy) return;
             }
             catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)

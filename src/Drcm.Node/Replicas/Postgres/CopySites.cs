@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Upgrades;
 using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -44,6 +45,7 @@ internal sealed class CopySites(
     public async Task<CopySite> FindAsync(PostgresDefinition row, CancellationToken cancellationToken)
     {
         var name = row.Id.Nickname;
+        await new UpgradeMemory(Memory(name)).TakeOverAsync(row.Cluster, text => notice($"{name}: {text}"));
         if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
         {
             if (Memory(name).WhyMissing(missing.Name, missing.State) is { } why) throw new DatabaseException(why);
@@ -55,6 +57,7 @@ internal sealed class CopySites(
             notice)
         {
             Self = self,
+            Cluster = row.Cluster,
             Unit = DistributionUnit.Of(row),
             HungAfter = () => Present(row).HangTimeout,
             Tls = () => TlsDemand.Of(Present(row), name: ""),

@@ -20,6 +20,8 @@ internal sealed class CopySteps
     /// <summary>An answer waits so long for the end of a step.</summary>
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
 
+    private static readonly CopyAnswer Done = new(true, null);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<ResourceId, Held> _held = [];
     private readonly NodeId _self;
@@ -49,32 +51,34 @@ internal sealed class CopySteps
         var work = WorkAsync(id, copy, question);
         await ((Task)work.WaitAsync(AnswerTime, cancellationToken))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return work.IsCompleted ? new CopyAnswer(true, await work, copy.Lowers) : new CopyAnswer(false, null);
+        return work.IsCompleted ? await work with { Lowers = copy.Lowers } : new CopyAnswer(false, null);
     }
 
-    private Task<string?> WorkAsync(ResourceId id, OwnCopy copy, CopyQuestion question)
+    private Task<CopyAnswer> WorkAsync(ResourceId id, OwnCopy copy, CopyQuestion question)
     {
         lock (_lock)
         {
             var held = _held.GetValueOrDefault(id);
             if (held is not null && held.Newest.Job != question.Job)
             {
-                if (held.IsInForce) return Task.FromResult<string?>($"{held.Newest.Title} is under way");
+                if (held.IsInForce) return Task.FromResult(new CopyAnswer(true, $"{held.Newest.Title} is under way"));
                 held = null;
             }
-            held ??= new Held(question, Task.FromResult<string?>(null));
+            held ??= new Held(question, Task.FromResult(Done));
             if (question.Step is not (CopyStep.Hold or CopyStep.Release) && question != held.Newest)
-                held = new Held(question, Task.Run(() => RunAsync(copy, question.Step)));
+                held = new Held(question, Task.Run(() => RunAsync(copy, question.Step, question.Goal)));
             _held[id] = held with { SeenAt = question.Step == CopyStep.Release ? null : Stopwatch.GetTimestamp() };
-            return question.Step is CopyStep.Hold or CopyStep.Release ? Task.FromResult<string?>(null) : held.Work;
+            return question.Step is CopyStep.Hold or CopyStep.Release ? Task.FromResult(Done) : held.Work;
         }
     }
 
-    private static async Task<string?> RunAsync(OwnCopy copy, CopyStep step)
+    private static async Task<CopyAnswer> RunAsync(OwnCopy copy, CopyStep step, UpgradeGoal? goal)
     {
-        if (copy.IsPrimary && step is CopyStep.Restart or CopyStep.Replace) return "it has become the primary";
+        if (copy.IsPrimary && step is CopyStep.Restart or CopyStep.Replace)
+            return new CopyAnswer(true, "it has become the primary");
         try
         {
+            if (goal is not null) return Done with { Upgrade = await UpgradeAsync(copy.Upgrader, step, goal) };
             if (step == CopyStep.CheckSettings) copy.CheckSettings();
             await (step switch
             {
@@ -83,18 +87,24 @@ internal sealed class CopySteps
                 CopyStep.Replace => copy.ReplaceAsync(CancellationToken.None),
                 CopyStep.Flush => copy.FlushAsync(CancellationToken.None),
                 CopyStep.Archive => copy.Restorer.ArchiveAsync(CancellationToken.None),
-                CopyStep.Hold or CopyStep.Release or CopyStep.CheckSettings => Task.CompletedTask,
+                CopyStep.DiscardUpgrade => copy.Upgrader.DiscardAsync(),
+                _ => Task.CompletedTask,
             });
-            return null;
+            return Done;
         }
-        catch (Exception e) when (e is ReplicaException or IOException)
+        catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
         {
-            return e.Message;
+            return new CopyAnswer(true, e.Message);
         }
     }
 
+    private static Task<UpgradeFacts> UpgradeAsync(IUpgrader upgrader, CopyStep step, UpgradeGoal goal) =>
+        step == CopyStep.Upgrade ? upgrader.RunAsync(goal)
+        : step == CopyStep.PrepareUpgrade ? upgrader.PrepareAsync(goal)
+        : upgrader.InspectAsync(goal);
+
     /// <param name="Newest">The newest step, whose result <paramref name="Work"/> has.</param>
-    private sealed record Held(CopyQuestion Newest, Task<string?> Work)
+    private sealed record Held(CopyQuestion Newest, Task<CopyAnswer> Work)
     {
         /// <summary>When the job has asked last; null: it has ended.</summary>
         public long? SeenAt { get; init; }
@@ -115,16 +125,22 @@ internal enum CopyStep
     Flush,
     CheckSettings,
     Archive,
+    InspectUpgrade,
+    PrepareUpgrade,
+    Upgrade,
+    DiscardUpgrade,
 }
 
 /// <param name="Title">Names the job for people.</param>
 /// <param name="Database"><c>kind:nickname</c>.</param>
 /// <param name="Number">Tells two equal steps of a job apart.</param>
-internal sealed record CopyQuestion(Guid Job, string Title, string Database, CopyStep Step, int Number);
+/// <param name="Goal">For the steps of an upgrade.</param>
+internal sealed record CopyQuestion(
+    Guid Job, string Title, string Database, CopyStep Step, int Number, UpgradeGoal? Goal = null);
 
 /// <param name="Problem">Why the step has failed; null: it has not.</param>
 /// <param name="Lowers">See <see cref="ICopyDriver.Lowers"/>; newer than the status.</param>
-internal sealed record CopyAnswer(bool IsDone, string? Problem, bool Lowers = false);
+internal sealed record CopyAnswer(bool IsDone, string? Problem, bool Lowers = false, UpgradeFacts? Upgrade = null);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(CopyQuestion))]

@@ -4,6 +4,7 @@ using Drcm.Node.Loop;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
+using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Nodes;
@@ -15,7 +16,8 @@ namespace Drcm.Node.Service.Databases;
 
 /// <summary>What the jobs of a daemon work with.</summary>
 internal sealed record JobParts(
-    NodeLoop Loop, INodeView View, CommandForwarder Commands, ForecastHandler Forecasts, CopySteps Copies);
+    NodeLoop Loop, INodeView View, CommandForwarder Commands, ForecastHandler Forecasts, CopySteps Copies,
+    string ConfigFile);
 
 /// <summary>The steps of one job. It is refused before the first of them has run.</summary>
 internal interface IJobPlan
@@ -57,6 +59,10 @@ internal sealed class Job(
 
     public ClusterState State => parts.Loop.State;
 
+    /// <summary>The cm.cfg that was applied last. The first configuration comes from the nodes' own files.</summary>
+    public string Configuration =>
+        State.ConfigurationFile is { Length: > 0 } applied ? applied : OwnFile.Text(parts.ConfigFile);
+
     /// <summary>Ends with the daemon, not with the operator's terminal.</summary>
     public CancellationToken Stop => stop;
 
@@ -94,9 +100,10 @@ internal sealed class Job(
     /// <summary>Has a node do a step, and waits for its end.</summary>
     /// <param name="meanwhile">Called about once a second.</param>
     /// <exception cref="JobException">It has failed, or the node does not answer any more.</exception>
-    public async Task<CopyAnswer> OnAsync(string node, CopyStep step, Func<Task>? meanwhile = null)
+    public async Task<CopyAnswer> OnAsync(
+        string node, CopyStep step, Func<Task>? meanwhile = null, UpgradeGoal? goal = null)
     {
-        var question = Question(step) with { Number = Interlocked.Increment(ref _steps) };
+        var question = Question(step) with { Number = Interlocked.Increment(ref _steps), Goal = goal };
         for (var heard = Stopwatch.GetTimestamp(); ; await Task.Delay(AskInterval, stop))
         {
             try

@@ -27,14 +27,15 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
         if (!ResourceId.TryParse(request.Resource ?? "", out var id) || !id.Kind.IsDatabase())
             return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a database");
         var isRestore = RestorePlan.IsOne(request.Type);
-        var word = isRestore ? DatabaseJobs.Restore : request.Type;
+        var isUpgrade = request.Type is DatabaseJobs.Upgrade or DatabaseJobs.CheckUpgrade;
+        var word = isRestore ? DatabaseJobs.Restore : isUpgrade ? DatabaseJobs.Upgrade : request.Type;
         var title = $"{id.Kind.Command($"{word} {id.Nickname}")} on {self}";
         var job = new Job(parts, id, call.Actor, title, text => SayAsync(call, title, text, stop), stop);
         try
         {
             var status = await job.StatusAsync();
-            IJobPlan plan = isRestore
-                ? new RestorePlan(job, status, await job.SnapshotAsync(), request)
+            IJobPlan plan = isRestore ? new RestorePlan(job, status, await job.SnapshotAsync(), request)
+                : isUpgrade ? new UpgradePlan(job, status, await job.SnapshotAsync(), request)
                 : new JobPlans(job, status, request);
             var steps = plan.StepsAsync();
             // What would be refused at any step is refused before the first one.

@@ -20,6 +20,8 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
     /// <summary>Short, because nobody is served until the request ends.</summary>
     private static readonly TimeSpan StopPatience = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan RenewInterval = StopPatience / 4;
+
     /// <summary>A planned move to the first of these nodes that can take over.</summary>
     /// <exception cref="JobException">None can.</exception>
     public async Task<JobStep> MoveAsync(DatabaseLine line, IEnumerable<string> targets)
@@ -60,16 +62,26 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
 
     /// <summary>Stops all servers and what needs them, does the work, and has them start again.</summary>
     public Task WhileStoppedAsync(Func<Task> work) => WhileRequestedAsync(
-        Request(ControlProtocol.ResourceStopUntil, StopPatience), Request(ControlProtocol.ResourceStart), async () =>
+        Stop, Request(ControlProtocol.ResourceStart), async () =>
         {
             await job.UntilAsync(StopPatience, _ => IsStopped ? null : "the primary has not stopped");
-            await work();
+            var running = work();
+            // An operator who starts the database meanwhile has the last word.
+            while (await Task.WhenAny(running, Task.Delay(RenewInterval, CancellationToken.None)) != running)
+                await (IsStopped ? RenewAsync() : Task.CompletedTask);
+            await running;
         });
 
     /// <summary>Waits until there is a primary, and what belongs to it runs there.</summary>
     public Task UntilServingAsync() => job.UntilAsync(MovePatience, status => WhyNotServing(status, node: null));
 
     private bool IsStopped => job.State.Databases.GetValueOrDefault(job.Database.Nickname)?.IsStopped == true;
+
+    private ControlRequest Stop => Request(ControlProtocol.ResourceStopUntil, StopPatience);
+
+    /// <summary>If there is no leader now, the next attempt may be in time.</summary>
+    private async Task RenewAsync() =>
+        await job.CommandAsync(Stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private Task RunMoveAsync(string former, string target)
     {

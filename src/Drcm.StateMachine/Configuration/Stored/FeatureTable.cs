@@ -50,6 +50,7 @@ public static class FeatureTable
             d => d.Resources.Any(r => r is FilesystemDefinition { ReplicatedDisk: not null })),
         new(FeatureLevel.Fourth, "replicated databases in the state whose servers are stopped"),
         new(FeatureLevel.Fourth, "histories of replicated databases in the state that a restore has ended"),
+        new(FeatureLevel.Fourth, "the upgraded data of a replicated database in the event of a configuration"),
         new(FeatureLevel.Fourth, "copies of DRBD resources in the state that are in doubt, or outdated on their owner"),
         new(FeatureLevel.Fourth, "since which generation a node is alone that has accepted a loss, in the state"),
         new(FeatureLevel.Fourth, "copies that are replaced when the last primary continues after an accepted loss"),

@@ -22,6 +22,7 @@ internal sealed class DatabaseReplication : Replication
             case BeginDatabase c: BeginDatabaseCommand.Run(plan, c); return true;
             case AcceptRowLoss c: ReplicatedDatabases.Run(plan, c); return true;
             case UseRestoredCopy c: ReplicatedDatabases.Run(plan, c); return true;
+            case UseUpgradedCopy c: UpgradeDatabase.Run(plan, c); return true;
             case ReportStrayCopy c: ReplicatedDatabases.Run(plan, c); return true;
             case ReportDeletion c: ReplicatedDatabases.Run(plan, c); return true;
             default: return false;

@@ -21,10 +21,19 @@ internal static class ConfigureCommand
             return;
         }
         ImmutableArray<string> changes = state.Definition is { } current ? DefinitionChanges.Between(current, definition) : [];
+        if (command.Upgraded is { } copy)
+        {
+            var id = ResourceKinds.Database(copy.Database);
+            var place = definition.Resources.First(row => row.Id == id).Summary;
+            changes = [$"an operator upgraded {id} to {place} on {copy.Node}: the other nodes copy its data"];
+        }
         foreach (var sentence in changes) plan.Note(sentence);
         if (!EnableFeatures.Allow(plan, definition, command.Reports)) return;
         plan.Emit(
-            new ClusterConfigured(command.Definition, command.File) { On = state.Level < FeatureLevel.Third ? "" : command.On },
+            new ClusterConfigured(command.Definition, command.File)
+            {
+                On = state.Level < FeatureLevel.Third ? "" : command.On, Upgraded = command.Upgraded,
+            },
             $"{(state.Definition is null ? "first" : "new")} configuration{(editedOn.IsDefaultOrEmpty ? "" : $" from the edited cm.cfg of {Words.List(editedOn)}")}: "
             + $"{definition.Nodes.Length} nodes, {Topology.Of(definition).Slots.Count} slots{VotersToChange(state, Topology.Of(definition))}"
             + string.Concat(changes.Select(c => $"; {c}")));
@@ -48,7 +57,7 @@ internal static class ConfigureCommand
         var isMoving = !editedOn.IsDefaultOrEmpty && !NodePlaces.AreSame(current, definition);
         return (isMoving ? WhyNotMove(current, definition, editedOn) : DefinitionChanges.WhyNotWhileRunning(current, definition, state.Level))
             ?? MaintenanceCommands.WhyNotUnlisted(state, Topology.Of(definition))
-            ?? WhyNotForData(state, definition)
+            ?? (command.Upgraded is null ? WhyNotForData(state, definition) : null)
             ?? WhyNotUnmount(state, Topology.Of(current), Topology.Of(definition))
             ?? Originals.WhyNotUnlisted(state, definition);
     }

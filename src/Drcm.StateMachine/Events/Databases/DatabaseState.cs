@@ -46,7 +46,7 @@ public sealed record DatabaseState(string Name)
     /// <summary>The newest <see cref="PromotionsMax"/> histories that restores have ended, in order.</summary>
     public ImmutableArray<LeftHistory> Restores { get; init; } = [];
 
-    /// <summary>No promotion has followed the newest restore.</summary>
+    /// <summary>No promotion has followed the newest restore or upgrade.</summary>
     public bool IsJustRestored => Promotions is [var only] && only == Loss;
 
     /// <summary>A member of S that does not exist: see <see cref="IsInDoubt"/>. An earlier release then counts only the last primary.</summary>

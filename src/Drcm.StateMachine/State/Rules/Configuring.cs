@@ -15,9 +15,11 @@ internal static class Configuring
         var topology = Topology.Of(definition);
         if (topology.Nodes.Count > Limits.NodesMax) return $"{topology.Nodes.Count} nodes are more than {Limits.NodesMax}";
         if (topology.Slots.Count > Limits.SlotsMax) return $"{topology.Slots.Count} slots are more than {Limits.SlotsMax}";
+        if (e.Upgraded is { } stale && DatabaseRecords.WhyOutdated(state, stale) is { } why) return why;
         state = KeptSlots.Under(topology, WithNewNames(state, topology), context);
         if (TimingChanges.Begin(state, context.Index, definition.Timing) is not { } timed)
             return $"not every node that is up has read of the times of index {state.TimingAt} yet; change them again in a moment";
+        var databases = DatabaseRecords.Under(topology, state);
         return timed with
         {
             Definition = definition,
@@ -29,7 +31,9 @@ internal static class Configuring
             Nodes = NodesUnder(topology, state, context),
             Slots = SlotsUnder(topology, state, context),
             Alerts = AlertRecords.Under(definition, state),
-            Databases = DatabaseRecords.Under(topology, state),
+            Databases = e.Upgraded is { } copy
+                ? databases.SetItem(copy.Database, DatabaseRecords.Upgraded(copy, context.Index))
+                : databases,
         };
     }
 

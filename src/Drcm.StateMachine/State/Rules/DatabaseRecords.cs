@@ -108,15 +108,20 @@ internal static class DatabaseRecords
         if (!database.IsStopped || database.Last.At != e.After) return $"{e.Database} has run meanwhile";
         var first = new Promotion(context.Index, e.Node, e.Copy, e.End);
         var left = database.Restores.Add(new LeftHistory(context.At, e.Former));
-        return Put(state, new DatabaseState(e.Database)
-        {
-            Promotions = [first],
-            Loss = first,
-            ListAt = context.Index,
-            IsStopped = true,
-            Restores = [.. left.TakeLast(DatabaseState.PromotionsMax)],
-        });
+        return Put(state, Begun(e.Database, first) with { Restores = [.. left.TakeLast(DatabaseState.PromotionsMax)] });
     }
+
+    /// <summary>Rule 7, as after a restore. Timelines begin again, so no earlier history is remembered.</summary>
+    public static DatabaseState Upgraded(UpgradedCopy copy, LogIndex at) =>
+        Begun(copy.Database, new Promotion(at, copy.Node, copy.Copy, copy.End));
+
+    /// <summary>At each start, the node goes back to the former version, even if no promotion follows.</summary>
+    /// <returns>Null: the upgraded data have all rows.</returns>
+    public static string? WhyOutdated(ClusterState state, UpgradedCopy copy) =>
+        Of(state, copy.Database) is { IsStopped: true, AwaitsPrimary: false, Last: var last }
+        && last.At == copy.After && last.Node == copy.Node
+            ? null
+            : $"{ResourceKinds.Database(copy.Database)} has started again meanwhile, or has another primary";
 
     /// <summary>Rule 1. All nodes report again, because somebody may have changed their data meanwhile.</summary>
     public static Outcome Apply(ClusterState state, EventContext context, DatabaseStarted e)
@@ -158,6 +163,9 @@ internal static class DatabaseRecords
         var before = Topology.Of(state.Definition!);
         return state.Databases.RemoveRange(state.Databases.Keys.Where(name => IdentityIn(before, name) != IdentityIn(next, name)));
     }
+
+    private static DatabaseState Begun(string name, Promotion first) =>
+        new(name) { Promotions = [first], Loss = first, ListAt = first.At, IsStopped = true };
 
     private static string? IdentityIn(Topology topology, string name) =>
         topology.Resources.GetValueOrDefault(ResourceKinds.Database(name))?.Identity;

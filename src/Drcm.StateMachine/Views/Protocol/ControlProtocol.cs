@@ -145,6 +145,9 @@ public static class ControlProtocol
     /// <summary>Between nodes only: a node asks the leader to use the data that it has restored.</summary>
     public const string DatabaseRestored = "database_restored";
 
+    /// <summary>Between nodes only: a node asks the leader to use upgraded data, with a file that names them.</summary>
+    public const string DatabaseUpgraded = "database_upgraded";
+
     /// <summary>Between nodes only: a node reports to the leader why its copy of a database counts for nothing.</summary>
     public const string PostgresSetAside = "postgres_set_aside";
 

@@ -16,4 +16,10 @@ public static class DatabaseJobs
 
     /// <summary>Ends the server of the folder in <c>file</c>, or deletes what drcm has restored.</summary>
     public const string DiscardRestored = "restore_discard";
+
+    /// <summary>Upgrades to the major version in <c>name</c>.</summary>
+    public const string Upgrade = "upgrade";
+
+    /// <summary>Makes the checks of that, and removes what they have made.</summary>
+    public const string CheckUpgrade = "upgrade_check";
 }

@@ -26,7 +26,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (3, 1, "drbd accept-loss nothing n1"), (3, 1, "drbd init r9 --disk /dev/null --nodes n1,n2 --yes"), (3, 1, "postgres init nothing"), (3, 1, "postgres accept-loss nothing n1 --yes"), (3, 1, "postgres restart nothing"),
         (4, 1, "postgres reload nothing"), (4, 1, "postgres restart nothing --all"),
         (4, 1, "postgres switchover nothing"), (4, 1, "postgres reinit nothing n1"),
-        (4, 1, "postgres restore nothing --to 1h --yes"),
+        (4, 1, "postgres restore nothing --to 1h --yes"), (4, 1, "postgres upgrade nothing 18 --yes"),
         (1, 0, "maintenance on"), (1, 0, "maintenance off"), (1, 0, "node standby n3"), (1, 0, "node activate n3"), (1, 1, "node confirm-down n3 --yes --reason test"),
         (3, 0, "node standby n3 --dry-run"), (3, 0, "simulate --fail n3"),
         (1, 0, "resource move app1 n2"), (1, 0, "resource move app1"), (1, 1, "resource clear app1"),

@@ -46,25 +46,29 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <param name="options">For the row of the database in <c>[CM_OPTIONS]</c>.</param>
     /// <param name="site">Shell text that each host runs before its daemon starts, while its PostgreSQL runs without drcm.</param>
     /// <param name="program">The drcmd of all hosts; null: that of this release.</param>
-    public static async Task<ShopCluster> StartAsync(ClusterTiming timing, string options = "sync=available", string site = "", string? program = null)
+    /// <param name="cluster">For the row of the database.</param>
+    public static async Task<ShopCluster> StartAsync(
+        ClusterTiming timing, string options = "sync=available", string site = "", string? program = null,
+        string cluster = Data)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         Assert.SkipUnless(PostgresProgram.Directory is not null, PostgresProgram.WhyUnavailable);
         var hosts = await ClusterOfHosts.StartAsync(
-            timing, Configuration(timing, options), _ => { }, Test, site: $"{CopiedDatabase.Site}\n{Tools}\n{site}", program: _ => program ?? TestPrograms.Daemon);
+            timing, Configuration(timing, options, cluster), _ => { }, Test,
+            site: $"{CopiedDatabase.Site}\n{Tools}\n{site}", program: _ => program ?? TestPrograms.Daemon);
         return new ShopCluster(await hosts.ReadyAsync(
             () => hosts.UntilAllAsync("all nodes are up", s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == NodeStatus.Up), Test)));
     }
 
     /// <param name="options">Null: the file has no database.</param>
-    public static string Configuration(ClusterTiming timing, string? options) => options is null
+    public static string Configuration(ClusterTiming timing, string? options, string cluster = Data) => options is null
         ? $"[CM_SERVER]\nhttp_port = 0\n{timing.Lines}\n{Nodes("", "")}"
         : $"""
             [CM_SERVER]
             http_port = 0
             {timing.Lines}
             [CM_POSTGRES]
-            shop, {Data}
+            shop, {cluster}
             [CM_IPADDRS]
             shop, {Address}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
             [CM_GROUPS]
@@ -135,10 +139,11 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     public async Task<EventLine[]> EventsAsync(string name) => [.. (await ClusterOfHosts.EventsAsync(Hosts.Daemons.First(d => d.IsRunning), Test)).Where(e => e.Event == name)];
 
-    public static async Task BootAsync(HostDaemon daemon)
+    /// <param name="site">Shell text that the host runs before its daemon starts.</param>
+    public static async Task BootAsync(HostDaemon daemon, string site = "")
     {
         await daemon.Host.PowerOnAsync(Test);
-        await ClusterOfHosts.RunSiteAsync(daemon.Host, CopiedDatabase.Site, Test);
+        await ClusterOfHosts.RunSiteAsync(daemon.Host, $"{site}\n{CopiedDatabase.Site}", Test);
         await daemon.StartAsync(Test);
     }
 

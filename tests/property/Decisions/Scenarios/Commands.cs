@@ -44,6 +44,9 @@ internal static class Commands
         ["deleted", var database, "on", var node, var folder] => new ReportDeletion(database, new(node), folder),
         ["restored", var database, "on", var node, "timeline", var timeline] => new UseRestoredCopy(
             database, new(node), $"{node}.2", new(int.Parse(timeline, CultureInfo.InvariantCulture), 1), "a backup"),
+        ["upgraded", var database, "on", var node, "with", var config] => new UseUpgradedCopy(
+            new(database, run.Cluster.State.Databases[database].Last.At, new(node), $"{node}.2", new(1, 1)),
+            new Configure(StoryRun.Definition(config), "the file") { On = node }),
         ["begin", var database, "on", var node] => new BeginDatabase(database, new(node), $"{node}.1", 1),
         ["rotate", var key, .. var live] => new AdvanceKeyRotation(KeyStep.AcceptBoth, key, [.. live.Select(n => new NodeId(n))], [.. live.Select(n => new NodeId(n))]),
         ["cut_off", var node, var slot] => new ConfirmCutOff(new(node), "fence_scsi", [run.Slot(slot)]),

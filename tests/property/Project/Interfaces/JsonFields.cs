@@ -58,6 +58,7 @@ internal static class JsonFields
         ("drcm postgres restart", ControlJson.Default.CommandAnswer),
         ("drcm postgres restore", ControlJson.Default.CommandAnswer),
         ("drcm postgres switchover", ControlJson.Default.CommandAnswer),
+        ("drcm postgres upgrade", ControlJson.Default.CommandAnswer),
         ("drcm config apply", ControlJson.Default.CommandAnswer),
         ("drcm config rollback", ControlJson.Default.CommandAnswer),
         ("drcm config apply: --dry-run", ControlJson.Default.ForecastAnswer),

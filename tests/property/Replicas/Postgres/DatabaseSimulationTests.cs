@@ -21,6 +21,16 @@ public sealed class DatabaseSimulationTests
     }
 
     [Fact]
+    public void Run_WithRestoresAndUpgrades_LosesNoAcknowledgedRow()
+    {
+        for (var seed = DatabaseRun.FirstWithSites; seed < DatabaseRun.FirstWithSites + Seeds; seed++)
+        {
+            var run = new DatabaseRun(seed, DatabaseRules.All);
+            Assert.True(run.Run() is "", $"seed {seed}: {run.World.Violation}\n{string.Join('\n', run.World.Story)}");
+        }
+    }
+
+    [Fact]
     public void Run_OfTwoNodesWithoutAWitness_LosesNoAcknowledgedRow()
     {
         for (ulong seed = 1; seed <= Seeds; seed++)

@@ -7,6 +7,9 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <param name="Checkpoint">Position of the record of the last checkpoint.</param>
 internal readonly record struct ControlFile(ulong System, int State, long Checkpoint)
 {
+    /// <summary>Its place in the data directory.</summary>
+    public const string Name = "global/pg_control";
+
     private const int StatePlace = 16;
     private const int CheckpointPlace = 32;
     private const int Stopped = 1;
@@ -28,7 +31,7 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
         () =>
         {
             Span<byte> bytes = stackalloc byte[CheckpointPlace + sizeof(long)];
-            using var file = files.Owner.Read(() => File.OpenRead(Path.Combine(files.Data, "global/pg_control")));
+            using var file = files.Owner.Read(() => File.OpenRead(Path.Combine(files.Data, Name)));
             file.ReadExactly(bytes);
             return new ControlFile(
                 BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[StatePlace..]),

@@ -17,6 +17,9 @@ internal sealed record CopySite(
 {
     public NodeId Self { get; init; }
 
+    /// <summary>As the row of cm.cfg has it.</summary>
+    public string Cluster { get; init; } = "";
+
     public OwnFolders Folders => LazyInitializer.EnsureInitialized(
         ref field, () => new($"{Memory.Path}@folders", Files.Owner, Tell)
         {
@@ -39,7 +42,7 @@ internal sealed record CopySite(
     /// <summary>No other node is listed for the database.</summary>
     public Func<bool> IsOnlyCopy { get; init; } = () => true;
 
-    /// <summary>See <see cref="DistributionUnit.Of"/>.</summary>
+    /// <summary>See <see cref="DistributionUnit.Of(string)"/>.</summary>
     public string? Unit { get; init; }
 
     /// <summary>Receives the path of each folder with former data that was deleted.</summary>

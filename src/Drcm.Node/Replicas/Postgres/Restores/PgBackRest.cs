@@ -25,19 +25,26 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     private static readonly string[] OfRepository = ["--stanza", "--config", "--repo"];
 
     /// <exception cref="DatabaseException">The database does not archive with pgBackRest.</exception>
-    public static async Task<PgBackRest> OfAsync(CopySite site, CancellationToken cancellationToken)
+    public static async Task<PgBackRest> OfAsync(CopySite site, CancellationToken cancellationToken) =>
+        await FindAsync(site, cancellationToken) ?? throw new DatabaseException(
+            $"{Setting} does not call {Program} archive-push; restore with your own tool into a folder beside "
+            + $"{site.Files.Data}, and name that with --from");
+
+    /// <returns>Null: the database does not archive with pgBackRest.</returns>
+    public static async Task<PgBackRest?> FindAsync(CopySite site, CancellationToken cancellationToken)
     {
         var files = site.Files;
         // On a standby, drcm's own file empties the command.
         var shared = site.WantedSettings().Settings.FirstOrDefault(line => PostgresSections.NameOf(line) == Setting);
         var command = shared?.Split('=', 2)[1].Trim().Trim('\'') ?? await DatabasePrograms.ReadSettingAsync(
             files.Programs, files.Settings, Setting, cancellationToken, files.Owner);
-        return WordsOf(command) is { IsEmpty: false } words
-            ? new PgBackRest(files, words)
-            : throw new DatabaseException(
-                $"{Setting} does not call {Program} archive-push; restore with your own tool into a folder beside "
-                + $"{files.Data}, and name that with --from");
+        return WordsOf(command) is { IsEmpty: false } words ? new PgBackRest(files, words) : null;
     }
+
+    /// <summary>What the program says about its version: <c>pgBackRest 2.45</c>.</summary>
+    /// <exception cref="DatabaseException">It does not run.</exception>
+    public Task<string> VersionAsync(CancellationToken cancellationToken) =>
+        new PgBackRest(files, [words[0]]).RunAsync(["version"], InfoPatience, cancellationToken);
 
     /// <returns>Empty: it is another command.</returns>
     internal static ImmutableArray<string> WordsOf(string command)

@@ -10,8 +10,13 @@ internal static class DistributionUnit
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     /// <returns>Null: only a running server tells its unit, or the host has no systemd.</returns>
-    public static string? Of(PostgresDefinition row) =>
-        row.Cluster.Split('/') is [{ Length: > 0 } version, var name] && Directory.Exists("/run/systemd/system") ? $"postgresql@{version}-{name}.service" : null;
+    public static string? Of(PostgresDefinition row) => Of(row.Cluster);
+
+    /// <inheritdoc cref="Of(PostgresDefinition)"/>
+    public static string? Of(string cluster) =>
+        cluster.Split('/') is [{ Length: > 0 } version, var name] && Directory.Exists("/run/systemd/system")
+            ? $"postgresql@{version}-{name}.service"
+            : null;
 
     /// <exception cref="OperationCanceledException">It may not be masked.</exception>
     public static async Task MaskAsync(CopySite site, string unit, CancellationToken cancellationToken)

@@ -13,7 +13,7 @@ internal static class ChoosePrimary
         var (node, report) = chosen;
         var list = ListOf(database, view, answers, chosen);
         var rows = (database.IsLossAccepted && report.Copy != database.Last.Copy) || database.IsLaterPrimaryGivenUp || (!view.Lost.IsEmpty && database.Successors.IsNobody) ? "the newest rows that are left" : "every acknowledged row";
-        if (database.IsJustRestored) rows = "the restored rows";
+        if (database.IsJustRestored) rows = database.Restores.IsEmpty ? "the upgraded data" : "the restored rows";
         return new ReasonedEvent(
             new DatabasePromoted(database.Name, database.TakeoverAt, node, report.Copy, report.End, list),
             (database.Move is { } vain && vain.Node != node ? $"{vain.Node} did not take over, because {PlannedTarget.WhyPassedOver(database, view, answers, vain)}: " : "")

@@ -1,0 +1,140 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Upgrades;
+
+/// <summary>An empty cluster of the new version, with copies of the administrator's files.</summary>
+internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders folders)
+{
+    /// <summary>From this version on, <c>initdb</c> switches checksums on.</summary>
+    private const int FirstWithChecksums = 18;
+
+    /// <summary>What has to be the same in both clusters.</summary>
+    private const string Question = """
+        select pg_get_userbyid(10), pg_encoding_to_char(encoding), datcollate, datctype,
+          pg_size_bytes(current_setting('wal_segment_size')) >> 20, current_setting('data_checksums')
+        from pg_database where datname = 'template0'
+        """;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    private readonly DatabaseFiles _former = site.Files;
+
+    /// <returns>Its files, with drcm's settings; and the role that has created both clusters.</returns>
+    /// <exception cref="DatabaseException">It cannot be made, or would not start.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task<(DatabaseFiles Files, string Role)> MakeAsync(CancellationToken cancellationToken)
+    {
+        await using var local = new LocalSession(_former);
+        var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(Question, cancellationToken))[0];
+        Make(places.Data, _former.Data);
+        _ = folders.Make(places.Work);
+        string[] words =
+        [
+            "-D", places.Data, "-A", "peer", "-U", facts[0]!, "-E", facts[1]!, "--locale=C",
+            $"--lc-collate={facts[2]}", $"--lc-ctype={facts[3]}", $"--wal-segsize={facts[4]}",
+            .. facts[5] == "on" ? ["-k"] : places.Version < FirstWithChecksums ? [] : (string[])["--no-data-checksums"],
+            .. File.GetUnixFileMode(_former.Data).HasFlag(UnixFileMode.GroupRead) ? ["-g"] : (string[])[],
+        ];
+        var programs = new DatabasePrograms(_former with { Programs = DatabaseSearch.ProgramsOf(places.Version) });
+        _ = await programs.RunAsync("initdb", words, Patience, cancellationToken);
+        if (places.IsOfDebian) Make(places.Settings, places.FormerSettings);
+        _former.Owner.Do(CopySettings);
+        if (site.Unit is not null)
+            await DistributionUnit.MaskAsync(site, DistributionUnit.Of(places.Cluster)!, cancellationToken);
+        return (await CheckedAsync(cancellationToken), facts[0]!);
+    }
+
+    /// <summary>Entries of the data directory that the new cluster does not get, such as many logs.</summary>
+    public string[] LeftOut()
+    {
+        var entries = new SiteEntries(_former);
+        return _former.Owner.Read<string[]>(() => [.. entries.All.Where(e => !entries.IsSmall(e)).Select(e => e.Name)]);
+    }
+
+    /// <summary>Stores drcm's settings for a server that receives nothing.</summary>
+    public static void WriteSettings(CopySite site, DatabaseFiles files) =>
+        new DatabaseSettings(files, site.Nodes, site.Settings, site.Tls).Write("", SyncList.Closed);
+
+    private void Make(string folder, string model)
+    {
+        MakeAbove(Path.GetDirectoryName(folder)!);
+        _ = folders.Make(folder);
+        _former.Owner.Do(() => File.SetUnixFileMode(folder, File.GetUnixFileMode(model)));
+    }
+
+    /// <summary>Everybody may enter it, as with Debian's own.</summary>
+    private void MakeAbove(string folder)
+    {
+        const UnixFileMode enter = UnixFileMode.GroupRead | UnixFileMode.GroupExecute
+            | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        if (Directory.Exists(folder)) return;
+        MakeAbove(Path.GetDirectoryName(folder)!);
+        _former.Owner.MakeFolder(folder);
+        _former.Owner.Do(() => File.SetUnixFileMode(folder, File.GetUnixFileMode(folder) | enter));
+    }
+
+    private void CopySettings()
+    {
+        var entries = new SiteEntries(_former);
+        // Debian has these elsewhere.
+        foreach (var name in (string[])["postgresql.conf", "pg_hba.conf", "pg_ident.conf"])
+            File.Delete(Path.Combine(places.Data, name));
+        Copy(entries.All.Where(entries.IsSmall), places.Data);
+        if (!places.IsOfDebian) return;
+        Copy(new DirectoryInfo(places.FormerSettings).GetFileSystemInfos(), places.Settings);
+        Rewrite(Path.Combine(places.Settings, "start.conf"), "manual\n");
+    }
+
+    private void Copy(IEnumerable<FileSystemInfo> entries, string folder)
+    {
+        foreach (var entry in entries)
+        {
+            var path = Path.Combine(folder, entry.Name);
+            File.Delete(path);
+            SiteEntries.Copy(entry, path);
+        }
+        // What a link leads to is the administrator's.
+        var own = new EnumerationOptions
+        {
+            RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint,
+        };
+        foreach (var path in Directory.GetFiles(folder, "*.conf", own))
+            Rewrite(path, places.Adapted(File.ReadAllText(path, Encoding.Latin1)));
+    }
+
+    private static void Rewrite(string path, string text)
+    {
+        var mode = File.GetUnixFileMode(File.Exists(path) ? path : Path.GetDirectoryName(path)!)
+            & ~(UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
+        DurableFile.Replace(path, Encoding.Latin1.GetBytes(text), made => File.SetUnixFileMode(made, mode));
+    }
+
+    /// <summary>Finds the cluster as the node will when the row names it.</summary>
+    private async Task<DatabaseFiles> CheckedAsync(CancellationToken cancellationToken)
+    {
+        var files = await new DatabaseSearch().FindAsync(places.Cluster, cancellationToken);
+        var data = files.Data;
+        if (data == FileFacts.RealPath(places.Data))
+        {
+            WriteSettings(site, files);
+            try
+            {
+                data = await new DatabasePrograms(files).ReadOwnSettingAsync("data_directory", cancellationToken);
+            }
+            catch (DatabaseException e)
+            {
+                throw new DatabaseException(
+                    $"PostgreSQL {places.Version} refuses the settings: {e.Message}; correct that in "
+                    + $"{places.FormerSettings} or in cm.cfg, from where they are copied",
+                    e);
+            }
+        }
+        return FileFacts.RealPath(data) == FileFacts.RealPath(places.Data) ? files : throw new DatabaseException(
+            $"the settings would lead the new version to {data}; set data_directory only in {_former.Settings}");
+    }
+}

@@ -1,0 +1,111 @@
+using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.StateMachine;
+
+namespace Drcm.Node.Replicas.Postgres.Upgrades;
+
+/// <summary>Runs <c>pg_upgrade --link</c>. Its servers have no TCP port, and only the owner of the data reaches their
+/// sockets, so they are no primaries in the sense of rule 1.</summary>
+/// <param name="role">The role that has created both clusters.</param>
+internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string work, string role)
+{
+    private const string Program = "pg_upgrade";
+
+    /// <summary>Only names the sockets.</summary>
+    private const int Port = 50432;
+
+    /// <summary>Enough to tell the cause of a failure.</summary>
+    private const int LinesMax = 12;
+
+    /// <summary>Nobody confirms commits, the archive must not get the new WAL, and errors belong into the logs of
+    /// <c>pg_upgrade</c>.</summary>
+    private const string Alone = "-c synchronous_standby_names= -c max_slot_wal_keep_size=-1 -c logging_collector=off "
+        + "-c log_destination=stderr";
+
+    /// <summary>The time grows with the number of tables.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromHours(12);
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>The statements that bring extensions up to date, after <see cref="RunAsync"/>.</summary>
+    public string[] ExtensionUpdates => LinesOf(former.Owner.TextOf(Path.Combine(work, "update_extensions.sql")));
+
+    /// <summary>While the former server runs, and has its memory.</summary>
+    /// <exception cref="DatabaseException">The upgrade would fail.</exception>
+    public Task CheckAsync(CancellationToken cancellationToken) =>
+        RunAsync(["--check", "-p", $"{former.Port}"], "-c shared_buffers=32MB -c huge_pages=off", cancellationToken);
+
+    /// <exception cref="DatabaseException">It has failed. Its servers may still run.</exception>
+    public Task RunAsync(CancellationToken cancellationToken) => RunAsync(["-p", $"{Port}"], "", cancellationToken);
+
+    /// <summary>Ends the program, which may have outlived a daemon, and then the server on the new data.</summary>
+    public static async Task EndAsync(DatabaseFiles next, string work)
+    {
+        // All that it calls works in its folder, except for the servers.
+        while (ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, work)).ToArray() is [_, ..] left)
+        {
+            foreach (var process in left) _ = Posix.Kill(process.Id, Posix.SigKill);
+            await Task.Delay(LookInterval);
+        }
+        await new DatabaseServer(next).StopAtOnceAsync();
+    }
+
+    /// <summary>The name comes first, because the folder of another program may be on a server that hangs.</summary>
+    private static bool IsAtWork(int id, string work) =>
+        BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "")
+            is Program or "sh" or "pg_ctl" or "pg_resetwal" or "postgres"
+        && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(work)) == true;
+
+    private static string[] LinesOf(string text) =>
+        [.. text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+
+    private async Task RunAsync(string[] options, string ofNext, CancellationToken cancellationToken)
+    {
+        var (said, port) = (new StringBuilder(), former.Port == Port ? Port + 1 : Port);
+        string[] words =
+        [
+            "-C", work, Path.Combine(next.Programs, Program), "--link", "-U", role, "-s", work, "-P", $"{port}",
+            "-b", former.Programs, "-d", former.Data, "-o", OptionsOf(former, "former"),
+            "-B", next.Programs, "-D", next.Data, "-O", $"{OptionsOf(next, "next")} -c archive_mode=off {ofNext}",
+            "-j", $"{Math.Min(Environment.ProcessorCount, 4)}", .. options,
+        ];
+        try
+        {
+            _ = await new DatabasePrograms(next).RunAsync(
+                "/usr/bin/env", words, Patience, cancellationToken, text => said.Append(text),
+                ofOwner: new ServerEnvironment(next).Variables);
+        }
+        catch (DatabaseException e)
+        {
+            throw new DatabaseException($"{Program} has failed: {Reason(said.ToString()) ?? e.Message}", e);
+        }
+    }
+
+    /// <summary>With another <c>config_file</c>, the node does not take the server for its own.</summary>
+    private string OptionsOf(DatabaseFiles files, string name)
+    {
+        var (settings, access) = (Path.Combine(work, $"{name}.conf"), Path.Combine(work, $"{name}_hba.conf"));
+        files.Owner.Store(settings, $"include '{files.OwnSettings}'\n");
+        // The server refuses to start if it does not understand the lines of the site.
+        files.Owner.Store(access, $"local all all trust\n{files.Owner.TextOf(files.OwnAccess)}");
+        return $"-c config_file={settings} -c hba_file={access} {Alone}";
+    }
+
+    /// <summary>What it has said after the last step that worked, and what the files that it names have: they are
+    /// deleted with the new cluster.</summary>
+    private string? Reason(string said)
+    {
+        var lines = LinesOf(said).Reverse().TakeWhile(line => !line.EndsWith(" ok", StringComparison.Ordinal))
+            .Reverse().Where(line => line != "Failure, exiting" && !line.StartsWith("---", StringComparison.Ordinal));
+        var told = string.Join(' ', string.Join(' ', lines).Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        var named = told.Split(' ', '"').Where(word => Path.GetExtension(word) is ".txt" or ".log").Distinct();
+        var details = named.SelectMany(file => LinesOf(next.Owner.TextOf(Path.Combine(work, file)))
+            .Where(line => Path.GetExtension(file) == ".txt" || IsError(line)).TakeLast(LinesMax));
+        string[] all = [Words.Clip(told, LinesMax * 80), .. details.Take(LinesMax).Select(d => $"  {Words.Clip(d)}")];
+        return told.Length == 0 ? null : string.Join('\n', all);
+    }
+
+    private static bool IsError(string line) =>
+        ((string[])["FATAL:", "ERROR:", "PANIC:", "error:", "_hba.conf\""]).Any(word =>
+            line.Contains(word, StringComparison.Ordinal) && !line.StartsWith("command:", StringComparison.Ordinal));
+}

@@ -1,0 +1,147 @@
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Restores;
+using Drcm.Node.Replicas.Postgres.Server;
+
+namespace Drcm.Node.Replicas.Postgres.Upgrades;
+
+/// <summary>What a node can tell about an upgrade without changing anything.</summary>
+/// <param name="own">Folders that an earlier attempt has left.</param>
+internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolders own)
+{
+    private const string ByHand = "upgrade by hand, as the manual describes";
+
+    /// <summary>The path of a socket has at most 107 bytes, and its name is part of that.</summary>
+    private const int FolderBytesMax = 85;
+
+    /// <summary>From this version on, <c>pg_upgrade</c> keeps most statistics.</summary>
+    private const int FirstWithStatistics = 18;
+
+    /// <summary>Bytes of all databases, whether it is a standby, whether it archives, and the site's slots.
+    /// </summary>
+    private const string Question = """
+        select sum(pg_database_size(oid))::bigint, pg_is_in_recovery(), current_setting('archive_mode') <> 'off',
+          (select string_agg(slot_name, ', ' order by slot_name) from pg_replication_slots
+            where not temporary and (slot_type = 'logical' or right(slot_name, 5) <> '_slot'))
+        from pg_database
+        """;
+
+    /// <summary>Single-user mode gives new tables the numbers of the catalogs.</summary>
+    private const string EarlyTable = """
+        select oid::regclass::text from pg_class where oid < 16384 and relkind in ('r', 'm', 'S', 'i')
+          and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema', 'pg_toast')
+        order by oid limit 1
+        """;
+
+    private static readonly TimeSpan VersionPatience = TimeSpan.FromSeconds(10);
+
+    /// <summary>The first pgBackRest that knows each version of PostgreSQL.</summary>
+    private static readonly ImmutableDictionary<int, Version> Backups = new Dictionary<int, Version>
+    {
+        [14] = new(2, 35), [15] = new(2, 41), [16] = new(2, 47), [17] = new(2, 53, 1), [18] = new(2, 55),
+    }.ToImmutableDictionary();
+
+    private readonly DatabaseFiles _files = site.Files;
+
+    /// <exception cref="DatabaseException">It cannot be upgraded. The message has the remedy.</exception>
+    public async Task<UpgradeFacts> RunAsync(CancellationToken cancellationToken)
+    {
+        if (places.Version <= _files.Version)
+            throw new DatabaseException($"{site.Cluster} has PostgreSQL {_files.Version}; name a higher version");
+        if (WhyNotPlaced() is { } why) throw new DatabaseException(why);
+        await using var local = new LocalSession(_files);
+        var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(Question, cancellationToken))[0];
+        var (isStandby, archives) = (facts[1] == "t", facts[2] == "t");
+        var backups = archives ? await PgBackRest.FindAsync(site, cancellationToken) : null;
+        var bytes = isStandby ? long.Parse(facts[0]!, CultureInfo.InvariantCulture) : 0;
+        var problem = WhyTooOld(backups is null ? "" : await backups.VersionAsync(cancellationToken), places.Version)
+            ?? await WhyNoProgramsAsync(cancellationToken)
+            ?? (isStandby ? null : await WhyRowsLostAsync(local, cancellationToken))
+            ?? BaseBackup.WhyNoRoom(Above, bytes, isStandby ? "the data" : "the catalogs");
+        if (problem is not null) throw new DatabaseException(problem);
+        var archive = !archives ? null
+            : backups is null ? "the WAL of the new version begins with timeline 1 again, and needs an empty archive."
+            : $"the archive refuses WAL until pg1-path is {places.Data}, and you have run pgbackrest stanza-upgrade.";
+        string?[] warnings =
+        [
+            archive, isStandby || facts[3] is null ? null : $"these replication slots may be lost: {facts[3]}.",
+        ];
+        var stages = places.Version < FirstWithStatistics ? "" : " --missing-stats-only";
+        string?[] tasks =
+        [
+            archive is null ? null : $"Do this now: {archive}", "Take a full backup.",
+            $"Make the statistics on the primary: vacuumdb --all --analyze-in-stages{stages}",
+        ];
+        return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()]);
+    }
+
+    /// <param name="said">The output of <c>pgbackrest version</c>.</param>
+    /// <returns>Null: it is not known to be too old.</returns>
+    internal static string? WhyTooOld(string said, int version)
+    {
+        var needed = Backups.GetValueOrDefault(Math.Min(version, Backups.Keys.Max()));
+        var number = string.Concat(said.Trim().Split(' ')[^1].TakeWhile(c => c == '.' || char.IsAsciiDigit(c)));
+        return Version.TryParse(number, out var present) && present < needed
+            ? $"pgBackRest {present} cannot archive PostgreSQL {version}; install {needed} or newer on all hosts"
+            : null;
+    }
+
+    /// <summary>The nearest folder above the new data that exists.</summary>
+    private string Above
+    {
+        get
+        {
+            var folder = Path.GetDirectoryName(places.Data)!;
+            while (!Directory.Exists(folder)) folder = Path.GetDirectoryName(folder)!;
+            return folder;
+        }
+    }
+
+    private string? WhyNotPlaced()
+    {
+        if (TablespaceLink.In(_files.Data).Length > 0)
+            return $"drcm cannot upgrade a database with tablespaces; {ByHand}";
+        if (WalDisk.Of(_files) is not null) return $"drcm cannot upgrade while {_files.Wal} is a link; {ByHand}";
+        // pg_upgrade hands its options to two shells.
+        if (!(_files.Data + places.Data).All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-'))
+            return $"the path {_files.Data} may have only letters, digits and / . _ - for that; {ByHand}";
+        if (places.Work.Length > FolderBytesMax) return $"the path {places.Work} is too long for a socket; {ByHand}";
+        if (FileFacts.Of(Above)?.Device != FileFacts.Of(_files.Data)?.Device)
+            return $"{places.Data} would be on another file system than {_files.Data}; mount that disk above both";
+        var taken = ((string[])[places.Settings, places.Data, places.Work]).Except(own.All.Select(f => f.Path))
+            .FirstOrDefault(path => FileFacts.Of(path, followsLink: false) is not null);
+        var drop = $", or run pg_dropcluster {places.Cluster.Replace('/', ' ')} if it is unused";
+        return taken is null ? null
+            : $"{taken} exists, and drcm needs that name; move it away{(places.IsOfDebian ? drop : "")}";
+    }
+
+    /// <summary><c>pg_upgrade</c> leaves the files of such tables behind, and reports success.</summary>
+    private async Task<string?> WhyRowsLostAsync(LocalSession local, CancellationToken cancellationToken)
+    {
+        var server = Postmaster.Of(_files) ?? throw new DatabaseException("PostgreSQL does not run");
+        var all = await (await local.GetAsync(cancellationToken))
+            .AskAsync("select datname::text from pg_database where datallowconn", cancellationToken);
+        foreach (var database in all.Select(row => row[0]!))
+        {
+            await using var session =
+                await DatabaseSession.OpenAsync(server, _files.Owner, cancellationToken, database);
+            if (await session.AskAsync(EarlyTable, cancellationToken) is not [[var name]]) continue;
+            return $"pg_upgrade would empty {name} in the database {database}, which was created in single-user mode; "
+                + "create it again in a normal session, and copy its rows";
+        }
+        return null;
+    }
+
+    /// <summary>The last place for programs is the same for all versions.</summary>
+    private async Task<string?> WhyNoProgramsAsync(CancellationToken cancellationToken)
+    {
+        var program = Path.Combine(DatabaseSearch.ProgramsOf(places.Version), "pg_upgrade");
+        var said = File.Exists(program)
+            ? await DatabasePrograms.RunHereAsync([program, "--version"], VersionPatience, cancellationToken)
+            : "";
+        return said.Contains($") {places.Version}", StringComparison.Ordinal)
+            ? null
+            : $"pg_upgrade of PostgreSQL {places.Version} is missing; install its server package";
+    }
+}

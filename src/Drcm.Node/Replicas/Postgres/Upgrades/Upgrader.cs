@@ -1,0 +1,207 @@
+using System.Diagnostics;
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Upgrades;
+
+/// <summary>Upgrades PostgreSQL with <c>pg_upgrade</c>, in turn with the orders of the log. Thread-safe.</summary>
+/// <param name="stoppedAfter">The last promotion, if the order to stop is the newest one and is done.</param>
+internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IUpgrader, IAsyncDisposable
+{
+    /// <summary>The node of the job may have read of the stop before this one.</summary>
+    private static readonly TimeSpan StopPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>So many statements for extensions are shown.</summary>
+    private const int UpdatesMax = 40;
+
+    private readonly DatabaseFiles _files = site.Files;
+    private readonly UpgradeMemory _memory = new(site.Memory);
+    private readonly CancellationTokenSource _end = new();
+
+    /// <summary>For the data in use: an order, or <c>pg_upgrade</c>.</summary>
+    private readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>For the new cluster. No order waits for it.</summary>
+    private readonly SemaphoreSlim _making = new(1);
+    private volatile CancellationTokenSource? _running;
+    private volatile Prepared? _prepared;
+
+    private OwnFolders Folders => _memory.FoldersOf(_files.Owner);
+
+    public Task<UpgradeFacts> InspectAsync(UpgradeGoal goal) =>
+        MakingAsync(() => new UpgradeCheck(site, PlacesOf(goal), Folders).RunAsync(_end.Token));
+
+    public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal) => MakingAsync(async () =>
+    {
+        var places = PlacesOf(goal);
+        var facts = await new UpgradeCheck(site, places, Folders).RunAsync(_end.Token);
+        await RemoveAsync();
+        _memory.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After));
+        var cluster = new NewCluster(site, places, Folders);
+        var (files, role) = await cluster.MakeAsync(_end.Token);
+        var program = new PgUpgrade(_files, files, places.Work, role);
+        await program.CheckAsync(_end.Token);
+        // Without them, the empty cluster counts as no copy.
+        DatabaseSettings.Remove(files);
+        _prepared = new Prepared(goal, files, program);
+        var left = cluster.LeftOut().Select(name => $"{name} in {_files.Data} is not copied to the new version.");
+        return facts with { Warnings = [.. facts.Warnings, .. left] };
+    });
+
+    public Task<UpgradeFacts> RunAsync(UpgradeGoal goal) => MakingAsync(async () =>
+    {
+        if (_prepared is not { } prepared || prepared.Goal != goal || _memory.Note is not { Copy: "" } note)
+            throw new DatabaseException("its daemon has restarted since the checks");
+        _prepared = null;
+        var running = _running = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+        var began = Stopwatch.GetTimestamp();
+        while (stoppedAfter() is null && Stopwatch.GetElapsedTime(began) < StopPatience)
+            await Task.Delay(LookInterval, running.Token);
+        await _turn.WaitAsync(running.Token);
+        try
+        {
+            if (stoppedAfter()?.Value != goal.After || site.Memory.Memory.Used.Value != goal.After)
+                throw new DatabaseException("the database is not stopped, or has had another primary");
+            if (!ControlFile.Of(_files).IsStoppedPrimary) throw new DatabaseException("it has not stopped in order");
+            return await UpgradeAsync(prepared, note with { Copy = site.Memory.NewName() }, running.Token);
+        }
+        finally
+        {
+            _running = null;
+            _turn.Release();
+        }
+    });
+
+    public Task DiscardAsync() => MakingAsync(RemoveAsync);
+
+    /// <summary>Carries out an order. Each but the one to stay stopped shows that the log has started the former
+    /// version, so that no upgrade from before it can count any more.</summary>
+    /// <exception cref="IOException">The former data are not back; it may be repeated.</exception>
+    public async Task InTurnAsync(CopyOrder order, Func<Task> work, CancellationToken cancellationToken)
+    {
+        if (order is not StayStopped && _running is { } running) await running.CancelAsync();
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            if (order is not StayStopped) await UndoAsync();
+            await work();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+        // A takeover must not wait for the deletion.
+        if (order is StopCopy) await TidyAsync(long.MaxValue);
+        else if (order is (Serve or Follow) and { History: [.., var last] } && _memory.Note?.After < last.At.Value)
+            _ = Task.Run(() => TidyAsync(last.At.Value), CancellationToken.None);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _making.WaitAsync();
+        _making.Release();
+    }
+
+    private UpgradePlaces PlacesOf(UpgradeGoal goal) => new(_files, site.Cluster, goal.Version);
+
+    private async Task<T> MakingAsync<T>(Func<Task<T>> work)
+    {
+        await _making.WaitAsync();
+        try
+        {
+            _end.Token.ThrowIfCancellationRequested();
+            return await work();
+        }
+        catch (OperationCanceledException e)
+        {
+            throw new DatabaseException("the database has been started meanwhile, or the daemon ends", e);
+        }
+        finally
+        {
+            _making.Release();
+        }
+    }
+
+    private async Task<UpgradeFacts> UpgradeAsync(Prepared prepared, UpgradeNote note, CancellationToken token)
+    {
+        var (files, isDone) = (prepared.Files, false);
+        _memory.Store(note);
+        try
+        {
+            // After a power cut, the missing file must not look like a start by hand (rule 9).
+            site.Memory.Use(site.Memory.Memory.Used);
+            _files.Owner.Do(() => File.Delete(_files.StandbySignal));
+            NewCluster.WriteSettings(site, files);
+            await prepared.Program.RunAsync(token);
+            new DatabaseServer(files).StartsAsStandby();
+            DurableFile.FlushDirectory(Path.Combine(_files.Data, "global"));
+            isDone = true;
+        }
+        finally
+        {
+            if (!isDone) await UndoAsync();
+        }
+        var updates = prepared.Program.ExtensionUpdates.Take(UpdatesMax).Select(line => $"  {line}").ToArray();
+        string[] tasks = updates.Length == 0 ? [] : ["To update the extensions, run in psql:", .. updates];
+        return new UpgradeFacts(note.Cluster, [], tasks, note.Copy, ControlFile.Of(files).Checkpoint);
+    }
+
+    /// <summary>Both clusters have the same files, so the new one is made unusable first.</summary>
+    private async Task UndoAsync()
+    {
+        if (_memory.Note is not { Copy.Length: > 0 } note || note.FormerData != _files.Data) return;
+        await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
+        await new DatabaseServer(_files).StopAtOnceAsync();
+        var (control, other) = (Path.Combine(_files.Data, ControlFile.Name), Path.Combine(note.Data, ControlFile.Name));
+        _files.Owner.Do(() =>
+        {
+            if (File.Exists(other)) SiblingFolders.Move(other, $"{other}.old");
+            if (!File.Exists(control)) SiblingFolders.Move($"{control}.old", control);
+        });
+        new DatabaseServer(_files).StartsAsStandby();
+        site.Memory.EndPromotion();
+        _memory.Store(note with { After = 0, Copy = "" });
+        site.Notice($"{site.Database}: the upgrade is undone, and PostgreSQL {_files.Version} continues");
+    }
+
+    /// <param name="promotion">The newest one of the former version.</param>
+    private async Task TidyAsync(long promotion)
+    {
+        if (_making.CurrentCount == 0) return;
+        try
+        {
+            _ = await MakingAsync(async () => _memory.Note?.After < promotion && await RemoveAsync());
+        }
+        catch (Exception e) when (e is DatabaseException or IOException)
+        {
+            // The next look tries again.
+        }
+    }
+
+    /// <returns>False: there was no new cluster.</returns>
+    private async Task<bool> RemoveAsync()
+    {
+        _prepared = null;
+        if (_memory.Note is not { } note) return false;
+        if (note.Copy.Length > 0) throw new DatabaseException("an upgrade is not undone yet; repeat the command");
+        // Somebody may have put them into use under another name.
+        if (FileFacts.RealPath(note.Data) != _files.Data)
+        {
+            if (Folders.All.Any(folder => folder.Path == note.Data))
+                await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
+            Folders.Remove(_ => true);
+        }
+        _memory.Forget();
+        return true;
+    }
+
+    private sealed record Prepared(UpgradeGoal Goal, DatabaseFiles Files, PgUpgrade Program);
+}
