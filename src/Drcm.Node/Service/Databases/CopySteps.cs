@@ -61,7 +61,8 @@ internal sealed class CopySteps
             var held = _held.GetValueOrDefault(id);
             if (held is not null && held.Newest.Job != question.Job)
             {
-                if (held.IsInForce) return Task.FromResult(new CopyAnswer(true, $"{held.Newest.Title} is under way"));
+                var other = $"{held.Newest.Title} is under way, or its node has died in the last seconds";
+                if (held.IsInForce) return Task.FromResult(new CopyAnswer(true, other));
                 held = null;
             }
             held ??= new Held(question, Task.FromResult(Done));

@@ -19,8 +19,11 @@ internal static class WhyNoPrimary
         if (view.IsMaintained && !database.AwaitsPrimary) return $"{name} has no primary and is in maintenance: {why}";
         if (database.IsJustRestored && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
-            return $"{name} waits for the restored data on {last}; if that node is lost, run "
-                + $"{database.Id.Kind.Command("restore")} on another one";
+            return database.Restores.IsEmpty
+                ? $"{name} waits for the upgraded data on {last}; if that node is lost, see \"The way back\" in "
+                    + "docs/postgresql-by-hand.md"
+                : $"{name} waits for the restored data on {last}; if that node is lost, run "
+                    + $"{database.Id.Kind.Command("restore")} on another one";
         }
         var remedy = AcceptedLoss.Remedy(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
