@@ -68,6 +68,9 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>The server reads none of its settings, because a file has an error, or it would refuse drcm a new session. A standby could not fall silent.</summary>
     public bool IgnoresSettings { get; init; }
 
+    /// <summary>A takeover would get no answer of this standby.</summary>
+    internal bool CannotAnswer => IgnoresSettings || LacksTablespace;
+
     /// <summary>The copy with which the database began does not become a primary, and the node has stopped trying.</summary>
     public bool HasGivenUp { get; init; }
 

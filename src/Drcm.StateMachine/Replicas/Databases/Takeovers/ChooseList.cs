@@ -11,7 +11,7 @@ internal static class ChooseList
         if (view.Serving(database) is not { } primary) return null;
         string[] all = [.. view.Copies.Where(c => IsReady(database, view, primary, c)).Select(c => c.Report.Copy).Union(Awaited(database, view)).Except(primary.Stalled)];
         // A takeover would wait for a standby that cannot fall silent. It still protects the rows if no other one does.
-        string[] able = [.. all.Except(view.Copies.Where(c => c.Report.IgnoresSettings).Select(c => c.Report.Copy))];
+        string[] able = [.. all.Except(view.Copies.Where(c => c.Report.CannotAnswer).Select(c => c.Report.Copy))];
         var list = view.ListOf(able.Length >= view.Needed ? able : all);
         if (list == database.List || (view.IsAlways && list.Needed < view.Needed)) return null;
         return new ReasonedEvent(

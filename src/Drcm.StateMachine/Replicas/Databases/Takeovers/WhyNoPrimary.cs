@@ -20,8 +20,7 @@ internal static class WhyNoPrimary
         if (database.IsJustRestored && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
             return database.Restores.IsEmpty
-                ? $"{name} waits for the upgraded data on {last}; if that node is lost, see \"The way back\" in "
-                    + "docs/postgresql-by-hand.md"
+                ? $"{name} waits for the upgraded data on {last}; if that node is lost, the manual has the way back"
                 : $"{name} waits for the restored data on {last}; if that node is lost, run "
                     + $"{database.Id.Kind.Command("restore")} on another one";
         }
