@@ -66,7 +66,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         if (Role is CopyRole.Primary or CopyRole.Promoting) return;
         Stop();
         Server.CutTo(1 + world.Random.Below(Wal.Length));
-        _loss = LogIndex.None;
+        (_loss, _served) = (LogIndex.None, LogIndex.None);
         Rename(isNew: world.Rules.Copies);
     }
 

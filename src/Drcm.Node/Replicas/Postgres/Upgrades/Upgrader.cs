@@ -70,6 +70,9 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
             if (stoppedAfter()?.Value != goal.After || site.Memory.Memory.Used.Value != goal.After)
                 throw new DatabaseException("the database is not stopped, or has had another primary");
             if (!ControlFile.Of(_files).IsStoppedPrimary) throw new DatabaseException("it has not stopped in order");
+            // Rule 7: somebody has put older data in their place since the stop.
+            if (ControlFile.Of(_files).Checkpoint < site.Memory.Memory.Known.Position)
+                throw new DatabaseException("its data are older than those with which it has served");
             return await UpgradeAsync(prepared, note with { Copy = site.Memory.NewName() }, running.Token);
         }
         finally

@@ -19,7 +19,7 @@ public sealed class DatabaseSettingsTests
 
         var lines = await File.ReadAllLinesAsync(database.Files.OwnSettings, TestContext.Current.CancellationToken);
         var names = lines.Where(l => l.Length > 0).Select(l => l.Split(' ')[0])
-            .SkipWhile(name => name != "include_if_exists").Skip(1).ToArray();
+            .Reverse().TakeWhile(name => name != "include_if_exists").ToArray();
         Assert.NotEmpty(names);
         Assert.All(names, name => Assert.Contains(name, OverridingSettings.Names));
     }
