@@ -99,10 +99,15 @@ public sealed class PairStories
             Assert.Equal((number, "node2", "node1"), (status.Generation, status.Owner, status.Lost));
             Assert.Single(await ClusterOfHosts.EventsAsync(daemon, Test), e => e.Event == "quorum.conflict" && e.Node == "node1");
         }
-        using var report = new StringWriter();
-        await DaemonAsk.ReportAsync(first.Host.RunDirectory, ["--since=1h", "--json"], report);
-        Assert.Contains($"{{\"name\":\"raft-{number}-node1-", report.ToString(), StringComparison.Ordinal);
-        Assert.Contains(Directory.GetFiles(first.Host.SpoolDirectory), f => Path.GetFileName(f).StartsWith($"audit.db.raft-{number}-node1-", StringComparison.Ordinal));
+        // The history follows the log by a moment, and for another one there is no file.
+        await cluster.UntilAsync("node1 has a new history", async _ =>
+        {
+            using var report = new StringWriter();
+            Task asked = DaemonAsk.ReportAsync(first.Host.RunDirectory, ["--since=1h", "--json"], report);
+            await Task.WhenAny(asked);
+            return report.ToString().Contains($"{{\"name\":\"raft-{number}-node1-", StringComparison.Ordinal)
+                && Directory.GetFiles(first.Host.SpoolDirectory, $"audit.db.raft-{number}-node1-*").Length > 0;
+        }, Test);
         Assert.Equal(0, observer.DoubleSamples);
     }
 
