@@ -104,7 +104,9 @@ internal sealed class UpgradePlan : IJobPlan
 
     private static JobException NotYet(string why) => new(RefusalCode.NotYet, why);
 
-    private static bool Follows(CopyLine copy) => copy is { Role: CopyRole.Standby, Copied: null, DelayMs: not null };
+    /// <summary>A standby that has just connected, or that answers late, knows no delay.</summary>
+    private static bool Follows(CopyLine copy) =>
+        copy is { Role: CopyRole.Standby, Copied: null } && (copy.IsAwaited || copy.DelayMs is not null);
 
     private async Task InspectAsync()
     {
