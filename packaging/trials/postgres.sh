@@ -302,7 +302,8 @@ give_certificate() {
     openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj "/CN=$2" -addext "subjectAltName=DNS:$2" \
         -CA "$work/ca.crt" -CAkey "$work/ca.key" -keyout "$work/server.key" -out "$work/server.crt" 2>/dev/null
     tar -C "$work" -c ca.crt server.crt server.key |
-        on "$1" sh -ec 'cd /etc/postgresql; tar -x; chown postgres: ca.crt server.*; chmod 600 server.key'
+        on "$1" sh -ec 'cd /etc/postgresql; tar -x; chown postgres: ca.crt server.crt server.key
+            chmod 600 server.key'
 }
 
 step_tls() {
