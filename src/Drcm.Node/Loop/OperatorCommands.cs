@@ -53,6 +53,8 @@ internal static class OperatorCommands
         [PostgresSetAside] = (_, r) => OfNode(r, node => new ReportStrayCopy(r.Name ?? "", node, FirstWord(r))),
         [ControlProtocol.DatabaseRestored] = (_, r) => ReadRestored(r),
         [DatabaseUpgraded] = (_, r) => ReadUpgraded(r),
+        [JobStop] = (actor, r) => OfJob(actor, r with { Command = ResourceStopUntil }),
+        [JobStart] = (actor, r) => OfJob(actor, r with { Command = ResourceStart }),
         [SyncReport] = (_, r) => ReadPush(r.Push),
         [AlertsDelivered] = ReadDelivery,
     };
@@ -93,6 +95,12 @@ internal static class OperatorCommands
             ? (wish with { End = new WishEnd(until, until - request.At) }, [])
             : (null, whyNot);
     }
+
+    /// <summary>The job has its title in the name, and its daemon in node and number.</summary>
+    private static (Command? Command, ImmutableArray<string> WhyNot) OfJob(string actor, ControlRequest request) =>
+        (request, Read(actor, request)) is ({ Name: { } title, Node: { } node }, (SwitchSlot command, _))
+            ? (command with { Job = new(title, new NodeId(node), new Incarnation(request.After)) }, [])
+            : (null, ["there is no job with its slot in the request"]);
 
     private static (Command? Command, ImmutableArray<string> WhyNot) OfNode(ControlRequest request, Func<NodeId, Command> command) =>
         string.IsNullOrEmpty(request.Node) ? (null, ["there is no node in the request; name one of drcm status"])

@@ -69,6 +69,9 @@ public sealed record SwitchSlot(SlotId Slot, SwitchKind Kind) : WishCommand
 
     /// <summary>As in <see cref="ClearFailures"/>.</summary>
     public string Group { get; init; } = "";
+
+    /// <summary>The job that gives the command. It changes no stop but its own. Null: an operator gives it.</summary>
+    public JobMark? Job { get; init; }
 }
 
 public enum SwitchKind

@@ -19,12 +19,12 @@ internal static class StopCommands
         else if (plan.State.Level < FeatureLevel.Second) plan.Refuse(Upgrade.NeedsAll);
         else if (slots.Where(s => Maintenance.Covers(plan.State, s)).ToArray() is [var maintained, ..])
             plan.Refuse(RefusalCode.Maintenance, MaintenanceCommands.WhyRefused(plan.State, maintained));
-        else if (command.Kind == SwitchKind.Start) Start(plan, slots, name);
+        else if (command.Kind == SwitchKind.Start) Start(plan, slots, name, command.Job);
         else if (command.Kind == SwitchKind.Restart && WhyNotRestart(slots) is { } whyNot)
             plan.Refuse(RefusalCode.Invalid, whyNot);
         else if (command.Resource is { } resource && Running(plan.State, slots).DistinctBy(s => s.Owner).Skip(1).Any())
             RestartInTurn.Begin(plan, resource, Running(plan.State, slots));
-        else Stop(plan, slots, name, command.Kind == SwitchKind.Restart, command.End?.Until);
+        else Stop(plan, slots, name, command);
     }
 
     /// <summary>Has the owner of a slot restart it, even if it has failed there so often that it would not get the slot
@@ -48,16 +48,19 @@ internal static class StopCommands
         [.. slots.Select(s => state.Slots[s]).Where(s => s.IsPlaced)];
 
     /// <summary>Why the slot is stopped, and how to start it.</summary>
-    public static string WhyStopped(SlotId slot, SlotId stopped) => slot == stopped
+    public static string WhyStopped(SlotId slot, SlotState stopped) => stopped.StopNote?.Job is { } job
+        ? $"{slot} is stopped for '{job.Title}', and starts when that ends"
+        : WhyStopped(slot, stopped.Id);
+
+    private static string WhyStopped(SlotId slot, SlotId stopped) => slot == stopped
         ? $"{slot} is stopped by an operator: drcm resource start {ShellWords.Quoted(slot)} starts it"
         : $"{slot} is stopped with {stopped}, which it starts after and an operator has stopped: drcm resource start {ShellWords.Quoted(stopped)} starts both";
 
-    private static void Stop(Plan plan, ImmutableArray<SlotId> slots, string name, bool isRestart, DateTimeOffset? until)
+    private static void Stop(Plan plan, ImmutableArray<SlotId> slots, string name, SwitchSlot command)
     {
-        var before = plan.State;
+        var (before, isRestart, until) = (plan.State, command.Kind == SwitchKind.Restart, command.End?.Until);
         var open = isRestart ? Running(before, slots)
-            : [.. slots.Select(s => before.Slots[s])
-                .Where(s => s.Stop is not { RestartOn: null } || s.StopNote?.Until != until)];
+            : [.. slots.Select(s => before.Slots[s]).Where(s => ChangesStop(command, s))];
         if (open.Length == 0)
         {
             if (isRestart) plan.Refuse($"{name} does not run; drcm why {ShellWords.Quoted(name)} says why not");
@@ -73,7 +76,14 @@ internal static class StopCommands
         foreach (var slot in open)
         {
             if (isRestart) Restart(plan, slot, $"an operator restarts {slot.Id} on {slot.Owner}");
-            else plan.Emit(new StopRequested(slot.Id) { Until = until }, $"an operator wants {slot.Id} stopped, on every node, {end}");
+            else
+            {
+                plan.Emit(
+                    new StopRequested(slot.Id) { Until = until, Job = command.Job },
+                    command.Job is { } job
+                        ? $"'{job.Title}' needs {slot.Id} stopped"
+                        : $"an operator wants {slot.Id} stopped, on every node, {end}");
+            }
         }
         plan.Note(isRestart ? $"{name} is stopped, then started where it runs" : $"{name} is stopped and stays so on every node, {end}");
         var notes = from slot in plan.State.Slots.Keys
@@ -85,16 +95,26 @@ internal static class StopCommands
         if (others.Select(s => s.Id.ToString()).ToArray() is { Length: > 0 } also) plan.Note($"{Words.List<string>([.. also])} {(also.Length == 1 ? "starts" : "start")} after it, and {(also.Length == 1 ? "stops" : "stop")} first");
     }
 
+    /// <summary>An operator's stop replaces that of a job, so that it lasts beyond the job.</summary>
+    private static bool ChangesStop(SwitchSlot command, SlotState slot) => slot.Stop is not { RestartOn: null }
+        || (slot.StopNote?.Job == command.Job ? slot.StopNote?.Until != command.End?.Until : command.Job is null);
+
     private static string? WhyNotRestart(ImmutableArray<SlotId> slots) =>
         slots.SelectMany(_ => Replication.All, (slot, kind) => kind.WhyNotRestart(slot))
             .FirstOrDefault(why => why is not null);
 
-    private static void Start(Plan plan, ImmutableArray<SlotId> slots, string name)
+    private static void Start(Plan plan, ImmutableArray<SlotId> slots, string name, JobMark? job)
     {
-        var stopped = slots.Where(s => plan.State.Slots[s].Stop is not null).ToArray();
-        foreach (var slot in stopped) plan.Emit(new StartRequested(slot), $"an operator wants {slot} started: the cluster places it");
+        var stopped = slots.Select(s => plan.State.Slots[s])
+            .Where(s => s.Stop is not null && (job is null || s.StopNote?.Job == job)).ToArray();
+        var who = job is null ? "an operator" : $"'{job.Title}'";
+        foreach (var slot in stopped)
+        {
+            plan.Emit(new StartRequested(slot.Id), $"{who} wants {slot.Id} started: the cluster places it");
+            if (job is null && slot.StopNote?.Job is { } ended) plan.Note($"warning: that cancels '{ended.Title}'");
+        }
         var other = slots.Select(s => Stops.By(plan.State, s)).FirstOrDefault(c => c is not null);
-        if (stopped.Length == 0 && other is not null) plan.Refuse(WhyStopped(slots[0], other.Id));
+        if (stopped.Length == 0 && other is not null && job is null) plan.Refuse(WhyStopped(slots[0], other));
         else if (stopped.Length == 0)
         {
             plan.Refuse(RefusalCode.Unchanged, $"no operator has {name} stopped; "

@@ -112,6 +112,9 @@ public sealed record StopRequested(SlotId Slot) : ClusterEvent(EventTable.StopRe
 {
     /// <summary>When the leader ends it; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
+
+    /// <summary>Null: no job has asked for it.</summary>
+    public JobMark? Job { get; init; }
 }
 
 /// <summary>The slot may run again.</summary>

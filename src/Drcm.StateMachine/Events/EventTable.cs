@@ -194,8 +194,13 @@ internal static class EventTable
         "node.original_heard", (ref f, e) => new(f.Node(e?.Node)), (e, _) => new(e.Node), FeatureLevel.Second);
 
     public static readonly EventType StopRequested = Add<StopRequested>(
-        "stop.requested", (ref f, e) => new(f.Slot(e?.Slot)) { Until = LastTime(ref f, e?.Until) }, (e, _) => new(null, e.Slot),
-        FeatureLevel.Second);
+        "stop.requested",
+        (ref f, e) => new(f.Slot(e?.Slot))
+        {
+            Until = f.HasValue(e?.Until is not null) ? f.Time(e?.Until) : null,
+            Job = JobMark.Field(ref f, e?.Job),
+        },
+        (e, _) => new(null, e.Slot), FeatureLevel.Second);
 
     public static readonly EventType StartRequested = Add<StartRequested>("start.requested", (ref f, e) => new(f.Slot(e?.Slot)), (e, _) => new(null, e.Slot), FeatureLevel.Second);
 

@@ -24,7 +24,7 @@ internal static class EventRules
         ForeignGone e => ForeignServices.Gone(state, e),
         MoveRequested e => SlotRequests.Move(state, context, e),
         MoveExpired e => SlotRequests.MoveExpired(state, e),
-        StopRequested e => SlotRequests.Stop(state, context, e.Slot, restartOn: null, e.Until),
+        StopRequested e => SlotRequests.Stop(state, context, e.Slot, restartOn: null, e),
         RestartRequested e => SlotRequests.Stop(state, context, e.Slot, e.Node),
         StartRequested e => SlotRequests.Start(state, context, e),
         RestartQueued e => SlotRequests.QueueRestart(state, context, e),

@@ -133,7 +133,8 @@ internal static class StateFields
 
     private static WishNote NoteInPlace(ref StoredFields f, WishNote? note) => new(f.Text(note?.By), f.Time(note?.Since))
     {
-        Until = f.HasMore(note?.Until is not null) ? f.Time(note?.Until) : null,
+        Until = f.HasValue(note?.Until is not null) ? f.Time(note?.Until) : null,
+        Job = JobMark.Field(ref f, note?.Job),
     };
 
     /// <summary>Writes the node that starts the slot again, nil if there is none, or false if the slot is not stopped.</summary>

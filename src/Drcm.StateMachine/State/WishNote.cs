@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Events;
+
 namespace Drcm.StateMachine.State;
 
 /// <summary>What the log has about a wish of an operator beside the wish itself. From <see cref="FeatureLevel.Third"/>
@@ -9,6 +11,9 @@ public sealed record WishNote(string By, DateTimeOffset Since)
     /// <summary>When the leader ends the wish, by the clocks of the nodes; null: it lasts until an operator ends
     /// it.</summary>
     public DateTimeOffset? Until { get; init; }
+
+    /// <summary>Of a stop: the job that has asked for it; null: none has.</summary>
+    public JobMark? Job { get; init; }
 
     /// <param name="known">The note of the same wish, if only its end changes; null: the wish is new.</param>
     internal static WishNote? Of(

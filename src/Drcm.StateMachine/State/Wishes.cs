@@ -33,8 +33,11 @@ public sealed record Wish(WishKind Kind, string Subject, string By, DateTimeOffs
     /// <summary>Of a move or stop: the slots whose state has the wish.</summary>
     public ImmutableArray<SlotId> Slots { get; init; } = [];
 
+    /// <inheritdoc cref="WishNote.Job"/>
+    public JobMark? Job { get; init; }
+
     internal static Wish Of(WishKind kind, string subject, WishNote? note) =>
-        new(kind, subject, note?.By ?? "", note?.Since, note?.Until);
+        new(kind, subject, note?.By ?? "", note?.Since, note?.Until) { Job = note?.Job };
 }
 
 /// <summary>All wishes of operators in one view. The state has them in the nodes, slots and alerts that they

@@ -96,6 +96,12 @@ internal static class PostgresJobCommands
             await Console.Error.WriteLineAsync("drcm: the daemon continues; drcm.log of this node has the next steps");
             return ExitCodes.Interrupted;
         }
+        catch (ControlException e) when (hasBegun && e.Code == ExitCodes.Unavailable)
+        {
+            throw new ControlException(
+                $"{e.Message}, so the job has ended",
+                "a database that it has stopped starts again by itself; see drcm postgres status", e.Code);
+        }
     }
 
     private static void Print(CommandAnswer answer, bool isPlan, bool hasBegun)

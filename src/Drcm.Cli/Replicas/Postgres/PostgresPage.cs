@@ -7,9 +7,19 @@ namespace Drcm.Cli.Replicas.Postgres;
 /// <summary>What <c>drcm postgres status</c> prints.</summary>
 internal static class PostgresPage
 {
-    public static string Of(ImmutableArray<DatabaseLine> databases) => databases.IsEmpty
-        ? "There are no rows in [CM_POSTGRES], or an operator has stopped them.\n"
-        : string.Join('\n', databases.Select(Of));
+    /// <summary>These databases, and all that are stopped.</summary>
+    public static string Of(ClusterStatus status, ImmutableArray<DatabaseLine> databases)
+    {
+        var stopped = status.Slots.Where(s => s.Kind == ResourceKind.Postgres.Word() && s.StoppedWith is not null);
+        string[] parts = [.. databases.Select(Of), .. stopped.Select(slot => $"{WhyStopped(status, slot)}.\n")];
+        return parts is [] ? "There are no rows in [CM_POSTGRES].\n" : string.Join('\n', parts);
+    }
+
+    /// <summary>A sentence without its full stop.</summary>
+    public static string WhyStopped(ClusterStatus status, SlotLine slot) => JobFindings.JobOf(status, slot) is { } job
+        ? $"{slot.Resource} is stopped for '{job}', and starts again by itself"
+        : $"{slot.Resource} is stopped by an operator; "
+            + $"to start it, run drcm resource start {ShellWords.Quoted(slot.StoppedWith ?? slot.Slot)}";
 
     /// <summary>The others may have another primary by now, so nothing is said about roles and takeovers.</summary>
     public static string WithoutQuorum(string node, ImmutableArray<DatabaseLine> databases) =>

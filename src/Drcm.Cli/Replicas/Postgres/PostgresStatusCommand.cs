@@ -22,7 +22,7 @@ internal static class PostgresStatusCommand
             var isKnown = status.Cluster.HasQuorum || databases.IsEmpty;
             if (parsed.GetValue(json))
                 foreach (var line in databases) Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
-            else if (isKnown) Console.Out.Write(PostgresPage.Of(databases));
+            else if (isKnown) Console.Out.Write(PostgresPage.Of(status, databases));
             else Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
             if (databases.Any(d => d.WhyNoPrimary is not null)) return ExitCodes.Failed;
             return isKnown ? ExitCodes.Success : ExitCodes.Unavailable;
@@ -34,11 +34,8 @@ internal static class PostgresStatusCommand
         if (nickname is null) return status.Databases;
         var name = nickname.StartsWith(Kind, StringComparison.Ordinal) ? nickname : Kind + nickname;
         if (status.Databases.FirstOrDefault(d => d.Database == name) is { } found) return [found];
-        if (status.Slots.Any(s => $"{s.Kind}:{s.Nickname}" == name))
-        {
-            throw new ControlException(
-                $"{name} is stopped by an operator", $"to start it, run drcm resource start {ShellWords.Quoted(name)}", ExitCodes.Failed);
-        }
+        if (status.Slots.FirstOrDefault(s => $"{s.Kind}:{s.Nickname}" == name) is { } slot)
+            throw new ControlException(PostgresPage.WhyStopped(status, slot), "", ExitCodes.Failed);
         var all = status.Databases.IsEmpty ? "it has none" : $"it has {string.Join(", ", status.Databases.Select(d => d.Database))}";
         throw ControlException.NotFound($"{name} is not a database of this cluster", all);
     }

@@ -283,7 +283,7 @@ internal sealed class CopyDriver : ICopyDriver
             catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
             {
                 if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException) Fail(e.Message);
-                isCostly = e is DatabaseException { IsCostly: true };
+                isCostly = _state.IsFailureCostly = e is DatabaseException { IsCostly: true };
             }
             retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
             Progressed?.Invoke();

@@ -47,7 +47,7 @@ internal sealed class CopySteps
     private async Task<CopyAnswer> AnswerAsync(CopyQuestion question, CancellationToken cancellationToken)
     {
         if (!ResourceId.TryParse(question.Database, out var id) || _copies.Of(id) is not { } copy)
-            return new CopyAnswer(true, $"its daemon has just started, or has no copy of {question.Database}");
+            return new CopyAnswer(true, $"it has restarted, or has no copy of {question.Database}; repeat the command");
         var work = WorkAsync(id, copy, question);
         await ((Task)work.WaitAsync(AnswerTime, cancellationToken))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -7,6 +7,7 @@ using Drcm.Node.Service.Control;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
@@ -45,10 +46,9 @@ internal sealed class JobException(RefusalCode code, string message) : Exception
 /// <summary>One job on one database: what its steps can do and ask. It gives only commands that an operator could
 /// give, so the rules of the database hold if it ends at any point.</summary>
 /// <param name="actor"><c>operator:NAME</c>.</param>
-/// <param name="title">Names the job for people.</param>
 /// <param name="say">Receives its progress.</param>
 internal sealed class Job(
-    JobParts parts, ResourceId database, string actor, string title, Func<string, Task> say, CancellationToken stop)
+    JobParts parts, ResourceId database, string actor, JobMark mark, Func<string, Task> say, CancellationToken stop)
 {
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(50);
 
@@ -56,6 +56,8 @@ internal sealed class Job(
     private int _steps;
 
     public ResourceId Database => database;
+
+    public JobMark Mark => mark;
 
     public ClusterState State => parts.Loop.State;
 
@@ -167,5 +169,5 @@ internal sealed class Job(
         }
     }
 
-    private CopyQuestion Question(CopyStep step) => new(_id, title, database.ToString(), step, 0);
+    private CopyQuestion Question(CopyStep step) => new(_id, mark.Title, database.ToString(), step, 0);
 }

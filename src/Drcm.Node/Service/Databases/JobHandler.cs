@@ -4,6 +4,7 @@ using Drcm.Node.Service.Control;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
 using Microsoft.Extensions.Logging;
@@ -30,7 +31,8 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
         var isUpgrade = request.Type is DatabaseJobs.Upgrade or DatabaseJobs.CheckUpgrade;
         var word = isRestore ? DatabaseJobs.Restore : isUpgrade ? DatabaseJobs.Upgrade : request.Type;
         var title = $"{id.Kind.Command($"{word} {id.Nickname}")} on {self}";
-        var job = new Job(parts, id, call.Actor, title, text => SayAsync(call, title, text, stop), stop);
+        var mark = new JobMark(title, self, parts.Loop.State.Nodes.GetValueOrDefault(self)?.Incarnation ?? default);
+        var job = new Job(parts, id, call.Actor, mark, text => SayAsync(call, title, text, stop), stop);
         try
         {
             var status = await job.StatusAsync();

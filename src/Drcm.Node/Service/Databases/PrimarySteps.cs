@@ -9,8 +9,8 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Service.Databases;
 
-/// <summary>The steps of a job that interrupt the clients of the primary. Their requests end by themselves, in case
-/// the daemon of the job dies.</summary>
+/// <summary>The steps of a job that interrupt the clients of the primary. Their requests end by themselves: a stop
+/// with the daemon of the job, and all after a time.</summary>
 /// <param name="slot">The slot of the database.</param>
 internal sealed class PrimarySteps(Job job, SlotId slot)
 {
@@ -67,7 +67,7 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
 
     /// <summary>Stops all servers and what needs them, does the work, and has them start again.</summary>
     public Task WhileStoppedAsync(Func<Task> work) => WhileRequestedAsync(
-        Stop, Request(ControlProtocol.ResourceStart), async () =>
+        Stop, OfJob(Request(ControlProtocol.JobStart)), async () =>
         {
             await job.UntilAsync(StopPatience, _ => IsStopped ? null : "the primary has not stopped");
             var running = work();
@@ -86,7 +86,10 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
 
     private bool IsStopped => job.State.Databases.GetValueOrDefault(job.Database.Nickname)?.IsStopped == true;
 
-    private ControlRequest Stop => Request(ControlProtocol.ResourceStopUntil, StopPatience);
+    private ControlRequest Stop => OfJob(Request(ControlProtocol.JobStop, StopPatience));
+
+    private ControlRequest OfJob(ControlRequest request) =>
+        request with { Name = job.Mark.Title, Node = job.Mark.Node.Value, After = job.Mark.Incarnation.Value };
 
     /// <summary>If there is no leader now, the next attempt may be in time.</summary>
     private async Task RenewAsync() =>

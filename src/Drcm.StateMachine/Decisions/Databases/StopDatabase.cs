@@ -30,5 +30,5 @@ internal static class StopDatabase
 
     /// <summary>For commands that need a server; null: the database is not stopped.</summary>
     public static string? WhyRefused(ClusterState state, SlotId slot) =>
-        Stops.EndsServers(state, slot.Resource) ? StopCommands.WhyStopped(slot, Stops.By(state, slot)!.Id) : null;
+        Stops.EndsServers(state, slot.Resource) ? StopCommands.WhyStopped(slot, Stops.By(state, slot)!) : null;
 }

@@ -5,13 +5,26 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>Ends the wishes whose time is over, as the opposite command of an operator would.</summary>
+/// <summary>Ends the wishes whose time is over or whose job is gone, as the opposite command would.</summary>
 internal static class EndWishes
 {
     public static void Run(Plan plan, LeaderView view)
     {
+        EndStopsOfJobs(plan);
         if (ClusterClock.Of(plan.State, view.Reports) is not { } now || !IsAnyOver(plan, now)) return;
         foreach (var wish in Wishes.Of(plan.State).Where(w => w.Until <= now)) End(plan, wish);
+    }
+
+    /// <summary>A job ends with its daemon. One that is only cut off fails at its next command.</summary>
+    private static void EndStopsOfJobs(Plan plan)
+    {
+        foreach (var slot in plan.State.NotAtRest)
+        {
+            if (slot.StopNote?.Job is not { } job || Maintenance.Covers(plan.State, slot.Id)) continue;
+            if (plan.State.Nodes.GetValueOrDefault(job.Node) is { Status: NodeStatus.Up } node
+                && node.Incarnation == job.Incarnation) continue;
+            plan.Emit(new StartRequested(slot.Id), $"'{job.Title}' has ended with its daemon: {slot.Id} starts again");
+        }
     }
 
     /// <summary>Decisions are frequent, and ends are rare.</summary>

@@ -37,7 +37,7 @@ internal static class StartSlots
             if (pass.Board.Replicas.IsToFollow(topology)) continue;
             if (Stops.By(plan.State, slot.Id) is { } stopped)
             {
-                if (stopped.Stop!.RestartOn is null) plan.Refuse(StopCommands.WhyStopped(slot.Id, stopped.Id), slot.Id);
+                if (stopped.Stop!.RestartOn is null) plan.Refuse(StopCommands.WhyStopped(slot.Id, stopped), slot.Id);
             }
             else if (WhyHeld(plan, pass, topology, slot) is { } why) plan.Refuse(why, slot.Id);
             else if (HolderOf(plan.State, topology) is { } holder && holder != slot.Id) plan.Refuse($"{slot.Id} waits: {holder} holds the same thing ({topology.IdentityAt(plan.State.Level)})", slot.Id, holder);

@@ -24,18 +24,23 @@ internal static class SlotRequests
             : SlotChanges.Put(state, slot with { MoveTarget = null, MoveNote = null });
     }
 
-    /// <param name="until">Null for a restart, and for a stop without an end.</param>
-    public static Outcome Stop(ClusterState state, EventContext context, SlotId id, NodeId? restartOn, DateTimeOffset? until = null)
+    /// <param name="stop">Null for a restart.</param>
+    public static Outcome Stop(
+        ClusterState state, EventContext context, SlotId id, NodeId? restartOn, StopRequested? stop = null)
     {
         if (!state.Slots.TryGetValue(id, out var slot)) return $"{id} is not a slot of this cluster";
         if (slot.IsRetired) return $"{id} has left the configuration";
         var isStopped = slot.Stop is { RestartOn: null };
-        if (isStopped && (restartOn is not null || slot.StopNote?.Until == until)) return $"an operator has {id} stopped already";
+        var known = slot.StopNote?.Job == stop?.Job ? slot.StopNote : null;
+        if (isStopped && (stop is null || (known == slot.StopNote && known?.Until == stop.Until)))
+            return $"an operator has {id} stopped already";
         if (restartOn is not null && (slot.Owner != restartOn || slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started))) return $"{id} does not run on {restartOn}";
         return SlotChanges.Put(state, slot with
         {
             Stop = new StopOrder(restartOn),
-            StopNote = restartOn is null ? WishNote.Of(state, context, until, slot.StopNote) : null,
+            StopNote = stop is not null && WishNote.Of(state, context, stop.Until, known) is { } note
+                ? note with { Job = stop.Job }
+                : null,
             RestartQueuedAt = LogIndex.None,
         });
     }

@@ -148,6 +148,12 @@ public static class ControlProtocol
     /// <summary>Between nodes only: a node asks the leader to use upgraded data, with a file that names them.</summary>
     public const string DatabaseUpgraded = "database_upgraded";
 
+    /// <summary>Between nodes only: a job stops a slot, as with <see cref="ResourceStopUntil"/>.</summary>
+    public const string JobStop = "job_stop";
+
+    /// <summary>Between nodes only: a job ends its own stop.</summary>
+    public const string JobStart = "job_start";
+
     /// <summary>Between nodes only: a node reports to the leader why its copy of a database counts for nothing.</summary>
     public const string PostgresSetAside = "postgres_set_aside";
 

@@ -15,6 +15,10 @@ public sealed record WishLine(
 {
     private const string Operator = "operator ";
 
+    /// <summary>Of a stop: the title of the job that has asked for it; null: none has.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Job { get; init; }
+
     /// <param name="now">Below the third feature level, silences that have ended by now are left out. Later, the
     /// leader removes them.</param>
     public static ImmutableArray<WishLine> Of(ClusterState state, DateTimeOffset now) =>
@@ -24,7 +28,7 @@ public sealed record WishLine(
     ];
 
     public static WishLine Of(Wish wish) =>
-        new(wish.Kind, wish.Subject, wish.Target?.Value, wish.By, wish.Since, wish.Until);
+        new(wish.Kind, wish.Subject, wish.Target?.Value, wish.By, wish.Since, wish.Until) { Job = wish.Job?.Title };
 
     /// <summary>What is wanted, in a few words: <c>service:web@n1 on n2</c>.</summary>
     [JsonIgnore]
@@ -32,7 +36,7 @@ public sealed record WishLine(
     {
         WishKind.Standby => $"{Subject} on standby",
         WishKind.Move => $"{Subject} on {Target}",
-        WishKind.Stop => $"{Subject} stopped",
+        WishKind.Stop => Job is null ? $"{Subject} stopped" : $"{Subject} stopped for '{Job}'",
         WishKind.Maintenance => Subject.Length == 0 ? "maintenance" : $"{Subject} in maintenance",
         WishKind.Silence => $"no alerts about {Subject}",
     };

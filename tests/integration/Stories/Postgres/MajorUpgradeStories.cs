@@ -82,6 +82,7 @@ public sealed class MajorUpgradeStories
             owner pg_ctl stop
             pg_createcluster -p {PostgresConnection.Port} -d $PGDATA {Former} shop
             pg_conftool {Former} shop set unix_socket_directories /var/copied
+            install -m 640 -o root -g postgres /dev/null /etc/postgresql/{Former}/shop/server.key
             pg_ctlcluster --skip-systemctl-redirect {Former} shop start
             """);
 
@@ -90,6 +91,8 @@ public sealed class MajorUpgradeStories
         await AllRunAsync(shop, Version);
         await shop.NoRowIsLostAsync();
         Assert.Equal($"{Version}/shop", await ShopCluster.RunAsync(shop[3], "sql 'show cluster_name'"));
+        var keyMode = await ShopCluster.RunAsync(shop[3], $"stat -c %a /etc/postgresql/{Version}/shop/server.key");
+        Assert.Equal("600", keyMode);
         var listed = await ShopCluster.RunAsync(shop[3], "pg_lsclusters");
         Assert.Matches($@"{Version} +shop +{PostgresConnection.Port} +online\S* +postgres +{NewData} ", listed);
     }
@@ -103,6 +106,9 @@ public sealed class MajorUpgradeStories
             (1, "sql 'create extension adminpack'", "adminpack", "sql 'drop extension adminpack'"),
             (3, "echo 'old_snapshot_threshold = -1' >>$PGDATA/postgresql.conf", "old_snapshot_threshold",
                 "sed -i '$d' $PGDATA/postgresql.conf"),
+            (1, "sql \"create subscription feed connection '' publication p with (connect = false)\"",
+                "the subscription feed",
+                "sql 'alter subscription feed set (slot_name = none)'; sql 'drop subscription feed'"),
             (2, $"mkdir {NewData}", "move it away", $"rmdir {NewData}"),
         ];
         foreach (var (node, fault, why, repair) in faults)
@@ -124,7 +130,7 @@ public sealed class MajorUpgradeStories
         Assert.Empty(await shop.EventsAsync("database.copy_set_aside"));
     }
 
-    /// <param name="asked">The node of the job. If it dies, the stop expires.</param>
+    /// <param name="asked">The node of the job. If it dies, the leader ends its stop.</param>
     [Timed]
     [Theory]
     [InlineData(1)]
@@ -133,9 +139,10 @@ public sealed class MajorUpgradeStories
     {
         await using var shop = await BeginAsync(ClusterTiming.Story);
         await UntilLinkedAsync(shop, shop[asked]);
+        await UntilAsync(shop[3], "{ drcm status || true; } | grep -q 'is under way'");
 
         await shop[1].Host.PowerOffAsync(Test);
-        if (asked != 1) await shop.UntilRowAsync(notBy: shop[1]);
+        await shop.UntilRowAsync(notBy: shop[1]);
         await ShopCluster.BootAsync(shop[1], Install);
 
         await AllRunAsync(shop, Former);

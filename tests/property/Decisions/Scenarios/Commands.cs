@@ -21,6 +21,8 @@ internal static class Commands
                 End = new WishEnd(new DateTimeOffset(run.Cluster.Now.Date, TimeSpan.Zero) + TimeSpan.Parse(clock, CultureInfo.InvariantCulture)),
             },
         [.. var wish, "--accept-gap"] when Parse(run, wish) is MovingCommand command => command with { AcceptsGap = true },
+        [.. var wish, "by", "job", "on", var node] when Parse(run, wish) is SwitchSlot command =>
+            command with { Job = new($"upgrade on {node}", new(node), run.Cluster.State.Nodes[new(node)].Incarnation) },
         ["standby", var node] => new SetStandby(new(node)),
         ["activate", var node] => new Activate(new(node)),
         ["move", var slot] => new RequestMove(run.Slot(slot), null),

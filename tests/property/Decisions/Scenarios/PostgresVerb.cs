@@ -18,7 +18,8 @@ internal static class PostgresVerb
     public static void Run(StoryRun run)
     {
         var seen = LeaderSight.Of(run);
-        var page = PostgresPage.Of(LeaderSight.Status(run, seen).Databases);
+        var status = LeaderSight.Status(run, seen);
+        var page = PostgresPage.Of(status, status.Databases);
         foreach (var line in page.Split('\n', StringSplitOptions.RemoveEmptyEntries)) run.Write(line);
         WriteAlerts(run, seen);
     }

@@ -109,6 +109,7 @@ internal static class StateSamples
     public static WishNote Note { get; } = new("operator ada", new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero))
     {
         Until = new DateTimeOffset(2026, 1, 2, 9, 0, 0, TimeSpan.Zero),
+        Job = new("an upgrade", new NodeId("n1"), new Incarnation(7)),
     };
 
     public static ImmutableSortedDictionary<SlotId, CrontabRecord> Crontabs { get; } = ImmutableSortedDictionary<SlotId, CrontabRecord>.Empty.Add(

@@ -147,7 +147,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
 
     private void BeginReturn() => state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };
 
-    private CopyReturn Return() => new(site, own.Server, hold, part => state.Copied = part) { Removal = removal.Ended };
+    private CopyReturn Return() => new(site, own.Server, hold, state.Copies) { Removal = removal.Ended };
 
     /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
     private bool IsGivenUp(CopyOrder order) => site.Memory.Memory is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);

@@ -29,6 +29,9 @@ internal sealed class WorkState(Action progressed)
     /// <summary>Why the last try has failed; null: it has not, or the next one has come further.</summary>
     public string? Failure { get; set; }
 
+    /// <summary>That try has failed after long work, which the next one repeats.</summary>
+    public bool IsFailureCostly { get; set; }
+
     /// <summary>What the last look at the settings has found. Unlike <see cref="Trouble"/>, it lasts through the next order.</summary>
     public string? Faults { get; set; }
 
@@ -50,6 +53,13 @@ internal sealed class WorkState(Action progressed)
 
     /// <returns>Null: there is no request.</returns>
     public TaskCompletionSource<string?>? TakeReplacement() => Interlocked.Exchange(ref _replacement, null);
+
+    /// <summary>The present try copies, so it has come further than one that failed at once.</summary>
+    public void Copies(double part)
+    {
+        Copied = part;
+        if (part > 0 && !IsFailureCostly) Failure = null;
+    }
 
     /// <summary>The present try waits, so the failure of the one before is out of date.</summary>
     public void WaitsFor(string why)

@@ -18,10 +18,26 @@ internal static class DistributionUnit
             ? $"postgresql@{version}-{name}.service"
             : null;
 
+    public static bool IsMasked(string unit) => new FileInfo($"/etc/systemd/system/{unit}").LinkTarget == "/dev/null";
+
+    /// <summary>Only for a unit that drcm has masked.</summary>
+    public static async Task UnmaskAsync(CopySite site, string unit)
+    {
+        try
+        {
+            _ = await DatabasePrograms.RunHereAsync(
+                ["systemctl", "unmask", "--", unit], Patience, CancellationToken.None);
+        }
+        catch (DatabaseException e)
+        {
+            site.Notice($"{site.Database}: {unit} stays masked: {e.Message}");
+        }
+    }
+
     /// <exception cref="OperationCanceledException">It may not be masked.</exception>
     public static async Task MaskAsync(CopySite site, string unit, CancellationToken cancellationToken)
     {
-        if (new FileInfo($"/etc/systemd/system/{unit}").LinkTarget == "/dev/null") return;
+        if (IsMasked(unit)) return;
         try
         {
             _ = await DatabasePrograms.RunHereAsync(["systemctl", "mask", "--", unit], Patience, cancellationToken);

@@ -44,8 +44,6 @@ internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders
         _ = await programs.RunAsync("initdb", words, Patience, cancellationToken);
         if (places.IsOfDebian) Make(places.Settings, places.FormerSettings);
         _former.Owner.Do(CopySettings);
-        if (site.Unit is not null)
-            await DistributionUnit.MaskAsync(site, DistributionUnit.Of(places.Cluster)!, cancellationToken);
         return (await CheckedAsync(cancellationToken), facts[0]!);
     }
 
@@ -97,6 +95,7 @@ internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders
             var path = Path.Combine(folder, entry.Name);
             File.Delete(path);
             SiteEntries.Copy(entry, path);
+            CloseKeys(entry, path);
         }
         // What a link leads to is the administrator's.
         var own = new EnumerationOptions
@@ -105,6 +104,20 @@ internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders
         };
         foreach (var path in Directory.GetFiles(folder, "*.conf", own))
             Rewrite(path, places.Adapted(File.ReadAllText(path, Encoding.Latin1)));
+    }
+
+    /// <summary>PostgreSQL accepts a key of root that the group may read, but not such a key of its own.</summary>
+    private void CloseKeys(FileSystemInfo original, string copy)
+    {
+        const UnixFileMode ofGroup = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute;
+        if (original.LinkTarget is not null) return;
+        if (original is DirectoryInfo folder)
+        {
+            foreach (var inner in folder.GetFileSystemInfos()) CloseKeys(inner, Path.Combine(copy, inner.Name));
+        }
+        else if (FileFacts.Of(original.FullName)?.User != _former.Owner.User
+            && !original.UnixFileMode.HasFlag(UnixFileMode.OtherRead))
+            File.SetUnixFileMode(copy, original.UnixFileMode & ~ofGroup);
     }
 
     private static void Rewrite(string path, string text)

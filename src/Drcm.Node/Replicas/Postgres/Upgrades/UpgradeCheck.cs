@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Restores;
 using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
@@ -17,6 +18,14 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
 
     /// <summary>From this version on, <c>pg_upgrade</c> keeps most statistics.</summary>
     private const int FirstWithStatistics = 18;
+
+    /// <summary>From this former version on, <c>pg_upgrade</c> keeps the state of subscriptions.</summary>
+    private const int FirstWithSubscriptions = 17;
+
+    private const string Subscription = """
+        select subname::text, datname::text from pg_subscription join pg_database d on d.oid = subdbid
+        order by 1 limit 1
+        """;
 
     /// <summary>Bytes of all databases, whether it is a standby, whether it archives, and the site's slots.
     /// </summary>
@@ -57,6 +66,7 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
         var bytes = isStandby ? long.Parse(facts[0]!, CultureInfo.InvariantCulture) : 0;
         var problem = WhyTooOld(backups is null ? "" : await backups.VersionAsync(cancellationToken), places.Version)
             ?? await WhyNoProgramsAsync(cancellationToken)
+            ?? (isStandby ? null : await WhyChangesMissedAsync(local, cancellationToken))
             ?? (isStandby ? null : await WhyRowsLostAsync(local, cancellationToken))
             ?? BaseBackup.WhyNoRoom(Above, bytes, isStandby ? "the data" : "the catalogs");
         if (problem is not null) throw new DatabaseException(problem);
@@ -66,6 +76,7 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
         string?[] warnings =
         [
             archive, isStandby || facts[3] is null ? null : $"these replication slots may be lost: {facts[3]}.",
+            .. RowsWithFormerPlaces,
         ];
         var stages = places.Version < FirstWithStatistics ? "" : " --missing-stats-only";
         string?[] tasks =
@@ -115,6 +126,20 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
         return taken is null ? null
             : $"{taken} exists, and drcm needs that name; move it away{(places.IsOfDebian ? drop : "")}";
     }
+
+    private async Task<string?> WhyChangesMissedAsync(LocalSession local, CancellationToken cancellationToken) =>
+        _files.Version < FirstWithSubscriptions
+        && await (await local.GetAsync(cancellationToken)).AskAsync(Subscription, cancellationToken)
+            is [[var name, var database]]
+            ? $"pg_upgrade would disable the subscription {name} in the database {database}, and forget its tables "
+                + "and its position; drop it, and create it again afterwards"
+            : null;
+
+    /// <summary>They are the same for both versions, so drcm cannot replace the paths in them.</summary>
+    private IEnumerable<string> RowsWithFormerPlaces =>
+        from row in site.WantedSettings().Settings
+        where places.Adapted(row) != row
+        select $"{PostgresSections.NameOf(row)} in cm.cfg names the old cluster; correct it before you delete that.";
 
     /// <summary><c>pg_upgrade</c> leaves the files of such tables behind, and reports success.</summary>
     private async Task<string?> WhyRowsLostAsync(LocalSession local, CancellationToken cancellationToken)

@@ -10,7 +10,9 @@ namespace Drcm.Node.Replicas.Postgres.Upgrades;
 /// <param name="Cluster">The new value for the row.</param>
 /// <param name="After">Log index of the promotion after which the upgrade may count; 0: it is undone.</param>
 /// <param name="Copy">Name of the upgraded data; empty: <c>pg_upgrade</c> has not touched the former ones.</param>
-internal sealed record UpgradeNote(string Cluster, string Data, string FormerData, long After, string Copy = "");
+/// <param name="Unit">The unit of the new cluster, if drcm masks it for this upgrade; otherwise empty.</param>
+internal sealed record UpgradeNote(
+    string Cluster, string Data, string FormerData, long After, string Copy = "", string Unit = "");
 
 /// <summary>What the spool has about an upgrade, so that the node goes on or back after a power cut.</summary>
 internal sealed class UpgradeMemory(CopyFile memory)
@@ -20,9 +22,9 @@ internal sealed class UpgradeMemory(CopyFile memory)
     /// <summary>Null: there is no upgrade.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public UpgradeNote? Note => !File.Exists(_path) ? null
-        : File.ReadAllText(_path).Split('\n') is [var cluster, var data, var former, var after, var copy, ..]
+        : File.ReadAllText(_path).Split('\n') is [var cluster, var data, var former, var after, var copy, var unit, ..]
         && long.TryParse(after, CultureInfo.InvariantCulture, out var index)
-            ? new UpgradeNote(cluster, data, former, index, copy)
+            ? new UpgradeNote(cluster, data, former, index, copy, unit)
             : throw new IOException($"{_path} is damaged; remove it");
 
     /// <summary>A record of their own, because nothing else may delete them: they may become the data in use.</summary>
@@ -32,7 +34,8 @@ internal sealed class UpgradeMemory(CopyFile memory)
 
     /// <exception cref="IOException">Not stored: the former note counts.</exception>
     public void Store(UpgradeNote note) => DurableFile.Replace(_path, Encoding.UTF8.GetBytes(string.Create(
-        CultureInfo.InvariantCulture, $"{note.Cluster}\n{note.Data}\n{note.FormerData}\n{note.After}\n{note.Copy}\n")));
+        CultureInfo.InvariantCulture,
+        $"{note.Cluster}\n{note.Data}\n{note.FormerData}\n{note.After}\n{note.Copy}\n{note.Unit}\n")));
 
     /// <summary>Nothing deletes the folders that are left.</summary>
     /// <exception cref="IOException">It may still be noted.</exception>

@@ -43,7 +43,10 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
         var places = PlacesOf(goal);
         var facts = await new UpgradeCheck(site, places, Folders).RunAsync(_end.Token);
         await RemoveAsync();
-        _memory.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After));
+        var unit = site.Unit is null ? null : DistributionUnit.Of(places.Cluster);
+        var masked = unit is null || DistributionUnit.IsMasked(unit) ? "" : unit;
+        _memory.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After, Unit: masked));
+        if (masked.Length > 0) await DistributionUnit.MaskAsync(site, masked, _end.Token);
         var cluster = new NewCluster(site, places, Folders);
         var (files, role) = await cluster.MakeAsync(_end.Token);
         var program = new PgUpgrade(_files, files, places.Work, role);
@@ -201,6 +204,7 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
             if (Folders.All.Any(folder => folder.Path == note.Data))
                 await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
             Folders.Remove(_ => true);
+            if (note.Unit.Length > 0) await DistributionUnit.UnmaskAsync(site, note.Unit);
         }
         _memory.Forget();
         return true;

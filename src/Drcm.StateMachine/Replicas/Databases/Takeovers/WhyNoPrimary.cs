@@ -24,9 +24,12 @@ internal static class WhyNoPrimary
                 : $"{name} waits for the restored data on {last}; if that node is lost, run "
                     + $"{database.Id.Kind.Command("restore")} on another one";
         }
-        var remedy = AcceptedLoss.Remedy(database, view);
+        var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : LastWay(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
-            return $"{name} waits for the other node, which may have continued alone with newer rows{AcceptedLoss.Remedy(database, view, "that node")}";
+        {
+            return $"{name} waits for the other node, which may have continued alone with newer rows"
+                + AcceptedLoss.Remedy(database, view, "that node");
+        }
         if (DatabaseDecider.MayOtherContinue(database, view))
             return $"{name} waits for {last}, which may have continued alone with newer rows: {why}{remedy}";
         if (Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
@@ -41,5 +44,17 @@ internal static class WhyNoPrimary
             ? $"{name} waits for {last}, which alone has the newest rows: {why}{remedy}"
             : $"{name} waits for {last}, or for more of {string.Join(", ", database.Successors.Copies)}: "
                 + $"only together they have every acknowledged row; {why}{remedy}";
+    }
+
+    /// <summary>A clause for the case that no node which is up has a complete copy; otherwise empty.</summary>
+    private static string LastWay(DatabaseState database, DatabaseView view)
+    {
+        var isNone = view.Up.All(node => view.WithoutCopy.Contains(node)
+            || view.Of(node) is { Copied: not null } or { End.Timeline: 0, IsHung: false });
+        var mayBeUpgraded = database.Restores.IsEmpty && database.Promotions[0] == database.Loss;
+        return view.Up.IsEmpty || !isNone ? ""
+            : "; no node that is up reports a complete copy, so if the data are lost, use "
+                + database.Id.Kind.Command($"restore {ShellWords.Quoted(database.Name)} --to TIME")
+                + (mayBeUpgraded ? ", or after an upgrade the way back in the manual" : "");
     }
 }

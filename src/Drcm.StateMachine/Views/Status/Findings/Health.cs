@@ -88,6 +88,7 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
         ? ClusterFindings.OfJoining(status)
         :
         [
+            .. JobFindings.Of(status),
             .. ClusterFindings.OfJoining(status), .. ClusterFindings.OfQuorum(status), .. NodeFindings.Of(status),
             .. MountFindings.Of(status), .. ReachFindings.OfCopies(status), .. ReachFindings.OfLinks(status),
             .. UnfitFindings.Of(status), .. ReachFindings.OfDisturbances(status),

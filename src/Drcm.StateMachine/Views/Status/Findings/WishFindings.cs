@@ -64,7 +64,8 @@ internal static class WishFindings
         NodesWith(status, n => n is { IsActive: true, Status: NodeStatus.Up, Standby: StandbyKind.Operator });
 
     private static ImmutableArray<string> Stopped(ClusterStatus status) =>
-        Grouped(status, slot => slot is { Phase: SlotPhase.Free, StoppedWith: not null });
+        Grouped(status, slot => slot is { Phase: SlotPhase.Free, StoppedWith: not null }
+            && JobFindings.JobOf(status, slot) is null);
 
     /// <summary>The names, each with who wanted it, since when and until when.</summary>
     private static string Detailed(ClusterStatus status, WishKind kind, ImmutableArray<string> names)
