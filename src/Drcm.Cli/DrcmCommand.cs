@@ -63,7 +63,9 @@ internal static class DrcmCommand
             LogCommand.CreateAudit(),
             ReportCommand.Create(),
             NodeCommand.Create(),
-            CommandAction.Family("cluster", "continue when most hosts are lost for good", RecoverCommand.Create()),
+            CommandAction.Family(
+                "cluster", "stop or start everything; continue when most hosts are lost for good",
+                ClusterStopCommands.Stop(), ClusterStopCommands.Start(), RecoverCommand.Create()),
             ResourceCommand.Create(),
             MaintenanceCommand.Create(),
             PostgresCommand.Create(),

@@ -29,6 +29,8 @@ internal static class OperatorCommands
         [ResourceStop] = (_, r) => ReadSwitch(r, SwitchKind.Stop),
         [ResourceStart] = (_, r) => ReadSwitch(r, SwitchKind.Start),
         [ResourceRestart] = (_, r) => ReadSwitch(r, SwitchKind.Restart),
+        [ClusterStop] = (_, _) => (new SwitchCluster(IsStop: true), []),
+        [ClusterStart] = (_, _) => (new SwitchCluster(IsStop: false), []),
         [MaintenanceOn] = (_, _) => (new EnterMaintenance(), []),
         [MaintenanceOff] = (_, _) => (new LeaveMaintenance(), []),
         [PartMaintenanceOn] = (_, r) => ReadParts(r, isOn: true),

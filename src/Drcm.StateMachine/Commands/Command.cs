@@ -81,6 +81,9 @@ public enum SwitchKind
     Restart,
 }
 
+/// <summary>Stops all resources, or ends that.</summary>
+public sealed record SwitchCluster(bool IsStop) : Command;
+
 public sealed record EnterMaintenance : WishCommand;
 
 public sealed record LeaveMaintenance : Command;

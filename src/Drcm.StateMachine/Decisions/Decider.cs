@@ -17,6 +17,7 @@ public static class Decider
         TellOfRecovery.Run,
         Introduce.Run,
         EndWishes.Run,
+        ClusterStop.Follow,
         EndFailbackWaits.Run,
         Standbys.AtShutdown,
         CountCrontabReports.Run,
@@ -72,6 +73,7 @@ public static class Decider
             case RequestMove c: MoveCommand.Run(plan, c); break;
             case ClearFailures c: FailureCounts.Clear(plan, c); break;
             case SwitchSlot c: StopCommands.Run(plan, c); break;
+            case SwitchCluster c: ClusterStop.Run(plan, c); break;
             case EnterMaintenance c: MaintenanceCommands.Enter(plan, c); break;
             case LeaveMaintenance: MaintenanceCommands.Leave(plan); break;
             case SwitchPartMaintenance c: MaintenanceCommands.Run(plan, c); break;

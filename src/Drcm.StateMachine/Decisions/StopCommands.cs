@@ -19,6 +19,8 @@ internal static class StopCommands
         else if (plan.State.Level < FeatureLevel.Second) plan.Refuse(Upgrade.NeedsAll);
         else if (slots.Where(s => Maintenance.Covers(plan.State, s)).ToArray() is [var maintained, ..])
             plan.Refuse(RefusalCode.Maintenance, MaintenanceCommands.WhyRefused(plan.State, maintained));
+        else if (plan.State.StopNote is not null && command is { Kind: not SwitchKind.Stop, Job: null })
+            plan.Refuse($"the whole cluster is stopped; {ClusterStop.Remedy}");
         else if (command.Kind == SwitchKind.Start) Start(plan, slots, name, command.Job);
         else if (command.Kind == SwitchKind.Restart && WhyNotRestart(slots) is { } whyNot)
             plan.Refuse(RefusalCode.Invalid, whyNot);
@@ -48,9 +50,12 @@ internal static class StopCommands
         [.. slots.Select(s => state.Slots[s]).Where(s => s.IsPlaced)];
 
     /// <summary>Why the slot is stopped, and how to start it.</summary>
-    public static string WhyStopped(SlotId slot, SlotState stopped) => stopped.StopNote?.Job is { } job
-        ? $"{slot} is stopped for '{job.Title}', and starts when that ends"
-        : WhyStopped(slot, stopped.Id);
+    public static string WhyStopped(SlotId slot, SlotState stopped) => stopped.StopNote switch
+    {
+        { Job: { } job } => $"{slot} is stopped for '{job.Title}', and starts when that ends",
+        { IsOfCluster: true } => $"{slot} is stopped with the whole cluster: {ClusterStop.Remedy}",
+        _ => WhyStopped(slot, stopped.Id),
+    };
 
     private static string WhyStopped(SlotId slot, SlotId stopped) => slot == stopped
         ? $"{slot} is stopped by an operator: drcm resource start {ShellWords.Quoted(slot)} starts it"
@@ -95,9 +100,11 @@ internal static class StopCommands
         if (others.Select(s => s.Id.ToString()).ToArray() is { Length: > 0 } also) plan.Note($"{Words.List<string>([.. also])} {(also.Length == 1 ? "starts" : "start")} after it, and {(also.Length == 1 ? "stops" : "stop")} first");
     }
 
-    /// <summary>An operator's stop replaces that of a job, so that it lasts beyond the job.</summary>
+    /// <summary>An operator's stop replaces that of a job or of the cluster, so that it lasts longer.</summary>
     private static bool ChangesStop(SwitchSlot command, SlotState slot) => slot.Stop is not { RestartOn: null }
-        || (slot.StopNote?.Job == command.Job ? slot.StopNote?.Until != command.End?.Until : command.Job is null);
+        || (slot.StopNote?.Job == command.Job && slot.StopNote?.IsOfCluster != true
+            ? slot.StopNote?.Until != command.End?.Until
+            : command.Job is null);
 
     private static string? WhyNotRestart(ImmutableArray<SlotId> slots) =>
         slots.SelectMany(_ => Replication.All, (slot, kind) => kind.WhyNotRestart(slot))

@@ -115,7 +115,15 @@ public sealed record StopRequested(SlotId Slot) : ClusterEvent(EventTable.StopRe
 
     /// <summary>Null: no job has asked for it.</summary>
     public JobMark? Job { get; init; }
+
+    /// <summary>It follows from <see cref="ClusterStopRequested"/>, and ends with that.</summary>
+    public bool IsOfCluster { get; init; }
 }
+
+/// <summary>An operator wants all slots stopped, also those that are added later.</summary>
+public sealed record ClusterStopRequested() : ClusterEvent(EventTable.ClusterStopRequested);
+
+public sealed record ClusterStartRequested() : ClusterEvent(EventTable.ClusterStartRequested);
 
 /// <summary>The slot may run again.</summary>
 public sealed record StartRequested(SlotId Slot) : ClusterEvent(EventTable.StartRequested);

@@ -199,6 +199,7 @@ internal static class EventTable
         {
             Until = f.HasValue(e?.Until is not null) ? f.Time(e?.Until) : null,
             Job = JobMark.Field(ref f, e?.Job),
+            IsOfCluster = f.HasMore(e?.IsOfCluster == true) && f.Flag(e?.IsOfCluster == true),
         },
         (e, _) => new(null, e.Slot), FeatureLevel.Second);
 
@@ -325,6 +326,12 @@ internal static class EventTable
             f.Name(e?.Database), f.Index(e?.After), f.Node(e?.Node), f.Name(e?.Copy),
             f.Part(e?.End ?? default, DatabaseFields.End), f.Number(e?.Former)),
         (e, _) => EventAbout.Of(e.Database, e.Node), FeatureLevel.Fourth);
+
+    public static readonly EventType ClusterStopRequested = Add<ClusterStopRequested>(
+        "cluster.stop_requested", (ref _, _) => new(), (_, _) => new(), FeatureLevel.Fourth);
+
+    public static readonly EventType ClusterStartRequested = Add<ClusterStartRequested>(
+        "cluster.start_requested", (ref _, _) => new(), (_, _) => new(), FeatureLevel.Fourth);
 
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 

@@ -49,6 +49,9 @@ public sealed record ClusterState
     /// <summary>Who switched maintenance on, and until when; null if that is not known, or if it is off.</summary>
     public WishNote? MaintenanceNote { get; init; }
 
+    /// <summary>Who has stopped the whole cluster; null: nobody has.</summary>
+    public WishNote? StopNote { get; init; }
+
     /// <summary>Parts of the cluster that are in maintenance, by name: <c>n1</c>, <c>service:db@n1</c>, <c>group:web</c>. Ask <see cref="Maintenance"/>.</summary>
     public ImmutableSortedDictionary<string, WishNote> Maintained { get; init; } =
         ImmutableSortedDictionary.Create<string, WishNote>(StringComparer.Ordinal);

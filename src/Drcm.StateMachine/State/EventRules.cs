@@ -55,6 +55,8 @@ internal static class EventRules
         TimingSettled e => TimingChanges.Settled(state, context, e),
         FeaturesEnabled e => Configuring.Enabled(state, e),
         KeyRotationAdvanced e => KeyRotations.Advanced(state, context, e),
+        ClusterStopRequested => Stops.OfCluster(state, context),
+        ClusterStartRequested => Stops.EndOfCluster(state),
         MaintenanceEntered e => Maintenance.Begin(state, context, e),
         MaintenanceLeft => Maintenance.End(state),
         PartMaintenanceEntered e => Maintenance.Begin(state, context, e),

@@ -49,6 +49,7 @@ internal static class StateFields
                 ? f.Rows(s.Databases, static d => d.Name, DatabaseFields.State)
                 : s.Databases,
             Disks = f.HasValue(s.Disks.Count > 0) ? f.Rows(s.Disks, static d => d.Name, Disk) : s.Disks,
+            StopNote = Note(ref f, s.StopNote),
         };
     }
 
@@ -135,6 +136,7 @@ internal static class StateFields
     {
         Until = f.HasValue(note?.Until is not null) ? f.Time(note?.Until) : null,
         Job = JobMark.Field(ref f, note?.Job),
+        IsOfCluster = f.HasMore(note?.IsOfCluster == true) && f.Flag(note?.IsOfCluster == true),
     };
 
     /// <summary>Writes the node that starts the slot again, nil if there is none, or false if the slot is not stopped.</summary>

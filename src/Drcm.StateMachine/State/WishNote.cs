@@ -15,6 +15,9 @@ public sealed record WishNote(string By, DateTimeOffset Since)
     /// <summary>Of a stop: the job that has asked for it; null: none has.</summary>
     public JobMark? Job { get; init; }
 
+    /// <summary>Of the stop of a slot: it lasts as long as the stop of the whole cluster.</summary>
+    public bool IsOfCluster { get; init; }
+
     /// <param name="known">The note of the same wish, if only its end changes; null: the wish is new.</param>
     internal static WishNote? Of(
         ClusterState state, EventContext context, DateTimeOffset? until, WishNote? known = null) =>

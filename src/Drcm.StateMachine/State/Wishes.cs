@@ -10,7 +10,7 @@ public enum WishKind
     /// <summary>A slot or group on another node.</summary>
     Move,
 
-    /// <summary>A slot or group that stays stopped.</summary>
+    /// <summary>A slot, a group or the whole cluster that stays stopped.</summary>
     Stop,
 
     /// <summary>Maintenance.</summary>
@@ -70,7 +70,12 @@ public static class Wishes
     /// <summary>A group that was stopped by one command is one wish.</summary>
     private static IEnumerable<Wish> Stops(ClusterState state, SlotState[] wanted)
     {
-        var stopped = wanted.Where(s => s.Stop is { RestartOn: null }).ToArray();
+        var stopped = wanted.Where(s => s.Stop is { RestartOn: null } && s.StopNote?.IsOfCluster != true).ToArray();
+        if (state.StopNote is { } note)
+        {
+            var slots = wanted.Where(s => s.StopNote?.IsOfCluster == true).Select(s => s.Id);
+            yield return Wish.Of(WishKind.Stop, "", note) with { Slots = [.. slots] };
+        }
         foreach (var group in stopped.GroupBy(s => GroupOf(state, s.Id)))
         {
             var isWhole = group.Key is { } whole && group.Select(s => s.StopNote).Distinct().Count() == 1

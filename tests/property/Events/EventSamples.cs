@@ -86,6 +86,7 @@ internal static class EventSamples
         ["node.started+identity"] = new NodeStarted(Node, Run, "0e2f7a6c", "5f0c2a8e"),
         ["resource.failed+conflict"] = new ResourceFailed(Slot, Token, Run, 3, "answered by 02:00:00:00:00:07") { IsConflict = true },
         ["resource.stopped+runs"] = new ResourceStopped(Jobs, Token, Run) { RunsLeftFrom = new DateTimeOffset(2026, 1, 2, 3, 4, 0, TimeSpan.Zero) },
+        ["stop.requested+cluster"] = new StopRequested(Slot) { IsOfCluster = true },
         ["stop.requested+job"] = new StopRequested(Slot) { Job = new("an upgrade", Node, Run) },
     };
 

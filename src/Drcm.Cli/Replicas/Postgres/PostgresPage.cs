@@ -18,6 +18,7 @@ internal static class PostgresPage
     /// <summary>A sentence without its full stop.</summary>
     public static string WhyStopped(ClusterStatus status, SlotLine slot) => JobFindings.JobOf(status, slot) is { } job
         ? $"{slot.Resource} is stopped for '{job}', and starts again by itself"
+        : status.ClusterStop is not null ? $"{slot.Resource} is stopped with the cluster; drcm cluster start starts it"
         : $"{slot.Resource} is stopped by an operator; "
             + $"to start it, run drcm resource start {ShellWords.Quoted(slot.StoppedWith ?? slot.Slot)}";
 

@@ -26,6 +26,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         {
             // The forecast may already know that the command cannot do what it says.
             if (Wanted(request, slot) is { } node) goals[slot.Slot] = new Goal(slot.Slot, node, 0);
+            else if (request.Command == ControlProtocol.ClusterStop) goals[slot.Slot] = new Goal(slot.Slot, null, 0);
         }
         return [.. goals.Values];
     }
@@ -58,7 +59,8 @@ internal sealed record Goal(string Slot, string? Node, long Former)
     }
 
     private static bool IsNamed(ControlRequest request, SlotLine slot) =>
-        request.Resource is { } name && (name == slot.Slot || name == $"{slot.Kind}:{slot.Nickname}" || name == slot.Group);
+        request.Command is ControlProtocol.ClusterStop or ControlProtocol.ClusterStart
+        || (request.Resource is { } name && (name == slot.Slot || name == slot.Resource || name == slot.Group));
 
     private static string? Wanted(ControlRequest request, SlotLine slot) =>
         request.Command is ControlProtocol.ResourceMove or ControlProtocol.ResourceMoveUntil ? request.Node : null;

@@ -89,7 +89,8 @@ internal sealed partial class AlertDispatcher(
         if (isLeading) await RaiseAsync(now, wall, seen, cancellationToken);
         else _schedule.Forget();
         await DeliverAsync(now, seen.State, definition, cancellationToken);
-        var isSilenced = AlertState.Of(seen.State).IsSilenced(wall, [identity.Id.Value]);
+        var isSilenced = seen.State.StopNote is not null
+            || AlertState.Of(seen.State).IsSilenced(wall, [identity.Id.Value]);
         var alerts = AlertState.Of(seen.State);
         await _local.JudgeAsync(now, wall, [.. definition.Alerts.Where(r => !alerts.IsDisabled(r.Label))],
             WhyNoQuorum(seen, definition), isSilenced, cancellationToken);

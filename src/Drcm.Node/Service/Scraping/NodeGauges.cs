@@ -98,6 +98,8 @@ internal sealed class NodeGauges : IDisposable
         Gauge("drcm_quorum", "", "1: a majority of voters is connected and a leader known, as this node sees it.", f => Bit(f.HasQuorum));
         Gauge("drcm_quorum_margin", "", "Voters that this node reaches, itself included, less the majority; below 0: no quorum.", f => f.VotersConnected - f.VotersNeeded);
         Gauge("drcm_maintenance", "", "1: nothing is started, moved or stopped.", f => Bit(f.Seen.State.InMaintenance));
+        Gauge("drcm_cluster_stopped", "", "1: an operator has stopped all resources.",
+            f => Bit(f.Seen.State.StopNote is not null));
         Gauge("drcm_maintenance_parts", "", "Nodes, resources and groups that are in maintenance by name.", f => f.Seen.State.Maintained.Count);
         Gauge("drcm_trouble", "", "1: this node cannot write its disk, and hands its slots over.",
             f => Bit(f.Seen.Trouble is not null));

@@ -56,6 +56,7 @@ public static class FeatureTable
         new(FeatureLevel.Fourth, "copies that are replaced when the last primary continues after an accepted loss"),
         new(FeatureLevel.Fourth, "the first minute whose jobs the former owner of a crontab has not run"),
         new(FeatureLevel.Fourth, "the job that has asked for a stop"),
+        new(FeatureLevel.Fourth, "the stop of the whole cluster in the state"),
         new(FeatureLevel.Fourth, "a database that begins with tablespaces, and copies that report a missing one"),
         .. KindLayout.All.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
         .. ServerSection.All.Select(s =>

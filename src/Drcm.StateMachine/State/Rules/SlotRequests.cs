@@ -31,7 +31,9 @@ internal static class SlotRequests
         if (!state.Slots.TryGetValue(id, out var slot)) return $"{id} is not a slot of this cluster";
         if (slot.IsRetired) return $"{id} has left the configuration";
         var isStopped = slot.Stop is { RestartOn: null };
-        var known = slot.StopNote?.Job == stop?.Job ? slot.StopNote : null;
+        var known = (slot.StopNote?.Job, slot.StopNote?.IsOfCluster) == (stop?.Job, stop?.IsOfCluster)
+            ? slot.StopNote
+            : null;
         if (isStopped && (stop is null || (known == slot.StopNote && known?.Until == stop.Until)))
             return $"an operator has {id} stopped already";
         if (restartOn is not null && (slot.Owner != restartOn || slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started))) return $"{id} does not run on {restartOn}";
@@ -39,7 +41,7 @@ internal static class SlotRequests
         {
             Stop = new StopOrder(restartOn),
             StopNote = stop is not null && WishNote.Of(state, context, stop.Until, known) is { } note
-                ? note with { Job = stop.Job }
+                ? note with { Job = stop.Job, IsOfCluster = stop.IsOfCluster }
                 : null,
             RestartQueuedAt = LogIndex.None,
         });

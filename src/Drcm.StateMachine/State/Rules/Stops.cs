@@ -24,6 +24,15 @@ public static class Stops
         state is { Level: >= FeatureLevel.Fourth, Definition: { } definition } && Topology.Of(definition).SlotsOf(database).ToArray() is [_, ..] slots
         && slots.All(s => By(state, s) is { Stop.RestartOn: null });
 
+    internal static Outcome OfCluster(ClusterState state, EventContext context) =>
+        state.StopNote is not null ? "the cluster is stopped already; drcm cluster start starts it"
+        : state.Level < FeatureLevel.Fourth ? "not every node knows the stop of a cluster yet"
+        : state with { StopNote = WishNote.Of(state, context, until: null) };
+
+    internal static Outcome EndOfCluster(ClusterState state) => state.StopNote is null
+        ? "the cluster is not stopped; drcm status says why a resource does not run"
+        : state with { StopNote = null };
+
     /// <summary>A restart counts as a stop only until the slot is stopped.</summary>
     private static bool IsInForce(SlotState slot) => slot.Stop is { } stop && (stop.RestartOn is null || slot.Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked);
 }

@@ -64,6 +64,8 @@ public sealed class AlertSchedule
         }
         var number = (known?.Number ?? 0) + 1;
         if (IsSilenced(wall, state, incident)) return null;
+        // In a cluster that is stopped, only a failed stop is news.
+        if (state.StopNote is not null && incident.Kind != IncidentKind.Unknown) return null;
         var names = incident.NamesIn(state);
         ImmutableArray<string> labels = [.. rows.Where(r => incident.IsFor(r, names)).Select(r => r.Label)];
         if (labels.IsEmpty) return null;

@@ -74,6 +74,10 @@ public static class ControlProtocol
     /// <summary>Tries a failed stop again, with the new row of the resource.</summary>
     public const string ResourceStopByNewRow = "resource_stop_by_new_row";
 
+    public const string ClusterStop = "cluster_stop";
+
+    public const string ClusterStart = "cluster_start";
+
     public const string MaintenanceOn = "maintenance_on";
 
     public const string MaintenanceOff = "maintenance_off";

@@ -90,6 +90,10 @@ public sealed record ClusterStatus(
     /// <summary>What operators want until somebody ends it: standbys, moves, stops, maintenance and silences.</summary>
     public ImmutableArray<WishLine> Wishes { get => field.IsDefault ? [] : field; init; } = [];
 
+    /// <summary>The stop of the whole cluster; null: there is none.</summary>
+    [JsonIgnore]
+    public WishLine? ClusterStop => Wishes.FirstOrDefault(wish => wish is { Kind: WishKind.Stop, Subject: "" });
+
     /// <summary>What programs and machines outside of drcm do to floating addresses.</summary>
     public ImmutableArray<DisturbanceLine> Disturbances { get => field.IsDefault ? [] : field; init; } = [];
 

@@ -36,6 +36,7 @@ public sealed record WishLine(
     {
         WishKind.Standby => $"{Subject} on standby",
         WishKind.Move => $"{Subject} on {Target}",
+        WishKind.Stop when Subject.Length == 0 => "the cluster stopped",
         WishKind.Stop => Job is null ? $"{Subject} stopped" : $"{Subject} stopped for '{Job}'",
         WishKind.Maintenance => Subject.Length == 0 ? "maintenance" : $"{Subject} in maintenance",
         WishKind.Silence => $"no alerts about {Subject}",

@@ -33,6 +33,7 @@ internal static class Commands
         {
             Group = GroupDefinition.NicknameIn(name) ?? "",
         },
+        ["cluster", var word] => new SwitchCluster(word == "stop"),
         ["maintenance", "on"] => new EnterMaintenance(),
         ["maintenance", "off"] => new LeaveMaintenance(),
         ["maintenance", var word, .. var names] => new SwitchPartMaintenance([.. names], word == "on"),

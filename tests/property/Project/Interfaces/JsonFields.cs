@@ -83,6 +83,8 @@ internal static class JsonFields
         ("drcm log inspect: entries[]", LogJson.Default.LogJsonEntry),
         ("drcm log verify", LogJson.Default.LogJsonReport),
         ("drcm maintenance off", ControlJson.Default.CommandAnswer),
+        ("drcm cluster stop", ControlJson.Default.CommandAnswer),
+        ("drcm cluster start", ControlJson.Default.CommandAnswer),
         ("drcm maintenance on", ControlJson.Default.CommandAnswer),
         ("drcm node activate", ControlJson.Default.CommandAnswer),
         ("drcm node confirm-down", ControlJson.Default.CommandAnswer),

@@ -48,9 +48,17 @@ public sealed class SnapshotCodecTests
     [Fact]
     public void Decode_AFieldOfALaterRelease_IsRefused()
     {
-        var fullest = StateSamples.State with { KeyRotation = new KeyRotation("5f70bf18", KeyStep.SendNew, new LogIndex(7)), Crontabs = StateSamples.Crontabs, Pair = StateSamples.Pair, Alerts = StateSamples.Alerts, Level = FeatureLevel.Newest, Recovery = StateSamples.Recovery, MaintenanceNote = StateSamples.Note, Maintained = StateSamples.State.Maintained.Add("n1", StateSamples.Note), Databases = StateSamples.State.Databases.Add("shop", StateSamples.Database), Disks = StateSamples.State.Disks.Add("r0", StateSamples.Disk) };
+        var fullest = StateSamples.State with
+        {
+            KeyRotation = new KeyRotation("5f70bf18", KeyStep.SendNew, new LogIndex(7)),
+            Crontabs = StateSamples.Crontabs, Pair = StateSamples.Pair, Alerts = StateSamples.Alerts,
+            Level = FeatureLevel.Newest, Recovery = StateSamples.Recovery, MaintenanceNote = StateSamples.Note,
+            Maintained = StateSamples.State.Maintained.Add("n1", StateSamples.Note), StopNote = StateSamples.Note,
+            Databases = StateSamples.State.Databases.Add("shop", StateSamples.Database),
+            Disks = StateSamples.State.Disks.Add("r0", StateSamples.Disk),
+        };
         var body = StateSnapshot.Body(fullest).ToArray();
-        // An array of 22 fields (MessagePack: array 16) becomes one of 23.
+        // An array of 23 fields (MessagePack: array 16) becomes one of 24.
         byte[] later = [.. body[..2], (byte)(body[2] + 1), .. body[3..], 1];
 
         var refusal = Assert.Throws<StateSnapshotException>(() => StateSnapshot.Decode(Wrapped(later, 1)));

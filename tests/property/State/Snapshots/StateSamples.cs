@@ -110,6 +110,7 @@ internal static class StateSamples
     {
         Until = new DateTimeOffset(2026, 1, 2, 9, 0, 0, TimeSpan.Zero),
         Job = new("an upgrade", new NodeId("n1"), new Incarnation(7)),
+        IsOfCluster = true,
     };
 
     public static ImmutableSortedDictionary<SlotId, CrontabRecord> Crontabs { get; } = ImmutableSortedDictionary<SlotId, CrontabRecord>.Empty.Add(

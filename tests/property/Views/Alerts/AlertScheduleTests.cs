@@ -164,6 +164,21 @@ public sealed class AlertScheduleTests
         Assert.Contains(_world.Told, t => t.Key == "node-down:n3");
     }
 
+    [Fact]
+    public void StopOfTheCluster_ANodeThatIsOffIsNoNewsUntilTheStart()
+    {
+        _world.Append(new FeaturesEnabled(FeatureLevel.Newest));
+        _world.Append(new ClusterStopRequested());
+        _world.Die(AlertWorld.N3);
+        _world.Seconds(600);
+        Assert.Empty(_world.Told);
+
+        _world.Append(new ClusterStartRequested());
+        _world.Seconds(2);
+
+        Assert.Contains(_world.Told, t => t.Key == "node-down:n3");
+    }
+
     /// <summary>Only warnings about what is in maintenance wait.</summary>
     [Theory]
     [InlineData("n3", false)]

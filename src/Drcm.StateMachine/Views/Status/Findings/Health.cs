@@ -33,6 +33,7 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
     {
         var findings = WithCauses([.. All(status).OrderByDescending(finding => finding.Severity)]);
         if (findings is [{ Severity: > HealthLevel.Good } worst, ..]) return new Health(worst.Severity, findings);
+        if (status.ClusterStop is not null) return new Health(HealthLevel.Good, findings);
         var active = status.Nodes.Count(node => node.IsActive);
         var running = status.Slots.Where(slot => slot is { StoppedWith: null, Halted: null }).ToList();
         var atHome = running.All(slot => slot.Owner == slot.Home) ? " at home" : "";
@@ -56,7 +57,7 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
         var away = slots.Count(slot => slot.IsRunning && slot.Owner != slot.Home);
         var word = Of(status).Level switch
         {
-            HealthLevel.Good => "HEALTHY",
+            HealthLevel.Good => status.ClusterStop is null ? "HEALTHY" : "STOPPED",
             HealthLevel.Degraded => "DEGRADED",
             HealthLevel.Critical => "CRITICAL",
         };

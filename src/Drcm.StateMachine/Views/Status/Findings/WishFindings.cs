@@ -34,7 +34,12 @@ internal static class WishFindings
                 $"{Count(moved.Length, "resource")} moved by an operator: {Detailed(status, WishKind.Move, moved)}",
                 $"drcm resource move {ShellWords.Quoted(moved[0])} ends {That(moved)}");
         }
-        if (Stopped(status) is { IsEmpty: false } stopped)
+        if (status.ClusterStop is { } stop)
+        {
+            yield return new(HealthLevel.Good, "cluster-stopped", [],
+                $"The cluster is stopped{Details(status, stop)}, and sends no alerts", "drcm cluster start starts it");
+        }
+        else if (Stopped(status) is { IsEmpty: false } stopped)
         {
             var first = status.Slots.FirstOrDefault(slot => slot.Slot == stopped[0])?.StoppedWith ?? stopped[0];
             yield return new(HealthLevel.Good, "stopped", stopped,
