@@ -169,6 +169,7 @@ internal sealed class CopyDriver : ICopyDriver
         var copy = _site.Memory.Memory.Name;
         var server = _server.Running is { } running && running.IsOwn(_site.Files) ? running : null;
         var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
+        await _state.PortClosed;
         var look = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
         if (look is not null) _site.Memory.Know(copy, look.Known);
         var memory = _site.Memory.Memory;

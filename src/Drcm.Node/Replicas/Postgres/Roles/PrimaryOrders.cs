@@ -13,6 +13,9 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
     /// <summary>Enough for the next primary to start.</summary>
     private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(1);
 
+    /// <summary>A server with much memory takes longer to end. Then the takeover begins meanwhile.</summary>
+    internal static readonly TimeSpan PortPatience = TimeSpan.FromMilliseconds(300);
+
     /// <summary>After a promotion has failed, the other copies answer first.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(2);
 
@@ -64,9 +67,11 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why) throw new DatabaseException(why);
         var handover = new PrimaryHandover(session, own.Running.Id, order.To) { Commands = site.Moves };
         await handover.PrepareAsync(cancellationToken);
-        // The takeover begins meanwhile.
+        var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        state.PortClosed = Task.WhenAny(stopped.Task, Task.Delay(PortPatience, CancellationToken.None));
         state.Progress = state.Progress with { IsHandedOver = true };
         await own.StopAtOnceAsync();
+        stopped.SetResult();
         care.Archive.NoteStop();
         state.Pause = (Stopwatch.GetTimestamp(), HandOverPause);
     }

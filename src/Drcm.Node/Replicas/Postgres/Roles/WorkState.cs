@@ -44,6 +44,10 @@ internal sealed class WorkState(Action progressed)
     /// <summary>Why the newest promotion has failed; null: the copy has served or followed since.</summary>
     public string? FailedPromotion { get; set; }
 
+    /// <summary>In a handover, the report waits for this, because the address leaves after it. A client whose
+    /// connection the kernel has accepted would otherwise never learn that the server has ended.</summary>
+    public Task PortClosed { get; set; } = Task.CompletedTask;
+
     public PromotionFailure LastFailure { get; } = new();
 
     /// <summary>An operator wants all data copied again. The next try of an order takes the request.</summary>

@@ -111,9 +111,14 @@ public sealed class HandoverTests
         var old = trio.State.Last.Node;
         var end = trio.State.Last.At;
         var ordered = Stopwatch.GetTimestamp();
+        var server = trio[old].Database.Server.Running!.Id;
         trio.MoveTo(next);
         await trio.UntilAsync(old, r => r.Used == end && r.Role is CopyRole.Down or CopyRole.Standby);
         var stopped = Stopwatch.GetTimestamp();
+        Assert.True(
+            trio[old].Database.Server.Running?.Id != server
+                || Stopwatch.GetElapsedTime(ordered, stopped) >= PrimaryOrders.PortPatience,
+            "the address would leave while the server still has its port");
         var takeover = trio.BeginTakeover();
         var reports = new List<CopyReport>();
         foreach (var node in DatabaseTrio.Names.Where(n => n != old))
