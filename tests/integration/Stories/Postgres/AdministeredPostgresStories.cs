@@ -54,6 +54,27 @@ public sealed class AdministeredPostgresStories
 
     [Full]
     [Fact]
+    public async Task ClusterStop_AllHostsLosePower_NothingStartsUntilClusterStart()
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
+        await shop.BeginAsync();
+
+        await ShopCluster.RunAsync(shop[2], "drcm cluster stop");
+        Assert.StartsWith("shut down", await ShopCluster.RunAsync(shop[1], State), StringComparison.Ordinal);
+        foreach (var daemon in shop.Hosts.Daemons) await daemon.Host.PowerOffAsync(Test);
+        foreach (var daemon in shop.Hosts.Daemons) await ShopCluster.BootAsync(daemon);
+
+        var status = await shop.UntilAsync(
+            "all nodes hear each other", s => s.Cluster.HasQuorum && s.Nodes.All(n => n.Applied == s.Cluster.Applied));
+        Assert.All(status.Slots, slot => Assert.Null(slot.Owner));
+        Assert.EndsWith("\n0", await ShopCluster.RunAsync(shop[1], State), StringComparison.Ordinal);
+        await ShopCluster.RunAsync(shop[3], "drcm cluster start");
+        await shop.UntilRowAsync();
+        await shop.NoRowIsLostAsync();
+    }
+
+    [Full]
+    [Fact]
     public async Task Maintenance_ServersAreStoppedAndDataMoved_NothingIsStartedOrFilled()
     {
         await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
