@@ -70,6 +70,9 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The log has promoted this node's copy of the database.</summary>
     public bool IsPromoted { get; set; }
 
+    /// <summary>Its stop ends the server of the database, because an operator or a job has stopped that.</summary>
+    public bool EndsServer { get; set; }
+
     public bool IsKillSent { get; set; }
 
     /// <summary>Something of the resource was already here when the present start began.</summary>

@@ -66,7 +66,8 @@ public partial class Reconciler
     /// <summary>The resource is not stopped yet: another one has to stop first, or it is about to fail back to this node. When a lease ends, addresses and
     /// crontabs are stopped at once. So they are when the daemon ends in a maintenance, which keeps the others running.</summary>
     private bool Stays(LocalResource resource, ReconcilerInput input, bool mustRelease) =>
-        !((mustRelease || (input.IsClosing && resource.IsMaintained)) && resource.Id.Kind.IsAlwaysExclusive()) && (IsNeeded(resource) || ComesBack(resource, input));
+        !((mustRelease || (input.IsClosing && resource.IsMaintained)) && resource.Id.Kind.IsAlwaysExclusive())
+        && (IsNeeded(resource) || AwaitsServer(resource) || ComesBack(resource, input));
 
     /// <summary>At the end of a lease, a resource that must be released may still have to wait for others. The guard may release it meanwhile. So after a new
     /// lease it is checked again, or stopped anyway.</summary>

@@ -97,7 +97,20 @@ public partial class Reconciler
 
     /// <summary>A resource that has to stop first may still be here.</summary>
     private bool IsNeeded(LocalResource resource) => _followers.TryGetValue(resource.Id, out var followers)
-        && followers.Any(id => _resources.GetValueOrDefault(id) is { Started: not null } r && (r.Before.Contains(resource.Id) || (r.Uses.Contains(resource.Id) && IsBoundTo(r, resource))));
+        && followers.Any(id => _resources.GetValueOrDefault(id) is { Started: not null } r && !Outlasts(r, resource)
+            && (r.Before.Contains(resource.Id) || (r.Uses.Contains(resource.Id) && IsBoundTo(r, resource))));
+
+    /// <summary>The address of a database stops after its server. Otherwise clients would not learn that their sessions
+    /// have ended, and the server would wait for those that read its WAL. Not if a member between the two has to stop
+    /// after the address and before the server.</summary>
+    private bool Outlasts(LocalResource address, LocalResource database) =>
+        database.EndsServer && address.Id.Kind == ResourceKind.Ip && address.Before.Contains(database.Id)
+        && address.Before.All(id => id.Kind == ResourceKind.Ip
+            || _resources.GetValueOrDefault(id) is not { EndsServer: false } other
+            || !other.Before.Contains(database.Id));
+
+    private bool AwaitsServer(LocalResource address) => address.Before.Any(id =>
+        _resources.GetValueOrDefault(id) is { Started: not null, StopFailures: 0 } first && Outlasts(address, first));
 
     /// <summary>The longest stop timeout among those users of a resource that this node gives up.</summary>
     private readonly Dictionary<ResourceId, TimeSpan> _longestStops = [];

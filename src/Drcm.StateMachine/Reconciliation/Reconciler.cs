@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Reconciliation;
 
@@ -237,6 +238,7 @@ public partial class Reconciler
         var isWanted = wanted.TryGetValue(resource.Id, out var slot);
         resource.Count(slot?.Failures.GetValueOrDefault(_self) ?? 0, input.Now);
         resource.IsPromoted = isWanted && IsPromoted(resource.Id, input.State);
+        resource.EndsServer = !isWanted && resource.Id.Kind.IsDatabase() && Stops.EndsServers(input.State, resource.Id);
         if (isWanted) resource.GoesOn = false;
         else _unwanted.Add(resource);
         if (!isWanted && (resource.Started is not null || resource.IsForeign || resource.IsStoppedByHand))
