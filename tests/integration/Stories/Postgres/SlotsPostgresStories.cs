@@ -35,6 +35,9 @@ public sealed class SlotsPostgresStories
         await ShopCluster.RunAsync(shop[1], "drcm postgres switchover shop node2");
 
         Assert.Equal(read, await ShopCluster.RunAsync(shop[2], $"sql \"{restart}\""));
+        var isInNextSegment = "right(pg_walfile_name(pg_current_wal_insert_lsn()), 16) > "
+            + $"right(pg_walfile_name('{read}'), 16)";
+        await UntilAsync(shop, shop[2], $"sql \"select {isInNextSegment}\"", "t");
         var move = Assert.Single(await shop.EventsAsync("database.move_ordered"));
         Assert.EndsWith("will not have the replication slots feed", move.Reason, StringComparison.Ordinal);
     }
