@@ -20,6 +20,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     private readonly UnappliedCommits _unapplied = new(site);
     private (long At, bool IsPrimary, CopySettings Own, CopySettings? OfPrimary, TlsDemand? Tls)? _compared;
     private string? _closed;
+    private int _reloads;
     private bool _isMasked;
 
     public WalArchive Archive { get; } = new(site);
@@ -136,6 +137,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     private async Task CompareAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, null, null);
+        // A reload may have brought another certificate.
+        if (_reloads != Shared.Reloads && _compared is { } former) _compared = former with { At = 0 };
+        _reloads = Shared.Reloads;
         var (own, ofPrimary) = (Shared.Report, Primary?.Settings);
         // The two get new lines of cm.cfg one after the other.
         var other = ofPrimary ?? CopySettings.None;

@@ -45,6 +45,9 @@ internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
     public Task<string?> ReloadAsync() =>
         (_reload ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
+    /// <summary>How often an operator has had the server read its files.</summary>
+    public int Reloads { get; private set; }
+
     /// <summary>A new copy starts with what the others use, so that it needs no restart for it.</summary>
     /// <exception cref="IOException">The disk refuses.</exception>
     public async Task BeginAsync(CancellationToken cancellationToken)
@@ -79,6 +82,7 @@ internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
                 : null;
         if (asked is null) return;
         _reload = null;
+        Reloads++;
         asked.SetResult(hold.IsOn ? "it is in maintenance" : refused?.Why);
     }
 
