@@ -18,6 +18,8 @@ internal static class ClusterStop
         else if (state.Slots.Keys.Where(s => Maintenance.Covers(state, s)).ToArray() is [var maintained, ..])
             plan.Refuse(RefusalCode.Maintenance, MaintenanceCommands.WhyRefused(state, maintained));
         else if (!command.IsStop) Start(plan);
+        else if (state.StopNote is not null && Unstopped(state) is [_, ..] left)
+            plan.Refuse($"the stop of the cluster is not complete: {Words.List(left)} may still run; see drcm status");
         else if (state.NotAtRest.Select(s => s.StopNote?.Job).OfType<JobMark>().FirstOrDefault() is { } job)
             plan.Refuse($"'{job.Title}' is under way; repeat the command when it has ended");
         else
@@ -41,6 +43,9 @@ internal static class ClusterStop
             else plan.Emit(new StopRequested(slot.Id) { IsOfCluster = true }, $"{slot.Id} stops with the cluster");
         }
     }
+
+    private static ImmutableArray<string> Unstopped(ClusterState state) =>
+        [.. state.Slots.Values.Where(s => s.Phase != SlotPhase.Free).Select(s => s.Id.ToString())];
 
     private static void Start(Plan plan)
     {
