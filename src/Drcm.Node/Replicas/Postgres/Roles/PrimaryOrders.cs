@@ -95,13 +95,13 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         // Failback waits for the proof of the list, and takes that report as complete.
         await care.Archive.CheckBacklogAsync(session, cancellationToken);
         state.Progress = state.Progress with { List = order.List, InForceSince = since };
+        // A second promotion in this segment would rename it, and a consumer that still needs it could never go on.
+        if (site.Memory.Memory.IsPromoting && !site.Slots().Physical.IsEmpty)
+            await session.AskAsync("select pg_switch_wal()", cancellationToken);
         site.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
         var look = await ServerFacts.TakeAsync(session, null, cancellationToken);
-        if (look.Known.Timeline >= look.End.Timeline) return;
-        // A second promotion in this segment would rename it, and a consumer that still needs it could never go on.
-        if (!site.Slots().Physical.IsEmpty) await session.AskAsync("select pg_switch_wal()", cancellationToken);
-        await session.AskAsync("checkpoint", cancellationToken);
+        if (look.Known.Timeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
     }
 
     /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a standby that is gone.</summary>
