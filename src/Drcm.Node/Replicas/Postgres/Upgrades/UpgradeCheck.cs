@@ -132,7 +132,7 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
         && await (await local.GetAsync(cancellationToken)).AskAsync(Subscription, cancellationToken)
             is [[var name, var database]]
             ? $"pg_upgrade would disable the subscription {name} in the database {database}, and forget its tables "
-                + "and its position; drop it, and create it again afterwards"
+                + "and its position; the manual says how to drop it and create it again without missing a row"
             : null;
 
     /// <summary>They are the same for both versions, so drcm cannot replace the paths in them.</summary>
