@@ -55,7 +55,8 @@ internal sealed class CopyFile(string path, NodeId node)
     /// would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
     public string? WhyMissing(string data, string state) => File.Exists(path) && Memory.Known != default
-        ? $"{data} {state}: mount its disk, or run drcm postgres reinit, or remove {path} for a new copy"
+        ? $"{data} {state}: mount its disk, or run drcm postgres reinit (restore, if no node has the data), "
+            + $"or remove {path} for a new copy"
         : null;
 
     /// <summary>Stores that the copy has used the promotion.</summary>
