@@ -22,6 +22,8 @@ internal static class StopCommands
         else if (plan.State.StopNote is not null && command is { Kind: not SwitchKind.Stop, Job: null })
             plan.Refuse($"the whole cluster is stopped; {ClusterStop.Remedy}");
         else if (command.Kind == SwitchKind.Start) Start(plan, slots, name, command.Job);
+        else if (command.Job is null && WhyJobComesFirst(slots.Select(s => plan.State.Slots[s])) is { } busy)
+            plan.Refuse(busy);
         else if (command.Kind == SwitchKind.Restart && WhyNotRestart(slots) is { } whyNot)
             plan.Refuse(RefusalCode.Invalid, whyNot);
         else if (command.Resource is { } resource && Running(plan.State, slots).DistinctBy(s => s.Owner).Skip(1).Any())
@@ -38,6 +40,12 @@ internal static class StopCommands
             plan.Emit(new FailuresCleared(slot.Id, owner), $"{reason}, so earlier failures there no longer count");
         plan.Emit(new RestartRequested(slot.Id, owner), reason);
     }
+
+    /// <returns>Null: no job has stopped one of these slots.</returns>
+    public static string? WhyJobComesFirst(IEnumerable<SlotState> slots) =>
+        slots.Select(s => s.StopNote?.Job).OfType<JobMark>().FirstOrDefault() is { } job
+            ? $"'{job.Title}' is under way; repeat the command when it has ended"
+            : null;
 
     private static ImmutableArray<SlotId> SlotsOf(ClusterState state, SwitchSlot command) => command switch
     {
@@ -100,7 +108,7 @@ internal static class StopCommands
         if (others.Select(s => s.Id.ToString()).ToArray() is { Length: > 0 } also) plan.Note($"{Words.List<string>([.. also])} {(also.Length == 1 ? "starts" : "start")} after it, and {(also.Length == 1 ? "stops" : "stop")} first");
     }
 
-    /// <summary>An operator's stop replaces that of a job or of the cluster, so that it lasts longer.</summary>
+    /// <summary>An operator's stop replaces that of the cluster, so that it lasts longer. A job's does not.</summary>
     private static bool ChangesStop(SwitchSlot command, SlotState slot) => slot.Stop is not { RestartOn: null }
         || (slot.StopNote?.Job == command.Job && slot.StopNote?.IsOfCluster != true
             ? slot.StopNote?.Until != command.End?.Until

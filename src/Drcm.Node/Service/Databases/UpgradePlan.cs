@@ -96,7 +96,7 @@ internal sealed class UpgradePlan : IJobPlan
         ? [$"All checks have passed, and {_row.Id} is unchanged. The upgrade would do this:", .. Plan, .. Warnings]
         :
         [
-            $"Done. {_primary} is the primary of {_row.Id} with {Cluster}. "
+            $"Done. {Record?.Last.Node} is the primary of {_row.Id} with {Cluster}. "
                 + $"{_row.Id.Kind.Command("status")} shows how the other nodes copy its data.",
             .. _facts[_primary].Tasks, .. _upgraded!.Tasks,
             $"When you need no way back any more, delete {_row.Cluster} on each node. Never start it on {_primary}.",
@@ -154,6 +154,7 @@ internal sealed class UpgradePlan : IJobPlan
     private async Task UpgradeAsync()
     {
         await _job.OnAsync(_primary, CopyStep.Flush);
+        if (Stops.EndsServers(_job.State, _row.Id)) throw NotYet($"an operator has stopped {_row.Id} meanwhile");
         if (Record?.Last.At.Value != _goal.After) throw NotYet("the primary has changed meanwhile; repeat the command");
         try
         {

@@ -20,8 +20,7 @@ internal static class ClusterStop
         else if (!command.IsStop) Start(plan);
         else if (state.StopNote is not null && Unstopped(state) is [_, ..] left)
             plan.Refuse($"the stop of the cluster is not complete: {Words.List(left)} may still run; see drcm status");
-        else if (state.NotAtRest.Select(s => s.StopNote?.Job).OfType<JobMark>().FirstOrDefault() is { } job)
-            plan.Refuse($"'{job.Title}' is under way; repeat the command when it has ended");
+        else if (StopCommands.WhyJobComesFirst(state.NotAtRest) is { } busy) plan.Refuse(busy);
         else
         {
             plan.EmitTold(
