@@ -84,8 +84,7 @@ until_healthy
 
 job Change cm.cfg, work on a service by hand, and go back
 on 1 systemctl disable --now --quiet postgresql
-change "/^\[CM_SERVICES\]/a db, postgresql@$version-main, /etc/drcm/resources/service.sh" \
-    '/^node_groups/a node_services = db'
+change "/^\[CM_SERVICES\]/a db, postgresql@$version-main, nodes=n1"
 until_on service:db n1
 typed 1 'drcm maintenance on service:db'
 typed 1 'systemctl restart postgresql'
@@ -96,7 +95,7 @@ typed 2 'drcm config rollback --yes' 'stop +service:db'
 until_true $patience "PostgreSQL is stopped" prints '^inactive' on 1 systemctl is-active "postgresql@$version-main"
 
 job A wrong file on one node
-edit 2 /etc/drcm/cm.cfg 's/, 24, eth0/, 16, eth0/'
+edit 2 /etc/drcm/cm.cfg 's/\.50$/.50, 16, eth0/'
 until_true 60 "the edit is noticed" prints 'drcm config restore' on 3 drcm status
 typed 3 'drcm status' 'n2' 012
 typed 2 'drcm config diff' 'ip:web' 01
@@ -108,8 +107,8 @@ on 1 systemctl start postgresql
 on 1 su - postgres -c "psql -qc \"create role shop login password 'shop'; create table t (i int); grant all on t to shop\""
 for k in 1 2; do edit $k "/etc/postgresql/$version/main/pg_hba.conf" "\$a host all shop $net.0/24 scram-sha-256"; done
 change "/^\[CM_IPADDRS\]/i [CM_POSTGRES]\nshop, $version/main" \
-    "/^\[CM_IPADDRS\]/a shop, $net.52, 24, eth0, /etc/drcm/resources/ipv4addr.sh" \
-    '/^\[CM_GROUPS\]/a shop, postgres:shop, ip:shop' 's/^node_groups = web/&, shop/; s/= n1:web/&, n1:shop/'
+    "/^\[CM_IPADDRS\]/a shop, $net.52" \
+    '/^\[CM_GROUPS\]/a shop, postgres:shop, ip:shop, nodes=n1 n2'
 typed 1 'drcm postgres init shop --yes'
 until_healthy
 sql 'insert into t values (42)' || fail "the database takes no row"
@@ -146,7 +145,7 @@ typed 3 'drcm simulate --state drcm-report-*.tar.gz --each' 'if n1 is lost'
 job Add a node
 install_on 4
 copy 1 4 .auth
-change "\$a [CM_NODE]\nnodename = n4\nhostname = $(on 4 uname -n)\nkeep_alive_ip = $net.14\nnode_backup_groups = n1:web"
+change "\$a [CM_NODE]\nnodename = n4\nhostname = $(on 4 uname -n)\nkeep_alive_ip = $net.14"
 copy 1 4 cm.cfg
 typed 4 'systemctl enable --now drcm'
 until_up n4

@@ -17,8 +17,8 @@ put() {
     for k in "${@:2}"; do on "$k" install -D /dev/stdin "$1" <"$work/file"; done
 }
 
-# nodes LINES1 LINES2: the sections of n1 and n2 with these lines, and of the witness.
-nodes() { shown README.md "A first configuration" | sed -n '/^\[CM_NODE\]/,$p' | sed "s/^node_groups.*/$1/; s/^node_backup_groups.*/$2/"; }
+# The sections of n1, n2 and the witness.
+nodes() { shown README.md "A first configuration" | sed -n '/^\[CM_NODE\]/,$p'; }
 
 # begin K...: starts a cluster on these hosts, with the cm.cfg of the standard input.
 begin() {
@@ -48,8 +48,8 @@ own_script() {
     printf '#!/bin/sh\nexec sleep infinity\n' | put /opt/shop/server 1 2
     begin 1 2 3 <<<"[CM_SERVER]
 [CM_SERVICES]
-shop, shop, /etc/drcm/resources/shop.sh
-$(nodes 'node_services = shop' 'node_backup_services = n1:shop')"
+shop, shop, /etc/drcm/resources/shop.sh, nodes=n1 n2
+$(nodes)"
     typed 1 'kill "$(cat /run/shop.pid)"'
     until_true $patience "it is started again" on 1 pgrep -fx 'sleep infinity'
     until_true $patience "its failure is cleared" on 1 drcm resource clear service:shop
@@ -115,7 +115,7 @@ scheduled_copies() {
     shown docs/databases.md "Scheduled copies" 2 | sed 's|^\*/5|*|' | put /etc/drcm/crontabs/dump 1 2 3
     begin 1 2 3 <<<"[CM_SERVER]
 $(shown docs/databases.md "Scheduled copies")
-$(nodes 'node_crontabs = dump' 'node_backup_crontabs = n1:dump')"
+$(nodes)"
     until_true 130 "cron writes a dump" on 1 test -s /srv/dump/all.sql
     typed 1 'drcm sync run dump --dry-run'
     typed 1 'drcm sync run dump'
@@ -188,9 +188,9 @@ agent_firewall_alert() {
     for k in 1 2 3; do shown docs/installing.md nftables | on $k nft -f -; done
     for k in 1 2; do on $k systemctl start nginx; done
     begin 1 2 3 <<<"[CM_SERVER]
-$(shown docs/scripts.md "OCF agents" | head -n 2)
+$(shown docs/scripts.md "OCF agents" | head -n 2), nodes=n1 n2
 $(shown docs/alerts.md Alerts | grep -E '^(\[|exec)')
-$(nodes 'node_floating_ip_addrs = web' 'node_backup_floating_ip_addrs = n1:web')"
+$(nodes)"
     until_served_by n1
     ! "$hosts" client curl -fsm 1 "http://$net.11:53898/metrics" >/dev/null || fail "the firewall lets a stranger in"
     typed 1 'drcm agents show ocf:heartbeat:IPaddr2' 'cidr_netmask'

@@ -38,7 +38,7 @@ internal static class ApplyCommand
         var preview = await client.PreviewAsync(file, cancellationToken);
         var status = await client.StatusAsync(cancellationToken);
         var cluster = status.Cluster;
-        CheckDaemon(definition, preview, cluster);
+        CheckDaemon(file, definition, preview, cluster);
         Ask(preview.Dropped, isSure || isDryRun);
         if (choices.Config is { } config) Ask([.. ClusterCheck.Lacks(config, file, status, Console.Error), .. ClusterCheck.Unproven(definition, status.Nodes)], isSure || isDryRun);
         var uses = AssumedRows.Of(definition, host, preview.Uses);
@@ -60,13 +60,15 @@ internal static class ApplyCommand
 
     /// <exception cref="ControlException">The daemon does not know something in the file. It would ignore that, and
     /// apply the rest.</exception>
-    private static void CheckDaemon(ClusterDefinition definition, ConfigPreview preview, ClusterLine cluster)
+    private static void CheckDaemon(
+        string file, ClusterDefinition definition, ConfigPreview preview, ClusterLine cluster)
     {
         // Daemons without a preview know the second feature level if they report one.
         var known = preview.Level > 0 ? preview.Level
             : cluster.FeatureLevel > 0 ? FeatureLevel.Second
             : FeatureLevel.First;
-        var missing = FeatureTable.Missing(FeatureTable.All, definition, known);
+        var missing = FeatureTable.Missing(FeatureTable.All, definition, known)
+            .AddRange(CmConfigReader.Missing(file, known));
         if (missing.IsEmpty) return;
         var names = string.Join(", ", missing.Select(f => f.Name));
         throw ControlException.NeedsUpgrade(

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
@@ -12,10 +13,12 @@ internal static class EnableFeatures
 
     /// <summary>Raises the level as far as possible, before a configuration that may need new features.</summary>
     /// <returns>False: the configuration needs features that a node does not know, and is refused.</returns>
-    public static bool Allow(Plan plan, ClusterDefinition definition, ImmutableSortedDictionary<NodeId, HeardReport> reports)
+    public static bool Allow(Plan plan, ClusterDefinition definition, Configure command)
     {
+        var reports = command.Reports;
         var level = LevelOfAll(plan, definition, reports);
-        var missing = FeatureTable.Missing(plan.Features, definition, level);
+        var missing = FeatureTable.Missing(plan.Features, definition, level)
+            .AddRange(CmConfigReader.Missing(command.File, level));
         foreach (var feature in missing)
         {
             var behind = Upgrade.Behind(plan.State, definition, reports, feature.Level);

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
@@ -48,9 +49,10 @@ public static class Upgrade
         var report = reports.GetValueOrDefault(leader)?.Report;
         if (command is SwitchPartMaintenance or BeginDatabase or AcceptRowLoss or ReportDisk or AcceptLoss && report?.Level < FeatureLevel.Third) return [NeedsAll.Sentence];
         if (command is not Configure configure || DefinitionText.Read(configure.Definition, out _) is not { } read) return [];
+        var level = Math.Max(state.Level, report?.Level ?? FeatureLevel.First);
         return
         [
-            .. FeatureTable.Missing(FeatureTable.All, read, Math.Max(state.Level, report?.Level ?? FeatureLevel.First))
+            .. FeatureTable.Missing(FeatureTable.All, read, level).Concat(CmConfigReader.Missing(configure.File, level))
                 .Select(f => $"{f.Name} needs a newer drcm on {new NodeBehind(leader, report?.Release)}, which leads: upgrade drcm there first"),
         ];
     }

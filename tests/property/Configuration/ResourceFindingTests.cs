@@ -10,7 +10,7 @@ namespace Drcm.Property.Tests.Configuration;
 public sealed class ResourceFindingTests
 {
     [Theory]
-    [InlineData("x, /t, /etc/cron.d", "missing or extra values: the row has 3, not 4")]
+    [InlineData("x, /t, /etc/drcm/crontab.sh", "missing or extra values: the row has 3, not 4")]
     [InlineData("x, /t, /etc/cron.d, /s, more", "missing or extra values: the row has 5, not 4")]
     [InlineData(",,,", "the row has no values")]
     [InlineData(", [x, /t, /etc/cron.d, /s", "the nickname \"[x\" would be taken for a section")]

@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading.Places;
 
 namespace Drcm.Cli.Help.Manuals;
 
@@ -20,7 +21,7 @@ internal static class CmCfgPage
             .Section("EXAMPLE").Text("The output of drcm config template. Lines that begin with ## are examples of optional keys and rows.").Example(ConfigTemplate.Text)
             .Section("RESOURCES").Text("Rows of values:");
         foreach (var kind in KindLayout.All) page.Item($"[{kind.Section}]", $"{string.Join(", ", kind.Fields)}. {kind.Remark}");
-        page.Section("KEYS");
+        page.Paragraph(ShortRow.Remark).Paragraph(NodesValue.Remark).Section("KEYS");
         foreach (var section in KeyTable.All)
         {
             page.Subsection(section.Name).Text(section.Form);

@@ -2,6 +2,7 @@ using Drcm.Cli.Configuration;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.Cli.Migration.Original;
 
@@ -31,7 +32,7 @@ internal static class CheckConfig
             errors.WriteLine($"{ServerProgram.Name}: {problem}");
             return ExitCodes.Failed;
         }
-        var file = new OriginalFile(text);
+        var file = FileOf(text, CmConfigReader.Read(text));
         output.Write(Stamped(file, ConfigLines.Settings(file)));
         return ExitCodes.Success;
     }
@@ -39,7 +40,7 @@ internal static class CheckConfig
     /// <summary>All lines that the check prints for a file.</summary>
     public static (string Lines, bool IsGood) Lines(string path, string text, CmConfigFile read, IHostFacts host, ImmutableArray<Diagnostic> hostFindings)
     {
-        var file = new OriginalFile(text);
+        var file = FileOf(text, read);
         List<string> lines =
         [
             $"Loading config file {path}",
@@ -53,6 +54,10 @@ internal static class CheckConfig
         lines.Add(isGood ? "INFO - CM config file checks good" : "CM config file has ERRORS");
         return (Stamped(file, lines.Select(Secrets.ByName.Hide)), isGood);
     }
+
+    /// <summary>The original knows no short rows, so it gets them with all values, and the lists of the nodes.</summary>
+    private static OriginalFile FileOf(string text, CmConfigFile read) =>
+        new(read is { IsShort: true, Definition: { } whole } ? CanonicalText.Render(whole, read.Local) : text);
 
     private static string Stamped(OriginalFile file, IEnumerable<string> lines)
     {

@@ -21,8 +21,11 @@ internal readonly record struct InterfaceAddress(string Interface, IPAddress Add
     {
         var link = Link;
         var devices = ip.Devices;
-        return devices.Contains(Interface) || devices.Any(d => NetlinkAddresses.IndexOf(d) == link && link != 0);
+        return ip.IsAuto || devices.Contains(Interface)
+            || devices.Any(d => NetlinkAddresses.IndexOf(d) == link && link != 0);
     }
+
+    public HostNetwork Network => new(Interface, Address, PrefixLength);
 
     public PlacedAddress Placed => new(Link, Address, PrefixLength);
 }

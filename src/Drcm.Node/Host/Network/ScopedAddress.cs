@@ -17,7 +17,11 @@ internal readonly record struct ScopedAddress(IPAddress Address, string Zone)
 
     /// <param name="links">Numbers of further interfaces. They may have had a name of the row before.</param>
     public static ImmutableArray<ScopedAddress> OnEach(IPAddress address, IpAddressDefinition ip, ImmutableArray<uint> links) =>
-        [.. ip.Devices.Select(NetlinkAddresses.NameOf).Union(links.Select(NetlinkAddresses.FindName).OfType<string>()).Select(name => new ScopedAddress(address, name))];
+        ip.IsAuto ? [address] :
+        [
+            .. ip.Devices.Select(NetlinkAddresses.NameOf).Union(links.Select(NetlinkAddresses.FindName).OfType<string>())
+                .Select(name => new ScopedAddress(address, name)),
+        ];
 
     public override string ToString() => Zone.Length > 0 ? $"{Address}%{Zone}" : $"{Address}";
 }

@@ -19,7 +19,8 @@ internal static class BuiltInScript
     private const int BytesMax = 1024;
 
     /// <summary>Whether the daemon does the work of this script itself. The word after the mark is the kind of the resource: <c>cron</c>, <c>ip</c>.</summary>
-    internal static bool Is(ScriptedDefinition resource) => HasLine(resource, line => line == Mark + resource.Id.Kind.Word());
+    internal static bool Is(ScriptedDefinition resource) =>
+        IsAutoAddress(resource) || HasLine(resource, line => line == Mark + resource.Id.Kind.Word());
 
     /// <summary>Whether systemd may leave the service to its script when the host shuts down. The stop of any other script would wait for systemd, and systemd for it.</summary>
     internal static bool StopsAtShutdown(ServiceDefinition service) => HasLine(service, line => line.StartsWith(ShutdownMark, StringComparison.Ordinal));
@@ -27,8 +28,11 @@ internal static class BuiltInScript
     /// <summary>Whether the script is one of the site's own, written for the DataReel Cluster Manager. Its exit code shows whether the resource has started, even if the daemon
     /// sees no sign of it.</summary>
     internal static bool IsOfSite(ResourceDefinition resource) =>
-        resource is ScriptedDefinition { Agent: null, Probe: ProbeKind.BuiltIn } scripted
+        resource is ScriptedDefinition { Agent: null, Probe: ProbeKind.BuiltIn } scripted && !IsAutoAddress(scripted)
         && !HasLine(scripted, line => line.StartsWith(Mark, StringComparison.Ordinal) || line.StartsWith(CheckedMark, StringComparison.Ordinal));
+
+    /// <summary>A script could not be called: it needs netmask and interface.</summary>
+    private static bool IsAutoAddress(ScriptedDefinition resource) => resource is IpAddressDefinition { IsAuto: true };
 
     private static bool HasLine(ScriptedDefinition resource, Func<string, bool> isWanted)
     {

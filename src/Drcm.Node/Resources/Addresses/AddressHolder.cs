@@ -86,7 +86,8 @@ internal sealed class AddressHolder
         }
         catch (IOException e)
         {
-            return new WorkStep($"{ip.Address} could not be put on {ip.Interface}: {e.Message}");
+            var place = ip.IsAuto ? "its interface" : ip.Interface;
+            return new WorkStep($"{ip.Address} could not be put on {place}: {e.Message}");
         }
         catch (OperationCanceledException)
         {
@@ -188,7 +189,10 @@ internal sealed class AddressHolder
     private Func<(PlacedAddress? Place, Task<byte[]?> Answer, string? Problem)> Plan(
         AddressTurn turn, IpAddressDefinition ip, CancellationToken cancellationToken)
     {
-        var place = AddressPlace.Of(turn.Link, ip, out var link, out var problem);
+        var networks = ip.IsAuto ? turn.All.Select(a => a.Network) : [];
+        if (ip.IsAuto && ip.FaultIn(networks) is var (what, remedy))
+            return () => (null, Task.FromResult<byte[]?>(null), $"{what}; {remedy}");
+        var place = AddressPlace.Of(turn.Link, ip.In(networks)!, out var link, out var problem);
         if (place is { } found) Secondaries.Keep(link!.Name, found.Address);
         var isAsked = place is { } there && link is { IsLoopback: false } && !turn.Of(ip).Any(a => a.Link == there.Link);
         var answer = isAsked ? AnswerAsync(link!, place!.Value, cancellationToken) : Task.FromResult<byte[]?>(null);

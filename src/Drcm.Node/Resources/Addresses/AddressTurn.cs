@@ -29,7 +29,8 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
 
     /// <summary>Whether the interface has one of the row's names now.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
-    public bool IsNamed(IpAddressDefinition ip, InterfaceAddress address) => ip.Devices.Any(d => Link(d)?.Index == address.Link);
+    public bool IsNamed(IpAddressDefinition ip, InterfaceAddress address) =>
+        ip.IsAuto || ip.Devices.Any(d => Link(d)?.Index == address.Link);
 
     /// <summary>Null: there is no interface of that name.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>

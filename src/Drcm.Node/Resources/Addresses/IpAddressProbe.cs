@@ -18,6 +18,7 @@ internal static class IpAddressProbe
                 ? new ProbeResult(ProbeState.Unknown, $"{address} on {here.Interface} is used by another host too")
                 : new ProbeResult(ProbeState.Active, $"{address}/{here.PrefixLength} is on {here.Interface}");
         }
-        return new ProbeResult(ProbeState.Absent, $"{address} is not on {resource.BareInterface}");
+        var place = resource.IsAuto ? "this host" : resource.BareInterface;
+        return new ProbeResult(ProbeState.Absent, $"{address} is not on {place}");
     }
 }

@@ -84,7 +84,9 @@ internal sealed partial class LinkMonitor : IDisposable
     {
         if (needs.Links.IsEmpty) return [];
         using var route = new RouteSocket();
-        var states = needs.Links.Select(n => n.Devices.Select(route.Link).OfType<LinkState>().ToArray()).ToArray();
+        var networks = new Lazy<List<HostNetwork>>(() => NetlinkAddresses.List().ConvertAll(a => a.Network));
+        var states = needs.Links.Select(n => n.DevicesIn(networks).Select(route.Link).OfType<LinkState>().ToArray())
+            .ToArray();
         var silent = mayAsk && !needs.Neighbours.IsEmpty ? Silent(needs, states) : [];
         return [.. needs.Links.Select((need, i) => new SeenLink(need.Name, FaultOf(states[i], silent)))];
     }
@@ -118,7 +120,12 @@ internal sealed partial class LinkMonitor : IDisposable
     [LoggerMessage(2330, LogLevel.Warning, "the interfaces for floating addresses could not be looked at: {Reason}; tried again")]
     private partial void LogNotSeen(string reason);
 
-    private sealed record Need(string Name, ImmutableArray<string> Devices, ImmutableArray<IPNetwork> Networks);
+    /// <param name="Row">One of the rows with that link.</param>
+    private sealed record Need(string Name, IpAddressDefinition Row, ImmutableArray<IPNetwork> Networks)
+    {
+        public ImmutableArray<string> DevicesIn(Lazy<List<HostNetwork>> networks) =>
+            Row.IsAuto ? Row.In(networks.Value)?.Devices ?? [] : Row.Devices;
+    }
 
     private sealed record Needs(ImmutableArray<Need> Links, ImmutableArray<IPAddress> Neighbours)
     {
@@ -126,9 +133,11 @@ internal sealed partial class LinkMonitor : IDisposable
         {
             var node = definition.Nodes.FirstOrDefault(n => n.Id == self);
             var listed = node is null ? [] : node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).ToHashSet();
-            var rows = definition.Resources.OfType<IpAddressDefinition>().Where(ip => listed.Contains(ip.Id) && !ip.Devices.Contains(Loopback) && !ip.Devices.IsEmpty);
+            var rows = definition.Resources.OfType<IpAddressDefinition>().Where(ip => listed.Contains(ip.Id))
+                .Where(ip => ip.IsAuto || (!ip.Devices.Contains(Loopback) && !ip.Devices.IsEmpty));
             return new Needs(
-                [.. rows.GroupBy(ip => ip.Link, StringComparer.Ordinal).OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => new Need(g.Key, g.First().Devices, [.. g.SelectMany(NetworksOf).Distinct()]))],
+                [.. rows.GroupBy(ip => ip.Link, StringComparer.Ordinal).OrderBy(g => g.Key, StringComparer.Ordinal)
+                    .Select(g => new Need(g.Key, g.First(), [.. g.SelectMany(NetworksOf).Distinct()]))],
                 [.. definition.LinkCheckAddresses.Select(IPAddress.Parse)]);
         }
 

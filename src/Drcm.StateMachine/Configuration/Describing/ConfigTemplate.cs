@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading.Places;
 
 namespace Drcm.StateMachine.Configuration.Describing;
 
@@ -39,6 +40,9 @@ public static class ConfigTemplate
 
         [CM_SERVER]
         {Explained(KeyTable.Server)}
+
+        {string.Join('\n', Wrapped(ShortRow.Remark).Concat(Wrapped(NodesValue.Remark)))}
+        # This file has the longer form, with lists in the [CM_NODE] sections.
 
         {string.Join("\n\n", Kinds.Select(Rows))}
 
@@ -127,10 +131,12 @@ public static class ConfigTemplate
 
     private static string Remarks(KeyTable table) => string.Join('\n', table.Rows.SelectMany(Remark));
 
-    private static IEnumerable<string> Remark(ConfigKey key)
+    private static IEnumerable<string> Remark(ConfigKey key) => Wrapped($"{key.Name} ({key.TypeText}): {key.Meaning}");
+
+    private static IEnumerable<string> Wrapped(string text)
     {
         var line = "#";
-        foreach (var word in $"{key.Name} ({key.TypeText}): {key.Meaning}".Split(' '))
+        foreach (var word in text.Split(' '))
         {
             if (line.Length + 1 + word.Length > LineLengthMax)
             {

@@ -9,11 +9,19 @@ internal static class HostNames
     {
         var hasUser = HostAccounts.Of(host);
         var interfaces = new HashSet<string>(StringComparer.Ordinal);
+        var networks = new Lazy<HostNetwork[]>(() => [.. IpAddressDefinition.NetworksOf(host)]);
         var units = new ServiceUnits(definition, host);
         foreach (var resource in definition.Resources.Where(r => here is null || ReleaseRules.MayRun(here, r.Id)))
         {
             if (resource is ServiceDefinition service && units.FaultOf(service) is var (what, remedy, isFatal))
                 yield return Diagnostic.Warning(sources.Of(resource.Id, "service_name"), what, remedy) with { Prevents = isFatal ? resource.Id : null };
+            if (resource is IpAddressDefinition { IsAuto: true } auto)
+            {
+                if (auto.FaultIn(networks.Value) is not { } fault) continue;
+                yield return Diagnostic.Warning(sources.Of(resource.Id, "address"), fault.What, fault.Remedy)
+                    with { Prevents = resource.Id, IsWatched = auto.In(networks.Value) is null };
+                continue;
+            }
             // One warning is enough for each interface, because hundreds of addresses may share it.
             if (resource is IpAddressDefinition ip && !ip.Devices.Any(host.HasInterface) && interfaces.Add(ip.BareInterface))
             {

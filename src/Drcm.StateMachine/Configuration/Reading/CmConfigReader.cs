@@ -1,6 +1,8 @@
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Model.Keys;
 using Drcm.StateMachine.Configuration.Model.Uses;
+using Drcm.StateMachine.Configuration.Reading.Places;
+using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
@@ -14,7 +16,7 @@ public static class CmConfigReader
         var bag = new DiagnosticBag();
         var sorted = new SectionSorter(bag);
         foreach (var section in new CmLexer(bag).Cut(text)) sorted.Take(section);
-        sorted.RequireAll();
+        sorted.End();
 
         var server = sorted.Server;
         var local = LocalKeys.All.Read(server, new LocalSettings());
@@ -32,8 +34,12 @@ public static class CmConfigReader
         FloatingAddressCheck.Check(sections, resources, sorted.Resources, bag);
         var alerts = Alerts(sorted, sections, resources, groups, bag);
         var known = resources.ToImmutableSortedDictionary(r => r.Id, r => r);
-        var groupLists = new GroupLists(sections, known, sorted.Resources, groups, bag);
-        var nodes = new NodeReader(sections, known, sorted.Resources, groupLists, bag);
+        var placed = sorted.Resources.Rows.Where(r => r.Nodes is not null)
+            .Select(r => KeyValuePair.Create(r.Id.ToString(), r.Nodes!)).Concat(groups.Nodes)
+            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+        var places = new RowPlaces(sections, placed, bag);
+        var groupLists = new GroupLists(sections, known, sorted.Resources, groups, places, bag);
+        var nodes = new NodeReader(sections, known, sorted.Resources, groupLists, places, bag);
         var definition = cluster with
         {
             ArbitrationAddresses = OutsideAddresses.Arbitrators(server, sections, resources),
@@ -65,8 +71,14 @@ public static class CmConfigReader
             Local = local,
             Diagnostics = bag.Ordered(),
             Sources = Positions.Collect(server, sections, sorted.Resources, options, checks, alerts),
+            NodesValues = placed,
+            IsShort = sorted.Resources.AreShort || !placed.IsEmpty,
         };
     }
+
+    /// <summary>The spellings of a file that releases of that feature level cannot read.</summary>
+    public static ImmutableArray<Feature> Missing(string text, int level) =>
+        level < FeatureTable.ShortForm.Level && Read(text).IsShort ? [FeatureTable.ShortForm] : [];
 
     /// <summary>Sections and lines as written, without comments; for programs that show the file instead of applying it.</summary>
     public static ImmutableArray<CmSection> Cut(string text)
@@ -125,6 +137,12 @@ public sealed record CmConfigFile
     public required ImmutableArray<Diagnostic> Diagnostics { get; init; }
 
     public required SourceMap Sources { get; init; }
+
+    /// <summary>Of the rows that say where they run, by <c>kind:nickname</c> or <c>group:nickname</c>.</summary>
+    public required ImmutableSortedDictionary<string, NodesValue> NodesValues { get; init; }
+
+    /// <summary>True if a row has <c>nodes=</c>, or leaves out its script.</summary>
+    public required bool IsShort { get; init; }
 
     public bool HasErrors => Diagnostics.Any(d => d.Severity == Severity.Error);
 }

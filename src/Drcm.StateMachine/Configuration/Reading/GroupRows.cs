@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Configuration.Reading.Places;
+
 namespace Drcm.StateMachine.Configuration.Reading;
 
 /// <summary><c>[CM_GROUPS]</c>: rows <c>nickname, kind:nickname, …</c>. A row with an error is left out as a whole, because a group without one of its
@@ -10,6 +12,9 @@ internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
     private readonly SortedDictionary<ResourceId, GroupDefinition> _groupOf = [];
     private readonly SortedDictionary<string, SourcePosition> _refused = new(StringComparer.Ordinal);
 
+    /// <summary>Of the groups that say where they run, by their names.</summary>
+    public Dictionary<string, NodesValue> Nodes { get; } = new(StringComparer.Ordinal);
+
     /// <summary>In file order.</summary>
     public IEnumerable<(GroupDefinition Group, SourcePosition At)> Rows => _rows.Values.OrderBy(r => r.At.Line);
 
@@ -19,7 +24,15 @@ internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
 
     public void Add(CmLine line)
     {
+        var nodes = NodesValue.Of(line);
+        line = nodes?.Before(line) ?? line;
         var values = line.Values();
+        if (NodesValue.IsIn(line))
+        {
+            bag.Error(line.At, $"values follow {NodesValue.Key}=, so the group is left out", NodesValue.Misplaced);
+            _refused.TryAdd(values[0].Text, values[0].At);
+            return;
+        }
         if (values.Length < 2)
         {
             bag.Error(line.At, "a group needs a nickname and members", $"write {GroupDefinition.Form}");
@@ -35,6 +48,7 @@ internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
         {
             var group = new GroupDefinition(nickname.Text, [.. members.Select(m => m!.Value).Distinct()]);
             _rows.Add(nickname.Text, (group, nickname.At));
+            if (nodes is not null) Nodes.Add(group.Name, nodes);
             foreach (var member in group.Members) _groupOf[member] = group;
             return;
         }

@@ -1,11 +1,23 @@
 using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading.Places;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
 /// <summary>Reads the lists of the nodes: the resources whose home each node is, and those that it backs up.</summary>
 internal sealed class NodeReader(
-    ImmutableArray<NodeSection> nodes, ImmutableSortedDictionary<ResourceId, ResourceDefinition> resources, ResourceRows rows, GroupLists groups, DiagnosticBag bag)
+    ImmutableArray<NodeSection> nodes, ImmutableSortedDictionary<ResourceId, ResourceDefinition> resources,
+    ResourceRows rows, GroupLists groups, RowPlaces places, DiagnosticBag bag)
 {
+    /// <summary>The resources outside of groups whose rows name their nodes.</summary>
+    private readonly ImmutableArray<(string Name, SlotId Slot)> _placed =
+    [
+        .. from row in rows.Rows
+           where row.Nodes is not null && groups.Of(row.Id) is null
+           let home = places.HomeOf(row.Id.ToString())
+           where home is not null
+           select (row.Id.ToString(), new SlotId(row.Id, home.Value)),
+    ];
+
     private readonly SortedDictionary<ResourceId, (NodeId Node, SourcePosition At)> _exclusiveHomes = [];
 
     public ImmutableArray<NodeDefinition> Read()
@@ -14,6 +26,7 @@ internal sealed class NodeReader(
         var homes = nodes.ToImmutableSortedDictionary(n => n.Id, Homes);
         var slots = homes.SelectMany(h => h.Value.Select(r => new SlotId(r, h.Key))).ToImmutableSortedSet();
         ReportHomeless(slots);
+        ReportPlacedMembers();
         return [.. nodes.Select(n => NodeKeys.All.Read(n.Values, new NodeDefinition
         {
             Id = n.Id,
@@ -37,7 +50,7 @@ internal sealed class NodeReader(
             foreach (var token in node.Values.List(kind.HomeKey))
             {
                 var id = new ResourceId(kind.Kind, token.Text);
-                if (WitnessMayNot(node, token, kind.HomeKey) || IsInGroup(kind.HomeKey, token, id)) continue;
+                if (WitnessMayNot(node, token, kind.HomeKey) || HasOtherNodes(kind.HomeKey, token, id)) continue;
                 if (!resources.TryGetValue(id, out var resource))
                     rows.ReportUnlisted(id, token, $"{kind.HomeKey} of {node.Id}");
                 else if (!seen.Add(id))
@@ -46,6 +59,7 @@ internal sealed class NodeReader(
                     homes.Add(id);
             }
         }
+        homes.AddRange(_placed.Where(p => p.Slot.Home == node.Id).Select(p => p.Slot.Resource));
         return [.. homes.Concat(groups.At(node.Id)).OrderBy(r => r.Kind)];
     }
 
@@ -73,6 +87,8 @@ internal sealed class NodeReader(
                 else Twice(kind.BackupKey, token);
             }
         }
+        backups.AddRange(_placed.Where(p => places.IsBackup(node.Id, p.Name)).Select(p => p.Slot));
+        backups.AddRange(groups.BackedUpBy(node.Id));
         foreach (var token in node.Values.List(NodeKeys.BackupGroups))
         {
             if (WitnessMayNot(node, token, NodeKeys.BackupGroups)) continue;
@@ -87,7 +103,7 @@ internal sealed class NodeReader(
     {
         if (HomeIn(node, kind.BackupKey, kind.Word, token, known) is not var (home, nickname)) return null;
         var id = new ResourceId(kind.Kind, nickname);
-        if (IsInGroup(kind.BackupKey, token, id)) return null;
+        if (HasOtherNodes(kind.BackupKey, token, id)) return null;
         if (!resources.ContainsKey(id))
         {
             rows.ReportUnlisted(id, token, $"{kind.BackupKey} of {node.Id}");
@@ -120,9 +136,11 @@ internal sealed class NodeReader(
         return null;
     }
 
-    private bool IsInGroup(string key, CmToken token, ResourceId id)
+    /// <summary>Reports an entry for a resource that gets its nodes from its group, or from its own row.</summary>
+    private bool HasOtherNodes(string key, CmToken token, ResourceId id)
     {
-        if (groups.Of(id) is not { } group) return false;
+        if (groups.Of(id) is not { } group) return places.IsBothWays(id.ToString(), key, token);
+        if (places.IsBothWays(group.Name, key, token)) return true;
         bag.Warn(token.At, $"{key} names {id}, a member of {group.Name}: the nodes of the group count", "remove it here");
         return true;
     }
@@ -155,10 +173,23 @@ internal sealed class NodeReader(
     private void ReportHomeless(ImmutableSortedSet<SlotId> slots)
     {
         var housed = slots.Select(s => s.Resource).ToImmutableSortedSet();
-        foreach (var row in rows.Rows.Where(r => !housed.Contains(r.Id)))
+        foreach (var row in rows.Rows.Where(r => r.Nodes is null && !housed.Contains(r.Id)))
         {
             bag.Warn(row.At, $"{row.Id} is at home on no node and will never run",
-                $"list it in {KindLayout.Of(row.Id.Kind).HomeKey} of a node or remove the row");
+                $"end its row with nodes=all, list it in {KindLayout.Of(row.Id.Kind).HomeKey} of a node, or remove it");
+        }
+    }
+
+    private void ReportPlacedMembers()
+    {
+        foreach (var row in rows.Rows)
+        {
+            if (row.Nodes is not { At: var at } || groups.Of(row.Id) is not { } group) continue;
+            bag.Error(
+                at,
+                $"{row.Id} gets its nodes twice: from nodes= on line {at.Line}, "
+                + $"and from {group.Name} on line {groups.LineOf(group)}",
+                "remove nodes= here; the nodes of the group count");
         }
     }
 }

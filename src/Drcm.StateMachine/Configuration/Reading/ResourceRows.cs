@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model.Ocf;
+using Drcm.StateMachine.Configuration.Reading.Places;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
@@ -6,6 +7,9 @@ namespace Drcm.StateMachine.Configuration.Reading;
 internal sealed record ResourceRow(ResourceId Id, ImmutableArray<CmToken> Values)
 {
     public SourcePosition At => Values[0].At;
+
+    /// <summary>Null if the row does not say where it runs.</summary>
+    public NodesValue? Nodes { get; init; }
 
     /// <summary>The definition from the row's columns, without its options. <see cref="KindLayout.Fault"/> has checked them.</summary>
     public ResourceDefinition Read() => KindLayout.Of(Id.Kind).OfRow(Id, [.. Values.Select(v => v.Text)])!;
@@ -21,9 +25,21 @@ internal sealed class ResourceRows(DiagnosticBag bag)
 
     public IEnumerable<ResourceRow> Rows => _rows.OrderBy(r => r.Id.Kind);
 
-    public void Add(KindLayout kind, CmLine line)
+    /// <summary>True if a row has <c>nodes=</c>, or leaves out its script.</summary>
+    public bool AreShort { get; private set; }
+
+    /// <param name="nodeNames">They tell <c>nodes=</c> from a command of an application that begins like that.</param>
+    public void Add(KindLayout kind, CmLine line, IReadOnlySet<string> nodeNames)
     {
-        var values = line.Values();
+        var nodes = NodesValue.Of(line);
+        if (kind.Kind == ResourceKind.Application && line.Values().Length <= kind.Fields.Length
+            && nodes?.Names(nodeNames) == false) nodes = null;
+        line = nodes?.Before(line) ?? line;
+        var written = line.Values();
+        var values = ShortRow.Completed(kind, [.. written.Select(v => v.Text)]) is { } whole
+            ? written.AddRange(whole.Skip(written.Length).Select(text => written[^1] with { Text = text }))
+            : written;
+        AreShort |= nodes is not null || values.Length > written.Length;
         if (values.IsEmpty)
         {
             bag.Error(line.At, "the row has no values", $"write {string.Join(", ", kind.Fields)}");
@@ -38,12 +54,12 @@ internal sealed class ResourceRows(DiagnosticBag bag)
         }
         if (Fault(kind, id, line, values) is { } fault)
         {
-            bag.Error(values[0].At, fault.What, fault.Remedy);
+            bag.Error(values[0].At, fault.What, NodesValue.IsIn(line) ? NodesValue.Misplaced : fault.Remedy);
             if (!_known.ContainsKey(id)) _refused.TryAdd(id, values[0].At);
             return;
         }
         _known.Add(id, values[0].At);
-        _rows.Add(new ResourceRow(id, values));
+        _rows.Add(new ResourceRow(id, values) { Nodes = nodes });
     }
 
     /// <summary>Removes a row that a later check has refused.</summary>

@@ -24,8 +24,10 @@ internal sealed class SectionSorter(DiagnosticBag bag)
     private readonly List<CmLine> _replications = [];
     private readonly List<CmLine> _alerts = [];
     private readonly List<CmSection> _ofServers = [];
+    private readonly List<CmSection> _ofResources = [];
     private KeyValues? _server;
 
+    /// <summary>Empty before <see cref="End"/>.</summary>
     public ResourceRows Resources { get; } = new(bag);
 
     /// <summary>Read after all resource rows, wherever they stand.</summary>
@@ -90,13 +92,20 @@ internal sealed class SectionSorter(DiagnosticBag bag)
                 _ofServers.Add(section);
                 break;
             default:
-                foreach (var line in section.Lines) Resources.Add(KindLayout.All.First(k => k.Section == name), line);
+                _ofResources.Add(section);
                 break;
         }
     }
 
-    public void RequireAll()
+    /// <summary>Call after the last section.</summary>
+    public void End()
     {
+        var names = _nodes.Select(n => n.Find("nodename")?.Text ?? "").ToHashSet(StringComparer.Ordinal);
+        foreach (var section in _ofResources)
+        {
+            var kind = KindLayout.All.First(k => k.Section == section.Name.Text);
+            foreach (var line in section.Lines) Resources.Add(kind, line, names);
+        }
         if (_server is null) bag.Fatal(default, $"there is no [{ServerName}]", "drcm config template prints a file to start from");
         if (_nodes.Count == 0) bag.Fatal(default, $"there is no [{NodeName}]", "drcm config template prints a file to start from");
     }

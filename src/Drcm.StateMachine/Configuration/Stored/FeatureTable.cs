@@ -11,6 +11,10 @@ public sealed record Feature(int Level, string Name, Func<ClusterDefinition, boo
 /// <summary>The features that each level adds, one row for each feature. Events have theirs in their own table.</summary>
 public static class FeatureTable
 {
+    /// <summary>A spelling of the file, which the definition does not show. Every node stores the applied file, and
+    /// reads it at its next start.</summary>
+    public static Feature ShortForm { get; } = new(FeatureLevel.Fourth, "a row with nodes= or without its script");
+
     /// <summary>Rows are added, never removed.</summary>
     public static ImmutableArray<Feature> All { get; } =
     [
@@ -58,6 +62,9 @@ public static class FeatureTable
         new(FeatureLevel.Fourth, "the job that has asked for a stop"),
         new(FeatureLevel.Fourth, "the stop of the whole cluster in the state"),
         new(FeatureLevel.Fourth, "a database that begins with tablespaces, and copies that report a missing one"),
+        ShortForm,
+        new(FeatureLevel.Fourth, "an address without netmask and interface",
+            d => d.Resources.Any(r => r is IpAddressDefinition { IsAuto: true })),
         .. KindLayout.All.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
         .. ServerSection.All.Select(s =>
             new Feature(s.Level, $"[{s.Name}]", d => d.ServerLines.Any(line => line.Section == s.Name))),

@@ -28,7 +28,7 @@ internal static class ConfigureCommand
             changes = [$"an operator upgraded {id} to {place} on {copy.Node}: the other nodes copy its data"];
         }
         foreach (var sentence in changes) plan.Note(sentence);
-        if (!EnableFeatures.Allow(plan, definition, command.Reports)) return;
+        if (!EnableFeatures.Allow(plan, definition, command)) return;
         plan.Emit(
             new ClusterConfigured(command.Definition, command.File)
             {

@@ -2,6 +2,7 @@ using Drcm.Property.Tests.Project.Interfaces;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading.Places;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Describing;
@@ -10,6 +11,8 @@ namespace Drcm.Property.Tests.Configuration.Describing;
 public sealed class ConfigurationPageTests
 {
     private const string Counts = "The last column says when a changed value counts: *at once* and *with the next start of the resource* need `drcm config apply`.";
+
+    private const string Clone = "a-service-on-every-node-clone-activeactive";
 
     /// <summary>Sections without a name for each row.</summary>
     private static readonly KeyTable[] OfNodes = [KeyTable.Server, KeyTable.Node];
@@ -43,7 +46,7 @@ public sealed class ConfigurationPageTests
 
         ## Resources
 
-        Each row begins with a nickname. The node that runs a resource normally lists it in the first key, and each backup node in the second one, as `NODE:NICKNAME` ([keys](configuration.md#cm_node)).
+        Each row begins with a nickname. {ShortRow.Remark} See [floating addresses](addresses.md).
 
         | section and columns | meaning | listed in |
         | --- | --- | --- |
@@ -51,8 +54,30 @@ public sealed class ConfigurationPageTests
         {string.Join('\n', ServerSection.All.Select(s => $"| `[{s.Name}]` `{s.Form}` | {s.Remark} | |"))}
 
         ```
-        {string.Join('\n', KindLayout.All.SelectMany(k => ExampleRows(k.Section).Prepend($"[{k.Section}]")))}
+        {string.Join('\n', KindLayout.All.SelectMany(k => ShortRows(k).Prepend($"[{k.Section}]")))}
         ```
+
+        ## Where a resource runs
+
+        {NodesValue.Remark} A member of a group has the nodes of its group.
+
+        ```
+        [CM_IPADDRS]
+        web, 192.168.10.50
+        mail, 192.168.10.51, nodes=n2 n1
+        [CM_SERVICES]
+        web, nginx
+        [CM_GROUPS]
+        web, ip:web, service:web, nodes=all
+        ```
+
+        The [keys of a node](configuration.md#cm_node) under "listed in" say the same.
+        The home node lists the nickname in the first key, and each backup node `HOME:NICKNAME` in the second.
+        Only these lists can give a service [several home nodes](checks.md#{Clone}).
+        A resource that is written in both ways is an error.
+
+        `drcm config apply` accepts `nodes=` and shortened rows when every node runs a release that can read them.
+        `drcm config show` prints the lists and the scripts that they stand for.
 
         """);
 
@@ -65,6 +90,9 @@ public sealed class ConfigurationPageTests
 
     private static string Row(KindLayout kind) =>
         $"| `[{kind.Section}]` {string.Join(", ", kind.Fields)} | {Cell(kind.Remark)} | `{kind.HomeKey}`, `{kind.BackupKey}` |";
+
+    private static IEnumerable<string> ShortRows(KindLayout kind) =>
+        ExampleRows(kind.Section).Select(row => string.Join(", ", ShortRow.Shortened(kind, [.. row.Split(", ")])));
 
     /// <summary>The rows that the template has in a section, also those that are commented out.</summary>
     private static IEnumerable<string> ExampleRows(string section) =>

@@ -63,10 +63,15 @@ internal sealed class ImportedCluster
             var rows = Resources.Where(r => r.Kind == kind.Kind).ToList();
             if (rows.Count == 0) continue;
             text.Append($"\n[{kind.Section}]\n# {string.Join(", ", kind.Fields)}\n");
-            foreach (var row in rows) text.Append($"{row.Nickname}, {Escaped(QuotedValue.Join(row.Values))}\n");
+            foreach (var row in rows)
+            {
+                var values = ShortRow.Shortened(kind, [row.Nickname, .. row.Values])[1..];
+                text.Append($"{row.Nickname}, {Escaped(QuotedValue.Join(values))}{NodesOf(row)}\n");
+            }
         }
         if (Groups.Count > 0) text.Append("\n[CM_GROUPS]\n# nickname, members in start order\n");
-        foreach (var group in Groups) text.Append($"{group.Nickname}, {string.Join(", ", group.Members)}\n");
+        foreach (var group in Groups)
+            text.Append($"{group.Nickname}, {string.Join(", ", group.Members)}{NodesOf(group)}\n");
         if (Checks.Count > 0) text.Append($"\n[{CheckDefinition.Section}]\n# nickname, what has to be good\n");
         foreach (var check in Checks)
             text.Append($"{check.Nickname}, {Escaped(QuotedValue.Join([check.Target, .. check.Options]))}\n");
@@ -88,11 +93,24 @@ internal sealed class ImportedCluster
             if (Monitors.TryGetValue(kind.Kind, out var seconds) && seconds < kind.CheckInterval.TotalSeconds)
                 text.Append($"{kind.CheckKey} = {seconds}\n");
         }
-        var grouped = Groups.SelectMany(g => g.Members).ToHashSet();
-        var alone = Resources.Where(r => !grouped.Contains(r.Id)).ToList();
+        var alone = Resources.Where(r => !IsGrouped(r) && !IsShort(r)).ToList();
         foreach (var kind in KindLayout.All)
             Lists(text, node, alone.Where(r => r.Kind == kind.Kind), kind.HomeKey, kind.BackupKey);
-        Lists(text, node, Groups, "node_groups", "node_backup_groups");
+        Lists(text, node, Groups.Where(g => !IsShort(g)), "node_groups", "node_backup_groups");
+    }
+
+    private bool IsGrouped(ImportedListing row) =>
+        row is ImportedResource resource && Groups.Exists(g => g.Members.Contains(resource.Id));
+
+    /// <summary><c>nodes=</c> can name one home node. What runs on several needs the lists of the nodes.</summary>
+    private bool IsShort(ImportedListing row) =>
+        row.Copies.IsEmpty && Nodes.Exists(n => n.Name == row.Home) && !Nodes.Exists(n => n.Name == "all");
+
+    /// <summary>The end of a row. It names each node, because a later one may lack the resource.</summary>
+    private string NodesOf(ImportedListing row)
+    {
+        var names = Nodes.Select(n => n.Name).Where(row.Backups.Contains).Prepend(row.Home).Distinct();
+        return IsGrouped(row) || !IsShort(row) ? "" : $", nodes={Escaped(string.Join(' ', names))}";
     }
 
     private static void Lists(

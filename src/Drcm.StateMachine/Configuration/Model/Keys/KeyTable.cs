@@ -69,6 +69,7 @@ public sealed class KeyTable
 
     public string RemedyForUnknown(string key)
     {
+        if (key == "nodes") return "write nodes= at the end of the row of a resource or a group";
         var near = Nearest.To(key, Keys.Concat(Reserved));
         return near is null ? "remove it; it has no effect" : $"did you mean {near}?";
     }

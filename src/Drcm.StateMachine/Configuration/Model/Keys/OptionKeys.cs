@@ -26,7 +26,7 @@ internal static class OptionKeys
         Key("probe", KeyTypes.Word(("built-in", ProbeKind.BuiltIn), ("script", ProbeKind.Script)), ProbeKind.BuiltIn,
             r => r.Probe, (r, value) => r with { Probe = value },
             "How an address or a crontab is checked: by drcmd itself, or by its script with the argument status. Other resources are always checked by their scripts.",
-            "ip:web, probe=built-in", change: KeyChange.NextStart),
+            "ip:web, probe=built-in", change: KeyChange.NextStart, hasKey: HasProbe),
         Key("catch_up", CatchUpWords, CatchUp.None,
             r => r is CrontabDefinition crontab ? crontab.CatchUp : CatchUp.None, (r, value) => r is CrontabDefinition crontab ? crontab with { CatchUp = value } : r,
             "Runs of a crontab that were due during a takeover. none: they are only reported. once: the new owner runs each line once that has missed a run.",
@@ -104,6 +104,12 @@ internal static class OptionKeys
             options.Bag.Error(options.PositionOf("exclusive"), $"a resource of kind {resource.Id.Kind.Word()} is always exclusive", "remove exclusive; it stays exclusive");
         return isAlways || value;
     }
+
+    private static bool HasProbe(KeyValues options, ResourceDefinition resource) =>
+        resource is not IpAddressDefinition { IsAuto: true }
+        || !TypedValues.IsOneOf(options.Find("probe")?.Text ?? "", "script")
+        || WithoutEffect(
+            options, "probe", $"the script of {resource.Id} needs netmask and interface", "add them to its row");
 
     private static bool HasCatchUp(KeyValues options, ResourceDefinition resource) => resource is CrontabDefinition
         || WithoutEffect(

@@ -2,6 +2,9 @@ namespace Drcm.StateMachine.Configuration.Model;
 
 public sealed record IpAddressDefinition : ScriptedDefinition
 {
+    /// <summary>Netmask and interface of a row that leaves them out.</summary>
+    public const string Auto = "auto";
+
     internal static KindLayout Layout => new()
     {
         Kind = ResourceKind.Ip, Level = FeatureLevel.First, Word = "ip", LogFile = "ipv4addr_resource.log", StartOrder = 1, Section = "CM_IPADDRS",
@@ -10,6 +13,7 @@ public sealed record IpAddressDefinition : ScriptedDefinition
         Remark = "A floating address. netmask: 24 or 255.255.255.0. interface: eth0, eth0:1 with a label, or 'eth0|eth1' for the first one that is up.",
         IsAlwaysExclusive = true, CanBeSeen = true,
         Fault = v => !Addresses.TryNormalize(v[1], out _) ? ($"{Diagnostic.Shown(v[1])} is not an IP address", "write a literal IPv4 or IPv6 address")
+            : v[2] == Auto ? FaultOfAuto(v[1], v[3], v[4])
             : !Addresses.IsNetmask(v[2], v[1]) ? ($"{Diagnostic.Shown(v[2])} is not a netmask for {v[1]}", "write a prefix length, such as 24, or a mask, such as 255.255.255.0")
             : UnusableAddress.Fault(v[1], v[2]),
         Read = (id, v) => new IpAddressDefinition { Id = id, Address = v[1], Netmask = v[2], Interface = v[3], Script = v[4] },
@@ -26,15 +30,36 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>Interface, alias (<c>eth0:1</c>) or list <c>'a|b'</c>, as written.</summary>
     public required string Interface { get; init; }
 
+    /// <summary>The row has no netmask and no interface. The address starts in the <see cref="HostNetwork"/> of its
+    /// owner. It is looked for and removed on all interfaces, so a release never depends on the host's own
+    /// addresses.</summary>
+    public bool IsAuto => Netmask == Auto;
+
     /// <summary><see cref="Interface"/> without quotes.</summary>
     public string BareInterface => Interface.Trim().Trim('\'', '"').Trim();
 
-    /// <summary>The interfaces in order of preference, without aliases.</summary>
+    /// <summary>The interfaces in order of preference, without aliases; empty for <see cref="IsAuto"/>.</summary>
     public ImmutableArray<string> Devices => [.. Interfaces().Select(i => i.Split(':')[0])];
 
     /// <summary>The suitable interfaces as one name: <c>eth1</c>, <c>eth0|eth1</c>. Rows with the same interfaces are reachable or unreachable
-    /// together.</summary>
-    public string Link => string.Join('|', Devices) is var all && all.Length <= LinkCharsMax ? all : all[..LinkCharsMax];
+    /// together. <c>auto:ADDRESS</c> stands for the interface that each host finds.</summary>
+    public string Link => IsAuto ? $"{Auto}:{NormalAddress}"
+        : string.Join('|', Devices) is var all && all.Length <= LinkCharsMax ? all : all[..LinkCharsMax];
+
+    /// <summary>The address in the <see cref="Link"/> of a row without an interface; null for other links.</summary>
+    public static string? AddressIn(string link) => link?.Split(':', 2) is [Auto, var address] ? address : null;
+
+    /// <summary>The row with netmask and interface on a host with these networks; null if none of them fits.</summary>
+    public IpAddressDefinition? In(IEnumerable<HostNetwork> networks) => !IsAuto ? this
+        : HostNetwork.For(IPAddress.Parse(Address), networks) is { } found
+            ? this with { Netmask = $"{found.PrefixLength}", Interface = found.Interface }
+            : null;
+
+    /// <summary>Why a row without an interface cannot start on a host; null if it can.</summary>
+    public (string What, string Remedy)? FaultIn(IEnumerable<HostNetwork> networks) => In(networks) is { } placed
+        ? UnusableAddress.Fault(Address, placed.Netmask)
+        : ($"this host has no address in the network of {Address}",
+            $"correct the address, or add netmask and interface to its row: {Id.Nickname}, {Address}, 24, eth0");
 
     private const int LinkCharsMax = 100;
 
@@ -57,7 +82,7 @@ public sealed record IpAddressDefinition : ScriptedDefinition
 
     private string NormalAddress => Addresses.TryNormalize(Address, out var one) ? one : Address;
 
-    public override string Summary => $"{Interface} {Address}/{Netmask}";
+    public override string Summary => IsAuto ? Address : $"{Interface} {Address}/{Netmask}";
 
     public override string HeldAddress => Address;
 
@@ -76,11 +101,30 @@ public sealed record IpAddressDefinition : ScriptedDefinition
         action == ScriptAction.Watch ? null : new(Script, Address, Netmask, BareInterface, action.Word());
 
     public override bool IsAnotherThan(ResourceDefinition row) =>
-        row is not IpAddressDefinition ip || FirstIdentity != ip.FirstIdentity || !Addresses.IsSameNetmask(Netmask, ip.Netmask) || !StaysOnInterface(ip);
+        row is not IpAddressDefinition ip || FirstIdentity != ip.FirstIdentity
+        || !(ip.IsAuto || (Addresses.IsSameNetmask(Netmask, ip.Netmask) && StaysOnInterface(ip)));
 
     /// <summary>Reports an address that the host has as its own: on another interface, or with another prefix length. Otherwise, drcm itself has added
     /// it.</summary>
-    internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host)
+    internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host) =>
+        (IsAuto ? CheckAuto(sources, host) : CheckNamed(sources, host)).Concat(base.Check(sources, host));
+
+    /// <summary>The networks that a host is in.</summary>
+    internal static IEnumerable<HostNetwork> NetworksOf(IHostFacts host) =>
+        host.Addresses.Select(a => new HostNetwork(a.Interface, IPAddress.Parse(a.Address), a.PrefixLength));
+
+    private IEnumerable<Diagnostic> CheckAuto(SourceMap sources, IHostFacts host)
+    {
+        var normal = NormalAddress;
+        return from own in host.Addresses
+               where own.Address == normal && In(NetworksOf(host))?.Interface != own.Interface
+               select Diagnostic.Warning(
+                   sources.Of(Id, "address"),
+                   $"this host has {normal} on {own.Interface}, where drcm removes it, because {Id} names no interface",
+                   "if the host needs it there, correct the address, or add netmask and interface to the row");
+    }
+
+    private IEnumerable<Diagnostic> CheckNamed(SourceMap sources, IHostFacts host)
     {
         var normal = NormalAddress;
         var here = host.Addresses.Where(a => a.Address == normal && Devices.Contains(a.Interface) && !IsLinkLocal);
@@ -95,12 +139,19 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             yield return Diagnostic.Warning(sources.Of(Id, "address"),
                 $"this host has {normal} as its own on {other}, which drcm leaves there", $"give {Id} an address that no host has as its own, or remove it from {other}");
         }
-        foreach (var finding in base.Check(sources, host)) yield return finding;
     }
+
+    private static (string What, string Remedy)? FaultOfAuto(string address, string device, string script) =>
+        device != Auto || script != ShortRow.ScriptOf(address)
+            ? ($"the netmask {Auto} needs the interface {Auto} and the usual script", "write netmask and interface")
+            : Addresses.IsLinkLocal(address)
+                ? ($"{address} is link-local, so every interface is in its network", "write netmask and interface")
+                : UnusableAddress.Fault(address, address.Contains(':') ? "128" : "32");
 
     /// <summary>True if the running address can stay where it is. The first suitable interface of a list is used, so further ones at its end change
     /// nothing.</summary>
     private bool StaysOnInterface(IpAddressDefinition row) => row.Interfaces().AsSpan().StartsWith(Interfaces());
 
-    private string[] Interfaces() => BareInterface.Split('|', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    private string[] Interfaces() =>
+        IsAuto ? [] : BareInterface.Split('|', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }

@@ -1,0 +1,51 @@
+namespace Drcm.StateMachine.Configuration.Reading.Places;
+
+/// <summary><c>nodes=n1 n2</c>, the last value in the row of a resource or a group.</summary>
+/// <param name="Words">Names of nodes, or <see cref="All"/>; the home node first.</param>
+public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words)
+{
+    public const string Key = "nodes";
+
+    /// <summary>Every node of the file but the witnesses.</summary>
+    public const string All = "all";
+
+    /// <summary>For cm.cfg(5), the template and the configuration page.</summary>
+    public const string Remark =
+        "The last value of a resource or a group says where it runs. nodes=n1 n2: n1 is its home node, and n2 a "
+        + "backup node. nodes=all: every node but the witnesses, also one that joins later; the first in the file is "
+        + "the home node. nodes=n2 all: the same with n2 as the home node. Backup nodes take over in the order of "
+        + "their [CM_NODE] sections.";
+
+    internal const string Misplaced = $"write {Key}= as the last value, with blanks between the names: {Key}=n1 n2";
+
+    /// <summary>The value at the end of a row; null if the row has none.</summary>
+    internal static NodesValue? Of(CmLine row)
+    {
+        if (row.Values() is not [_, .., var last] || !IsOne(row, last)) return null;
+        var words = ImmutableArray.CreateBuilder<CmToken>();
+        var start = last.Text.IndexOf('=', StringComparison.Ordinal) + 1;
+        foreach (var word in last.Text[start..].Split(' ', '\t'))
+        {
+            if (word.Length > 0) words.Add(new CmToken(word, last.At with { Column = last.At.Column + start }));
+            start += word.Length + 1;
+        }
+        return new NodesValue(last.At, words.ToImmutable());
+    }
+
+    /// <summary>True if any value of the row begins with <c>nodes=</c>.</summary>
+    internal static bool IsIn(CmLine row) => row.Values().Any(value => IsOne(row, value));
+
+    /// <summary>The row up to this value.</summary>
+    internal CmLine Before(CmLine row) =>
+        row with { Raw = row.Raw[..(At.Column - row.At.Column)].TrimEnd(',', ' ', '\t') };
+
+    /// <summary>False for a shell command that sets a variable of this name, as in <c>nodes=3 /opt/ensure</c>.</summary>
+    internal bool Names(IReadOnlySet<string> nodes) =>
+        Words.Any(word => word.Text == All || nodes.Contains(word.Text))
+        && !Words.Any(word => word.Text.Contains('/', StringComparison.Ordinal));
+
+    /// <summary>A value in quotes is plain text.</summary>
+    private static bool IsOne(CmLine row, CmToken value) =>
+        row.Raw[value.At.Column - row.At.Column] != '"' && value.Text.Split('=', 2) is [var key, _]
+        && key.TrimEnd().Equals(Key, StringComparison.OrdinalIgnoreCase);
+}
