@@ -1,6 +1,5 @@
 using Drcm.Cli.Shell.Acting;
 using Drcm.Cli.Shell.Forecasts;
-using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Model.Ocf;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
@@ -46,6 +45,7 @@ internal static class ApplyCommand
         var found = cluster.FeatureLevel >= FeatureLevel.Second ? FoundOptions.Of(definition, host, uses.Kept) : [];
         var text = FoundOptions.Add(file, found);
         var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text);
+        if (!asJson) ShowLines(choices, path, text);
         if (isDryRun) return OperatorAction.Foretell(await client.ForecastAsync(request, cancellationToken), asJson);
         var staysDown = !asJson && await ShowPlanAsync(client, request, cancellationToken);
         if (staysDown && preview.Dropped.IsEmpty && !isSure && !Console.IsInputRedirected)
@@ -55,7 +55,7 @@ internal static class ApplyCommand
         return waiting is null ? Report(answer) : await waiting.EndAsync(answer, asJson, Report, cancellationToken);
 
         int Report(CommandAnswer told) => OperatorAction.Report(
-            told, asJson, $"whether {path} is in force", "apply it again", () => Print(path, told, CmConfigReader.Read(text).Definition!, found, uses));
+            told, asJson, $"whether {path} is in force", "apply it again", () => Print(path, told, found, uses));
     }
 
     /// <exception cref="ControlException">The daemon does not know something in the file. It would ignore that, and
@@ -74,6 +74,15 @@ internal static class ApplyCommand
         throw ControlException.NeedsUpgrade(
             $"the daemon of {cluster.Node} ({cluster.Version}) is too old for {names}, nothing was changed",
             "upgrade drcm there; if it is upgraded, restart drcmd");
+    }
+
+    /// <summary>Prints the lines that differ from the configuration in force, if this user can read its text.</summary>
+    private static void ShowLines(ApplyOptions.Choices choices, string path, string text)
+    {
+        if (choices.Config is not { } config || VersionFiles.Newest(config) is not { } former) return;
+        if (former.Text == text) return;
+        DiffCommand.PrintLines(former.Text, $"configuration {former.Index}", text, path);
+        Console.Out.WriteLine();
     }
 
     /// <summary>Prints what will stop, start and move. A daemon of an earlier release cannot tell; the file is applied all the same.</summary>
@@ -127,14 +136,13 @@ internal static class ApplyCommand
         else Confirmation.Ask("config apply", list, "yes", "that the file is to be applied all the same", "");
     }
 
-    private static void Print(string path, CommandAnswer answer, ClusterDefinition definition, ImmutableArray<FoundOption> found, AssumedRows uses)
+    private static void Print(string path, CommandAnswer answer, ImmutableArray<FoundOption> found, AssumedRows uses)
     {
         Console.Out.WriteLine($"{path} is in force since index {answer.Index}.");
         foreach (var line in answer.Lines) Console.Out.WriteLine($"  {line}");
         if (answer.Lines.IsEmpty) Console.Out.WriteLine("  it has the same effect as before; every node has the new text now");
         foreach (var use in found) Console.Out.WriteLine($"added to [CM_OPTIONS] on every node: {use.Row} ({use.Why})");
         foreach (var line in uses.Advice()) Console.Out.WriteLine(line);
-        foreach (var line in ConfigSummary.Of(definition).Takeovers()) Console.Out.WriteLine($"exclusive: {line}");
         Console.Out.WriteLine("drcm status shows how the nodes follow.");
     }
 }

@@ -37,7 +37,7 @@ internal static class CheckCommand
         var here = node is null ? null : (NodeId?)new NodeId(node);
         var host = HostCheck.Check(file, Path.GetFullPath(path), here, linux);
         ImmutableArray<Diagnostic> findings =
-            [.. file.Diagnostics.Concat(host).Concat(FoundOptions.Findings(file, linux)).OrderBy(d => d.Line).ThenBy(d => d.Column)];
+            [.. Diagnostic.InOrder(file.Diagnostics.Concat(host).Concat(FoundOptions.Findings(file, linux)))];
         here ??= file.Definition?.NodeOf(linux.Hostname)?.Id;
         if (asksNodes && file.Definition is not null) findings = findings.AddRange(ClusterCheck.Findings(path, here, findings));
         ImmutableArray<FenceMeans> fencing = file.Definition is { } definition ? FenceCheck.Means(definition, here, linux) : [];

@@ -15,6 +15,16 @@ internal static class DiffCommand
         return command;
     }
 
+    /// <summary>Prints the lines in which two different texts differ, as <c>diff -u</c> does.</summary>
+    public static void PrintLines(string former, string formerName, string present, string presentName)
+    {
+        (former, present) = (Secrets.Shown(former), Secrets.Shown(present));
+        var lines = former == present
+            ? "The texts differ only in secrets, which are not shown."
+            : UnidiffRenderer.GenerateUnidiff(former, present, formerName, presentName);
+        foreach (var line in lines.TrimEnd().Split('\n')) Console.WriteLine(line.TrimEnd('\r'));
+    }
+
     /// <returns>As diff(1): 1 if they differ.</returns>
     private static int Run(string? from, string? to, string config)
     {
@@ -30,9 +40,7 @@ internal static class DiffCommand
         Console.WriteLine(changes.IsEmpty ? "Both have the same effect." : "What changes:");
         foreach (var change in changes) Console.WriteLine($"  {change}");
         Console.WriteLine();
-        var lines = UnidiffRenderer.GenerateUnidiff(Secrets.Shown(former), Secrets.Shown(present), formerName, presentName);
-        if (Secrets.Shown(former) == Secrets.Shown(present)) lines = "The texts differ only in secrets, which are not shown.";
-        foreach (var line in lines.TrimEnd().Split('\n')) Console.WriteLine(line.TrimEnd('\r'));
+        PrintLines(former, formerName, present, presentName);
         if (from is null)
         {
             Console.WriteLine();

@@ -36,6 +36,19 @@ internal static class VersionFiles
             $"{directory} has no configurations yet", "drcmd keeps each one that it reads in the log; start it, or ask another node", ExitCodes.Failed);
     }
 
+    /// <summary>Null if there is none, or this user cannot read them.</summary>
+    public static ConfigurationVersion? Newest(string config)
+    {
+        try
+        {
+            return Read(config)[0];
+        }
+        catch (ControlException)
+        {
+            return null;
+        }
+    }
+
     /// <exception cref="ControlException">There is no such version.</exception>
     public static ConfigurationVersion Find(ImmutableArray<ConfigurationVersion> versions, string number) =>
         versions.FirstOrDefault(v => v.Index.ToString() == number)

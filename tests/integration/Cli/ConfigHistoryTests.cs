@@ -28,7 +28,11 @@ public sealed class ConfigHistoryTests : IDisposable
         var first = await System.IO.File.ReadAllTextAsync(File, Test);
         var next = _directory["next.cfg"];
         await System.IO.File.WriteAllTextAsync(next, first.Replace("[CM_NODE]\n", Mail, StringComparison.Ordinal) + "fence = fence_ipmi, ip=192.0.2.1, password=very hidden\n", Test);
-        Assert.Equal(0, (await AskAsync("apply", next, "--yes")).Exit);
+        await HistoryAsync(1);
+        var applied = await AskAsync("apply", next, "--yes");
+        Assert.Equal(0, applied.Exit);
+        Assert.Contains("\n+mail, postfix, /etc/drcm/resources/service.sh\n", applied.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", applied.Output, StringComparison.Ordinal);
 
         var versions = await HistoryAsync(2);
         await daemon.UntilSaidAsync($"is now the configuration of index {versions[0].Index}", Test);

@@ -80,7 +80,10 @@ public sealed class DiskTests
         var stored = file with { Resources = [file.Resources[0] with { IsExclusive = false }] };
 
         Assert.False(StoredText.Read(CanonicalText.Render(stored)).Resources[0].IsExclusive);
-        Assert.Contains("~ filesystem:data: one node at a time has it from now on; where it runs, it is stopped and started again", DefinitionChanges.Between(stored, file));
+        Assert.Contains(
+            "~ filesystem:data (exclusive=yes): one node at a time has it from now on; "
+            + "where it runs, it is stopped and started again",
+            DefinitionChanges.Between(stored, file));
     }
 
     /// <summary>Such a parameter overrides the column of its row.</summary>

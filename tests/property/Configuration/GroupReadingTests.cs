@@ -8,6 +8,17 @@ namespace Drcm.Property.Tests.Configuration;
 /// <summary><c>[CM_GROUPS]</c> and the lists that name groups.</summary>
 public sealed class GroupReadingTests
 {
+    [Fact]
+    public void Read_MistypedKey_ComesBeforeTheWarningsThatItCauses()
+    {
+        const string rows = "[CM_SERVER]\n[CM_SERVICES]\nweb, nginx\n[CM_GROUPS]\nweb, service:web\n";
+
+        var findings = CmConfigReader.Read(rows + Sample.Node("a", 1, "node_group = web")).Diagnostics;
+
+        Assert.Equal([10, 3, 5], findings.Select(f => f.Line));
+        Assert.Equal("did you mean node_groups?", findings[0].Remedy);
+    }
+
     private const string Group = "pg, filesystem:data, ip:front, service:db";
 
     [Fact]

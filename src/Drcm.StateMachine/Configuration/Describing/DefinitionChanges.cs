@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Configuration.Model.Keys;
 using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Describing;
@@ -35,7 +36,8 @@ public static class DefinitionChanges
         .. Nodes(from, to),
         .. Resources(from, to),
         .. Rows(from.Groups, to.Groups, g => g.Name, g => $": {Members(g)}", (before, g) => $": {Members(before)} -> {Members(g)}"),
-        .. Listings(from, to),
+        .. Places(from, to),
+        .. NodeSettings(from, to),
         .. Uses(from, to),
         .. Rows(from.Checks, to.Checks, c => c.Name, c => $": {Secrets.Shown(c.Target)}", (_, c) => $": {Secrets.Shown(c.Target)}"),
         .. Rows(from.Replications, to.Replications, r => $"replication {r.Name}", r => $" of {r.Directory} with {r.Follows}", removed: ": pushed no longer; the copies stay where they are"),
@@ -62,12 +64,14 @@ public static class DefinitionChanges
     private static IEnumerable<string> Resources(ClusterDefinition from, ClusterDefinition to)
     {
         var renamed = LeavingDisks.Renamed(Topology.Of(from), Topology.Of(to));
+        var places = PlacesOf(to);
         return
         [
             .. renamed.Select(r => $"~ {r.Former} is called {r.Present} now"),
             .. Rows(
                 from.Resources.RemoveAll(r => renamed.Any(n => n.Former == r.Id)), to.Resources.RemoveAll(r => renamed.Any(n => n.Present == r.Id)),
-                r => r.Id.ToString(), _ => "", WhenItCounts, ": stopped, then gone"),
+                r => r.Id.ToString(), r => places[r.Id].Any() ? $" on {Joined(places[r.Id])}" : "",
+                (before, row) => ChangedValues(before, row) + WhenItCounts(before, row), ": stopped, then gone"),
         ];
     }
 
@@ -112,15 +116,45 @@ public static class DefinitionChanges
         : ChangedRow.WhileRunning(before, row) != row ? ": nothing is stopped; some values take effect with its next start"
         : "";
 
-    private static IEnumerable<string> Listings(ClusterDefinition from, ClusterDefinition to)
+    /// <summary>The names of the changed columns, and the new options.</summary>
+    private static string ChangedValues(ResourceDefinition before, ResourceDefinition row)
+    {
+        var columns = KindLayout.Of(row.Id.Kind).Fields
+            .Where((_, i) => before.Columns.ElementAtOrDefault(i) != row.Columns.ElementAtOrDefault(i));
+        var options = from key in OptionKeys.All
+                      let values = key.Write(row)
+                      where !values.SequenceEqual(key.Write(before))
+                      select values.IsEmpty ? $"without {key.Name}" : Secrets.Shown($"{key.Name}={values[0]}");
+        return string.Join(", ", columns.Concat(options)) is { Length: > 0 } all ? $" ({all})" : "";
+    }
+
+    /// <summary>For each home of a resource, that node and its backup nodes.</summary>
+    private static ILookup<ResourceId, string> PlacesOf(ClusterDefinition definition) =>
+        Topology.Of(definition).InOrder.ToLookup(
+            slot => slot.Id.Resource, slot => string.Join(' ', slot.Candidates.Select(c => definition.Nodes[c].Id)));
+
+    /// <summary>One line for each resource or group that gets other nodes.</summary>
+    private static IEnumerable<string> Places(ClusterDefinition from, ClusterDefinition to)
+    {
+        var (before, after) = (PlacesOf(from), PlacesOf(to));
+        var (former, present) = (Topology.Of(from), Topology.Of(to));
+        return to.Resources.Select(r => r.Id)
+            .Where(id => former.Resources.ContainsKey(id) && !before[id].SequenceEqual(after[id]))
+            .GroupBy(id => $"{Joined(before[id])} -> {Joined(after[id])}", StringComparer.Ordinal)
+            .SelectMany(Lines).Distinct(StringComparer.Ordinal);
+
+        IEnumerable<string> Lines(IGrouping<string, ResourceId> change)
+        {
+            ImmutableArray<ResourceId> all = [.. change];
+            return all.Select(id => $"~ {present.NameOf(id, all)}: nodes {change.Key}");
+        }
+    }
+
+    private static IEnumerable<string> NodeSettings(ClusterDefinition from, ClusterDefinition to)
     {
         foreach (var node in to.Nodes)
         {
             if (from.Nodes.FirstOrDefault(n => n.Id == node.Id) is not { } before) continue;
-            foreach (var added in node.HomeResources.Except(before.HomeResources)) yield return $"+ {added}@{node.Id}";
-            foreach (var gone in before.HomeResources.Except(node.HomeResources)) yield return $"- {gone}@{node.Id}";
-            foreach (var added in node.Backups.Except(before.Backups)) yield return $"+ {node.Id} as a backup of {added}";
-            foreach (var gone in before.Backups.Except(node.Backups)) yield return $"- {node.Id} as a backup of {gone}";
             if (!Settings(before).Equals(Settings(node)) || !Checks(before).SequenceEqual(Checks(node)))
                 yield return $"~ node {node.Id}: keep_* or *_check";
             if (before.Fence?.Text != node.Fence?.Text)
@@ -169,7 +203,8 @@ public static class DefinitionChanges
         if (from.Timing.InitDead != to.Timing.InitDead) yield return $"~ initdead {Ms(from.Timing.InitDead)} -> {Ms(to.Timing.InitDead)}";
     }
 
-    private static string Joined(ImmutableArray<string> addresses) => addresses.IsEmpty ? "none" : string.Join(", ", addresses);
+    private static string Joined(IEnumerable<string> values) =>
+        string.Join(", ", values) is { Length: > 0 } all ? all : "none";
 
     private static string Listed(ClusterDefinition definition) =>
         definition.GoesAlone ? definition.ArbitratorWords : "none";

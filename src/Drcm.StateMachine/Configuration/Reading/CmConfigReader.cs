@@ -133,7 +133,8 @@ public sealed record CmConfigFile
     /// <summary>The part that only this node reads. Defaults replace invalid values.</summary>
     public required LocalSettings Local { get; init; }
 
-    /// <summary>Every finding, by line and column; at most <see cref="CmLimits.DiagnosticsMax"/> and one more.</summary>
+    /// <summary>Every finding, in the order of <see cref="Diagnostic.InOrder"/>;
+    /// at most <see cref="CmLimits.DiagnosticsMax"/> and one more.</summary>
     public required ImmutableArray<Diagnostic> Diagnostics { get; init; }
 
     public required SourceMap Sources { get; init; }

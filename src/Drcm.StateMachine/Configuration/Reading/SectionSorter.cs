@@ -57,7 +57,9 @@ internal sealed class SectionSorter(DiagnosticBag bag)
         var name = Names.FirstOrDefault(n => n.Equals(section.Name.Text, StringComparison.OrdinalIgnoreCase));
         if (name is null)
         {
-            bag.Error(section.Name.At, $"unknown section {Diagnostic.Shown(section.Name.Text)}, which is ignored", $"the sections are {string.Join(", ", Names)}");
+            var what = $"unknown section {Diagnostic.Shown(section.Name.Text)}, which is ignored";
+            var remedy = $"the sections are {string.Join(", ", Names)}";
+            bag.Add(Diagnostic.Error(section.Name.At, what, remedy) with { IsUnknownName = true });
             return;
         }
         if (name != section.Name.Text)

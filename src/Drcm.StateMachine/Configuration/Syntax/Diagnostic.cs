@@ -26,6 +26,13 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
     /// <summary>The name under which the status shows a finding that is about no resource; null: it does not show it.</summary>
     public HostFault? Fault { get; init; }
 
+    /// <summary>An unknown key or section. What it was meant to say is missing, which may cause other findings.</summary>
+    public bool IsUnknownName { get; init; }
+
+    /// <summary>Unknown names first, then by line and column.</summary>
+    public static IEnumerable<Diagnostic> InOrder(IEnumerable<Diagnostic> findings) =>
+        findings.OrderBy(d => !d.IsUnknownName).ThenBy(d => d.Line).ThenBy(d => d.Column);
+
     public static Diagnostic Error(SourcePosition at, string what, string remedy) => new(Severity.Error, at.Line, at.Column, what, remedy);
 
     public static Diagnostic Warning(SourcePosition at, string what, string remedy) => new(Severity.Warning, at.Line, at.Column, what, remedy);

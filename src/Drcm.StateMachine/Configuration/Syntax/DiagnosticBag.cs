@@ -9,10 +9,10 @@ internal sealed class DiagnosticBag
     /// <summary>True after an error in something that all nodes must agree on. Then there is no definition.</summary>
     public bool HasFatal { get; private set; }
 
-    public void Warn(SourcePosition at, string what, string remedy) => Add(Severity.Warning, at, what, remedy);
+    public void Warn(SourcePosition at, string what, string remedy) => Add(Diagnostic.Warning(at, what, remedy));
 
     /// <summary>Reports an error. The caller leaves the faulty part out.</summary>
-    public void Error(SourcePosition at, string what, string remedy) => Add(Severity.Error, at, what, remedy);
+    public void Error(SourcePosition at, string what, string remedy) => Add(Diagnostic.Error(at, what, remedy));
 
     public void Fatal(SourcePosition at, string what, string remedy)
     {
@@ -22,17 +22,17 @@ internal sealed class DiagnosticBag
 
     public ImmutableArray<Diagnostic> Ordered()
     {
-        var ordered = _findings.OrderBy(d => d.Line).ThenBy(d => d.Column);
+        var ordered = Diagnostic.InOrder(_findings);
         return _dropped == 0
             ? [.. ordered]
             : [.. ordered, new Diagnostic(Severity.Error, 0, 0, $"{_dropped} more findings are not shown",
                 "correct those above first")];
     }
 
-    private void Add(Severity severity, SourcePosition at, string what, string remedy)
+    public void Add(Diagnostic finding)
     {
         if (_findings.Count < CmLimits.DiagnosticsMax)
-            _findings.Add(new Diagnostic(severity, at.Line, at.Column, what, remedy));
+            _findings.Add(finding);
         else
             _dropped++;
     }

@@ -33,5 +33,30 @@ public sealed class DefinitionChangesTests
         Assert.Contains("run /usr/lib/drcm/renew on one node after the other", whyNot, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("#options", "cron:jobs, catch_up=once", "~ cron:jobs (catch_up=once)")]
+    [InlineData("nodes=n1 n2", "nodes=n2 n1", "~ group:web: nodes n1 n2 -> n2 n1")]
+    [InlineData("#services", "mail, postfix, nodes=n2 n1", "+ service:mail on n2 n1")]
+    [InlineData("nginx", "httpd", "~ service:web (service_name): the old one is stopped, then the new one starts")]
+    public void Between_OneRowChanges_IsOneLineThatNamesTheValue(string before, string after, string expected)
+    {
+        var text = $"""
+            [CM_SERVER]
+            [CM_CRONTABS]
+            jobs, /etc/drcm/crontabs/jobs, /etc/cron.d
+            [CM_SERVICES]
+            web, nginx
+            #services
+            [CM_GROUPS]
+            web, service:web, cron:jobs, nodes=n1 n2
+            [CM_OPTIONS]
+            #options
+            {Nodes}{Sample.Node("n2", 2)}
+            """;
+        var changed = text.Replace(before, after, StringComparison.Ordinal);
+
+        Assert.Equal([expected], DefinitionChanges.Between(Sample.Good(text), Sample.Good(changed)));
+    }
+
     private static ClusterDefinition Read(string line) => CmConfigReader.Read($"[CM_SERVER]\n{line}\n{Nodes}").Definition!;
 }

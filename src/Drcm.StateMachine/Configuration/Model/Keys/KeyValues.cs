@@ -40,7 +40,8 @@ internal sealed class KeyValues(KeyTable table, CmToken owner, DiagnosticBag bag
         }
         if (table.Find(key.Text) is not { Name: var name } known)
         {
-            bag.Warn(key.At, $"unknown key {Diagnostic.Shown(key.Text)}", table.RemedyForUnknown(key.Text));
+            var what = $"unknown key {Diagnostic.Shown(key.Text)}";
+            bag.Add(Diagnostic.Warning(key.At, what, table.RemedyForUnknown(key.Text)) with { IsUnknownName = true });
             return;
         }
         if (_pairs.TryGetValue(name, out var earlier))
