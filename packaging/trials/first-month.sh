@@ -172,13 +172,13 @@ until_true $patience "n4 is reached at its new address" prints " $net.24 +up " o
 until_healthy
 
 job Remove a node
-change '/^witness = 1/q'
-until_true $patience "n4 has left" on 3 sh -c '! drcm status | grep -q "^n4 "'
-typed 4 'systemctl disable --now drcm'
+typed 1 'drcm node remove n4 --yes' 'drcm ends there'
+until_true $patience "drcm has ended on n4" prints '^inactive' on 4 systemctl is-active drcm
+typed 4 'systemctl disable drcm'
 until_healthy
 
 job Stop automatic failback
-change '/^\[CM_SERVER\]/a failback = manual'
+typed 1 "EDITOR='sed -i \"/^.CM_SERVER/a failback = manual\"' drcm config edit --yes" 'in force'
 "$hosts" reboot 1 >&2
 until_served_by n2
 until_up n1

@@ -72,9 +72,9 @@ internal static class DrcmCommand
             SyncCommand.Create(),
             AlertsCommand.Create(),
             CommandAction.Family(
-                "config", "check, show, create and apply configuration files, and return to earlier ones",
+                "config", "check, show, edit and apply configuration files, and return to earlier ones",
                 CheckCommand.Create(), ApplyCommand.Create(), HistoryCommand.Create(), DiffCommand.Create(), RollbackCommand.Create(),
-                RestoreCommand.Create(), ShowCommand.Create(), TemplateCommand.Create()),
+                EditCommand.Create(), RestoreCommand.Create(), ShowCommand.Create(), TemplateCommand.Create()),
             DrbdCommand.Create(),
             AgentsCommand.Create(),
             AuthCommand.Create(),

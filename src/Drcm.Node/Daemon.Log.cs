@@ -31,4 +31,7 @@ internal sealed partial class Daemon
 
     [LoggerMessage(2105, LogLevel.Debug, "could not hand the leadership over in time; the others elect a new leader")]
     private partial void LogNotResigned();
+
+    [LoggerMessage(2109, LogLevel.Information, "this node was removed from the cluster, so drcmd ends")]
+    private partial void LogDismissed();
 }

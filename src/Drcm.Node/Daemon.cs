@@ -61,6 +61,9 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// <summary>Set if the log contains something that this release does not support; otherwise null.</summary>
     public StartupException? Refusal { get; private set; }
 
+    /// <summary>The daemon ends because <c>drcm node remove</c> has taken its node out of the cluster.</summary>
+    public bool IsDismissed => parts.Dismissed.IsCompleted;
+
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         parts.Peers.Received = parts.Loop.DeliverFrame;
@@ -88,6 +91,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         await parts.Control.StartAsync(cancellationToken);
         LogStarted(parts.Identity.Id.Value, parts.Identity.ConfigFile);
         _ = BeginAnewAsync();
+        _ = EndIfDismissedAsync();
     }
 
     public Task StopAsync(CancellationToken cancellationToken)
@@ -167,6 +171,13 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         if (_isToldToEnd) return;
         parts.Guard.Acknowledge();
         LogNotAnew(SameProcess.BeginAnew());
+        lifetime.StopApplication();
+    }
+
+    private async Task EndIfDismissedAsync()
+    {
+        await parts.Dismissed;
+        LogDismissed();
         lifetime.StopApplication();
     }
 
@@ -295,4 +306,5 @@ internal sealed record DaemonParts(
     Func<CancellationToken, Task> FollowDisks,
     ExitMonitor<ResourceId> Exits,
     ResourceLogs Logs,
-    OwnFileMonitor OwnFile);
+    OwnFileMonitor OwnFile,
+    Task Dismissed);

@@ -6,9 +6,10 @@ namespace Drcm.Cli.Changing;
 internal static class NodeCommand
 {
     public static Command Create() => CommandAction.Family(
-        "node", "put a node on standby or activate it; confirm that a dead one is switched off",
+        "node", "put a node on standby or activate it; remove it; confirm that a dead one is switched off",
         Standby(),
         Activate(),
+        RemoveNodeCommand.Create(),
         ConfirmDownCommand.Create());
 
     public static Argument<string> Name() => new("NODE") { Description = "its nodename in cm.cfg" };

@@ -38,24 +38,42 @@ internal static class ApplyCommand
         var status = await client.StatusAsync(cancellationToken);
         var cluster = status.Cluster;
         CheckDaemon(file, definition, preview, cluster);
-        Ask(preview.Dropped, isSure || isDryRun);
-        if (choices.Config is { } config) Ask([.. ClusterCheck.Lacks(config, file, status, Console.Error), .. ClusterCheck.Unproven(definition, status.Nodes)], isSure || isDryRun);
+        var basis = choices.Basis;
+        if (basis is not null) await basis.RequireAsync(client, cancellationToken);
+        var onlyTells = isSure || isDryRun || basis is not null;
+        Ask(preview.Dropped, onlyTells);
+        if (choices.Config is { } config)
+        {
+            var lacks = ClusterCheck.Lacks(config, file, status, Console.Error);
+            Ask([.. lacks, .. ClusterCheck.Unproven(definition, status.Nodes)], onlyTells);
+        }
         var uses = AssumedRows.Of(definition, host, preview.Uses);
         // Older releases do not know the option 'with', so nothing is added for them.
         var found = cluster.FeatureLevel >= FeatureLevel.Second ? FoundOptions.Of(definition, host, uses.Kept) : [];
         var text = FoundOptions.Add(file, found);
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text);
+        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text)
+        {
+            After = basis?.Index ?? 0,
+        };
         if (!asJson) ShowLines(choices, path, text);
         if (isDryRun) return OperatorAction.Foretell(await client.ForecastAsync(request, cancellationToken), asJson);
-        var staysDown = !asJson && await ShowPlanAsync(client, request, cancellationToken);
-        if (staysDown && preview.Dropped.IsEmpty && !isSure && !Console.IsInputRedirected)
+        var plan = asJson ? null : await ShowPlanAsync(client, request, cancellationToken);
+        if (basis is not null && !isSure)
+        {
+            if (plan is { Refused.IsEmpty: false }) return OperatorAction.Foretell(plan, isJson: false);
+            Confirmation.Ask("this command", choices.Warning, "yes", "this change", "add --yes");
+            await basis.RequireAsync(client, cancellationToken);
+        }
+        var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
+        if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
             Confirmation.Ask("config apply", "With this file, not everything that stops starts again.", "yes", "that it is to stay down", "");
         var waiting = waits ? await Waiting.BeginAsync(client, request, cancellationToken) : null;
         var answer = await client.CommandAsync(request, cancellationToken);
         return waiting is null ? Report(answer) : await waiting.EndAsync(answer, asJson, Report, cancellationToken);
 
         int Report(CommandAnswer told) => OperatorAction.Report(
-            told, asJson, $"whether {path} is in force", "apply it again", () => Print(path, told, found, uses));
+            told, asJson, $"whether {path} is in force", "apply it again",
+            () => Print(basis?.Path ?? path, told, found, uses));
     }
 
     /// <exception cref="ControlException">The daemon does not know something in the file. It would ignore that, and
@@ -79,26 +97,30 @@ internal static class ApplyCommand
     /// <summary>Prints the lines that differ from the configuration in force, if this user can read its text.</summary>
     private static void ShowLines(ApplyOptions.Choices choices, string path, string text)
     {
-        if (choices.Config is not { } config || VersionFiles.Newest(config) is not { } former) return;
+        var former = choices.Basis is { } basis ? (basis.Text, basis.Index)
+            : choices.Config is { } config && VersionFiles.Newest(config) is { } kept
+                ? (kept.Text, Index: kept.Index.Value)
+            : (Text: text, Index: 0);
         if (former.Text == text) return;
         DiffCommand.PrintLines(former.Text, $"configuration {former.Index}", text, path);
         Console.Out.WriteLine();
     }
 
     /// <summary>Prints what will stop, start and move. A daemon of an earlier release cannot tell; the file is applied all the same.</summary>
-    /// <returns>Whether something would stay down.</returns>
-    private static async Task<bool> ShowPlanAsync(ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+    /// <returns>Null: there is no forecast.</returns>
+    private static async Task<ForecastAnswer?> ShowPlanAsync(
+        ControlClient client, ControlRequest request, CancellationToken cancellationToken)
     {
         try
         {
             var plan = await client.ForecastAsync(request, cancellationToken);
             if (plan.Refused.IsEmpty && !plan.Steps.IsEmpty) ForecastPage.Print(plan with { Notes = [] }, Console.Out);
-            return plan.Refused.IsEmpty && plan.Outages.Any(o => o.LastsMs is null);
+            return plan;
         }
         catch (ControlException)
         {
             // If there is no leader either, the command itself says so.
-            return false;
+            return null;
         }
     }
 

@@ -3,10 +3,16 @@ using Drcm.Cli.Shell.Acting;
 namespace Drcm.Cli.Configuration;
 
 /// <summary>Options of the commands that bring a configuration into force.</summary>
-internal sealed class ApplyOptions
+/// <param name="alwaysAsks">The command asks before each change.</param>
+internal sealed class ApplyOptions(bool alwaysAsks = false)
 {
     private readonly Option<bool> _json = CommonOptions.Json();
-    private readonly Option<bool> _yes = new("--yes") { Description = "do not ask, even if resources will run nowhere or a node lacks something for them" };
+    private readonly Option<bool> _yes = new("--yes")
+    {
+        Description = alwaysAsks
+            ? "do not ask"
+            : "do not ask, even if resources will run nowhere or a node lacks something for them",
+    };
     private readonly Option<bool> _dryRun = OperatorAction.DryRun();
     private readonly Option<bool> _wait = Waiting.Option();
 
@@ -27,5 +33,12 @@ internal sealed class ApplyOptions
     {
         /// <summary>The cm.cfg of the daemon that is asked; null: only its socket is known.</summary>
         public string? Config { get; init; }
+
+        /// <summary>The file from which a command has made the new one; null: the user has brought it. If it is set,
+        /// the command asks once, after it has shown everything.</summary>
+        public FileInForce? Basis { get; init; }
+
+        /// <summary>Sentences before that question.</summary>
+        public string Warning { get; init; } = "";
     }
 }

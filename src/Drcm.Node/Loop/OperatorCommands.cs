@@ -20,7 +20,7 @@ internal static class OperatorCommands
 
     private static readonly Dictionary<string, Reader> OfOperators = new(StringComparer.Ordinal)
     {
-        [ConfigApply] = (_, r) => ReadConfiguration(r.File, r.Node),
+        [ConfigApply] = (_, r) => ReadConfiguration(r.File, r.Node, new LogIndex(r.After)),
         [ConfirmDown] = (actor, r) => OfNode(r, node => new ConfirmFenced(node, By(actor, r.Reason))),
         [NodeStandby] = (_, r) => OfNode(r, node => new SetStandby(node) { AcceptsGap = r.AcceptsGap }),
         [NodeActivate] = (_, r) => OfNode(r, node => new Activate(node)),
@@ -187,13 +187,14 @@ internal static class OperatorCommands
     };
 
     /// <summary>Parses the file again with the leader's rules: the sender may run another release, or may not be drcm at all.</summary>
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadConfiguration(string? text, string? node)
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadConfiguration(
+        string? text, string? node, LogIndex after = default)
     {
         if (string.IsNullOrEmpty(text)) return (null, ["there is no file in the request"]);
         var read = CmConfigReader.Read(text);
         var errors = read.Diagnostics.Where(d => d.Severity == Severity.Error).Select(d => d.Render("cm.cfg")).ToImmutableArray();
         if (read.Definition is not { } definition || !errors.IsEmpty)
             return (null, [.. errors.Take(LinesMax), "the file has errors: correct them as drcm config check says"]);
-        return (new Configure(CanonicalText.Render(definition), text) { On = node ?? "" }, []);
+        return (new Configure(CanonicalText.Render(definition), text) { On = node ?? "", After = after }, []);
     }
 }

@@ -72,6 +72,12 @@ internal sealed class ControlAssembly
         Routes.Add(KeyProgressCommand, (_, stop) => KeyAsync(rotator, "progress", stop));
     }
 
+    public void AddDismissal(Dismissal dismissal)
+    {
+        dismissal.Open(Peers);
+        Routes.AddCommand(NodeDismiss, (call, stop) => dismissal.RunAsync(call.Request, stop));
+    }
+
     public void AddAlerts(AlertDispatcher alerts) => Routes.AddCommand(AlertsTest, async (call, stop) =>
     {
         var (isGood, lines) = await alerts.TestAsync(call.Request.Name, stop);

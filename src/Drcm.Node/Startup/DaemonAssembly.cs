@@ -195,6 +195,8 @@ internal static class DaemonAssembly
         words.AddViews(view, forecasts);
         words.AddHistory(history, audit);
         words.AddKeys(rotator);
+        var dismissal = new Dismissal(identity.Id, log, loop, ring);
+        words.AddDismissal(dismissal);
         words.AddAlerts(alerts);
         words.AddDirectories(replicator);
         PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>());
@@ -215,7 +217,7 @@ internal static class DaemonAssembly
             figures.RefreshAsync,
             loggers);
         return new DaemonParts(identity, log, log.Peers, udp, loop, control, rotator, guard, watch, floating, audit, http, replicator, alerts, addresses, mounts, links, checks, readiness, databases, disks, exits, logs,
-            new OwnFileMonitor(identity.ConfigFile, configuration));
+            new OwnFileMonitor(identity.ConfigFile, configuration), dismissal.Dismissed);
     }
 
     private static void Replicate(

@@ -79,7 +79,8 @@ internal static class DaemonHost
         var reload = new Reload(arguments, identity, host.Services.GetRequiredService<DaemonParts>(), file, detail, loggers.CreateLogger<Reload>());
         (signals.Reload, signals.ChangeDetail) = (reload.Run, reload.ChangeDetail);
         await host.RunAsync();
-        return daemon.Refusal is { } refusal ? throw refusal : daemon.ExitCode;
+        if (daemon.Refusal is { } refusal) throw refusal;
+        return daemon.IsDismissed ? Service.Commands.Dismissal.ExitCode : daemon.ExitCode;
     }
 
     /// <summary>Always logs to the console, and to the file unless <c>enable_logging</c> is off. Both have the same level of detail.</summary>

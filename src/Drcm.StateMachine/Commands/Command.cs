@@ -21,6 +21,10 @@ public sealed record Configure(string Definition, string File = "") : Command
     /// <summary>The node on which an operator applied it; empty: none.</summary>
     public string On { get; init; } = "";
 
+    /// <summary>The configuration from which the file was made; it is refused if another one is in force. None: the
+    /// file replaces any.</summary>
+    public LogIndex After { get; init; }
+
     /// <summary>See <see cref="ClusterConfigured.Upgraded"/>. Only <see cref="UseUpgradedCopy"/> sets it.</summary>
     internal UpgradedCopy? Upgraded { get; init; }
 

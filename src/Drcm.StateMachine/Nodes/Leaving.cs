@@ -84,7 +84,13 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
     private bool IsReadByOthers(TimeSpan now, LogIndex version) =>
         lease.HeardReports(now).All(p => p.Key == options.Self || !p.Value.IsFresh || p.Value.Report.Applied >= version);
 
-    private bool IsStandbyKnown(ClusterState state) =>
+    /// <summary>No leader answers a node that has been removed.</summary>
+    private bool IsRemoved(ClusterState state) => state.Definition?.Nodes.Any(n => n.Id == options.Self) == false
+        && !state.Slots.Values.Any(s => s.Owner == options.Self);
+
+    private bool IsStandbyKnown(ClusterState state) => IsRemoved(state) || IsOnStandby(state);
+
+    private bool IsOnStandby(ClusterState state) =>
         state.Nodes.TryGetValue(options.Self, out var self) && (self.Standby is StandbyKind.Operator or StandbyKind.Shutdown || self.Status != NodeStatus.Up);
 
     /// <summary>Slots of this node that a handover takes away. In maintenance, no other node takes them.</summary>

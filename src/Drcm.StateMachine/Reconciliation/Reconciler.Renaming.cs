@@ -2,9 +2,26 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>File systems whose rows only get another nickname. The log then gives the slot, with its owner and token, to the new name.</content>
+/// <content>Slots that the log gives another name, with their owner and token: a file system whose row only gets
+/// another nickname, and a slot whose home node is removed.</content>
 public partial class Reconciler
 {
+    /// <summary>A token that was finished under the former home stays finished (O10). Failures count on.</summary>
+    private void FollowNewHomes(ClusterState state)
+    {
+        foreach (var slot in Own(state))
+        {
+            var records = RecordsOf(slot.Id.Resource);
+            if (records.Exists(r => r.Slot == slot.Id && r.Token == slot.Token)) continue;
+            var former = records.Find(r => r.Token == slot.Token && !state.Slots.ContainsKey(r.Slot));
+            if (former is null) continue;
+            records.RemoveAll(r => r.Slot == slot.Id);
+            if (_resources.TryGetValue(slot.Id.Resource, out var local) && local.Slot == former.Slot)
+                local.Slot = slot.Id;
+            former.Slot = slot.Id;
+        }
+    }
+
     /// <summary>Finds what runs here under a former nickname, and forgets that name; null: there is nothing.</summary>
     private RunEntry? TakeRenamed(ResourceDefinition row, ClusterState state)
     {

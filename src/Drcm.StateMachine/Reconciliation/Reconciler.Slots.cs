@@ -9,7 +9,7 @@ public partial class Reconciler
     /// <summary>Record of a slot under the newest token seen. A newer token begins a new record.</summary>
     private sealed class SlotRecord(SlotId slot, LogIndex token)
     {
-        public SlotId Slot { get; } = slot;
+        public SlotId Slot { get; set; } = slot;
 
         public LogIndex Token { get; } = token;
 

@@ -166,6 +166,7 @@ public partial class Reconciler
         }
         _isFirstConfiguration = false;
         AdoptWhatLeft(input);
+        FollowNewHomes(input.State);
     }
 
     private LocalResource Add(ResourceId id, ResourceDefinition row)

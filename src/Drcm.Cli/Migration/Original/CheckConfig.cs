@@ -55,7 +55,7 @@ internal static class CheckConfig
         return (Stamped(file, lines.Select(Secrets.ByName.Hide)), isGood);
     }
 
-    /// <summary>The original knows no short rows, so it gets them with all values, and the lists of the nodes.</summary>
+    /// <summary>The original knows no short rows, so it gets whole rows and the lists of the nodes.</summary>
     private static OriginalFile FileOf(string text, CmConfigFile read) =>
         new(read is { IsShort: true, Definition: { } whole } ? CanonicalText.Render(whole, read.Local) : text);
 

@@ -12,7 +12,7 @@ internal static class Confirmation
     public static void Ask(string command, string danger, string word, string what, string remedy)
     {
         if (Console.IsInputRedirected) throw new ControlException($"{command} asks for confirmation, and there is no terminal", remedy, ExitCodes.Usage);
-        Console.Error.WriteLine(danger);
+        if (danger.Length > 0) Console.Error.WriteLine(danger);
         Console.Error.Write($"Type {word} to confirm {what}: ");
         if (Console.ReadLine()?.Trim() != word) throw new ControlException("not confirmed, nothing was changed", "", ExitCodes.Failed);
     }

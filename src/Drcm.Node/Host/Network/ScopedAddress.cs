@@ -19,7 +19,8 @@ internal readonly record struct ScopedAddress(IPAddress Address, string Zone)
     public static ImmutableArray<ScopedAddress> OnEach(IPAddress address, IpAddressDefinition ip, ImmutableArray<uint> links) =>
         ip.IsAuto ? [address] :
         [
-            .. ip.Devices.Select(NetlinkAddresses.NameOf).Union(links.Select(NetlinkAddresses.FindName).OfType<string>())
+            .. ip.Devices.Select(NetlinkAddresses.NameOf)
+                .Union(links.Select(NetlinkAddresses.FindName).OfType<string>())
                 .Select(name => new ScopedAddress(address, name)),
         ];
 

@@ -19,6 +19,9 @@ internal static class PeerKind
     /// <summary>An operator's decision about a stop that has failed on the node.</summary>
     public const byte FailedStop = 20;
 
+    /// <summary>The daemon of a removed node is to end. The answer is empty if it does.</summary>
+    public const byte Dismissal = 23;
+
     /// <summary>The node's status, for clients that have the auth key.</summary>
     public const byte Status = 24;
 

@@ -26,7 +26,7 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
     /// <summary>The name under which the status shows a finding that is about no resource; null: it does not show it.</summary>
     public HostFault? Fault { get; init; }
 
-    /// <summary>An unknown key or section. What it was meant to say is missing, which may cause other findings.</summary>
+    /// <summary>An unknown key or section. Its values are missing, which may cause other findings.</summary>
     public bool IsUnknownName { get; init; }
 
     /// <summary>Unknown names first, then by line and column.</summary>

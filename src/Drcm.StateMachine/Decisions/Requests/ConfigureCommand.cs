@@ -44,6 +44,8 @@ internal static class ConfigureCommand
     {
         definition = DefinitionText.Read(command.Definition, out var fault)!;
         if (IsInForce(state, command)) return "this configuration is in force already; if drcm status names a node with another cm.cfg, copy the file there and restart drcm";
+        if (command.After != LogIndex.None && command.After != state.ConfiguredAt)
+            return $"somebody has applied another change meanwhile; drcm config diff {command.After} shows it";
         if (definition is null) return $"the configuration cannot be read ({fault}); run 'drcm config check' on it";
         if (!DefinitionPacking.Fit(command.Definition, command.File)) return "the configuration does not fit one entry of the log; list fewer resources or backups";
         if (AssumedUses.Contradicted(definition) is { } user)

@@ -16,7 +16,7 @@ internal static class Configuring
         if (topology.Nodes.Count > Limits.NodesMax) return $"{topology.Nodes.Count} nodes are more than {Limits.NodesMax}";
         if (topology.Slots.Count > Limits.SlotsMax) return $"{topology.Slots.Count} slots are more than {Limits.SlotsMax}";
         if (e.Upgraded is { } stale && DatabaseRecords.WhyOutdated(state, stale) is { } why) return why;
-        state = KeptSlots.Under(topology, WithNewNames(state, topology), context);
+        state = KeptSlots.Under(topology, WithNewHomes(WithNewNames(state, topology), topology), context);
         if (TimingChanges.Begin(state, context.Index, definition.Timing) is not { } timed)
             return $"not every node that is up has read of the times of index {state.TimingAt} yet; change them again in a moment";
         var databases = DatabaseRecords.Under(topology, state);
@@ -105,6 +105,28 @@ internal static class Configuring
         {
             if (slot.IsRetired || slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started) || topology.Slots.ContainsKey(slot.Id)) continue;
             if (LeavingDisks.HeirOf(Topology.Of(definition), topology, slot.Id) is { } heir && heir.Lists(topology.Definition, slot.Owner!.Value)) state = SlotChanges.Rename(state, slot, heir.Id);
+        }
+        return state;
+    }
+
+    /// <summary>A slot whose home node is removed continues under its new home. What runs on another node is not
+    /// restarted, and what an operator has stopped stays stopped.</summary>
+    private static ClusterState WithNewHomes(ClusterState state, Topology topology)
+    {
+        if (state.Level < FeatureLevel.Fourth) return state;
+        foreach (var slot in state.Slots.Values)
+        {
+            if (slot.IsRetired || topology.Nodes.ContainsKey(slot.Id.Home)) continue;
+            var heir = topology.SlotsOf(slot.Id.Resource).Where(id => !state.Slots.ContainsKey(id))
+                .Select(topology.SlotOf).FirstOrDefault();
+            if (heir is null) continue;
+            var continues = slot.Owner is { } owner
+                ? slot.IsPlaced && heir.Lists(topology.Definition, owner)
+                : slot.Stop?.RestartOn is null;
+            if (!continues) continue;
+            state = SlotChanges.Rename(state, slot, heir.Id);
+            if (state.Crontabs.TryGetValue(slot.Id, out var runs))
+                state = state with { Crontabs = state.Crontabs.Remove(slot.Id).SetItem(heir.Id, runs) };
         }
         return state;
     }

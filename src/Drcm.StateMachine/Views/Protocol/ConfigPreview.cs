@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model.Uses;
+using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Protocol;
@@ -12,7 +13,20 @@ public sealed record ConfigPreview(ImmutableArray<UseLine> Uses, ImmutableArray<
     /// levels.</summary>
     public int Level { get; init; } = FeatureLevel.Newest;
 
-    public static ConfigPreview Of(ClusterState state, ClusterDefinition next) => state.Definition is not { } current
+    /// <summary>Index of the configuration in force; 0 if there is none; null from a daemon that cannot tell.</summary>
+    public long? ConfiguredAt { get; init; }
+
+    /// <summary>True if the file means the same as the configuration in force.</summary>
+    public bool IsInForce { get; init; }
+
+    public static ConfigPreview Of(ClusterState state, ClusterDefinition next) => Ended(state, next) with
+    {
+        ConfiguredAt = state.ConfiguredAt.Value,
+        IsInForce = CanonicalText.AreOfSameFile(state.DefinitionText, CanonicalText.Render(next)),
+    };
+
+    private static ConfigPreview Ended(ClusterState state, ClusterDefinition next) =>
+        state.Definition is not { } current
         ? new([], [])
         : new([.. EndingUses.Of(current, next).Select(u => new UseLine(u.Key.ToString(), [.. u.Value.Select(f => f.ToString())]))], DroppedLine.Of(state, current, next));
 }

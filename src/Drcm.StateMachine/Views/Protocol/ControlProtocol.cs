@@ -54,6 +54,9 @@ public static class ControlProtocol
 
     public const string ClusterRecover = "cluster_recover";
 
+    /// <summary>Has the daemon of a node end that the cluster no longer has.</summary>
+    public const string NodeDismiss = "node_dismiss";
+
     public const string NodeStandby = "node_standby";
 
     public const string NodeActivate = "node_activate";

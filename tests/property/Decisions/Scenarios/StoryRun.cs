@@ -84,11 +84,16 @@ internal sealed class StoryRun
         return slot;
     }
 
-    public static string Definition(string name)
+    public static string Text(string name)
     {
         var own = Path.Combine(Story.Folder(), "configs", $"{name}.cfg");
         var path = File.Exists(own) ? own : Path.Combine(Story.Folder(), "..", "config", $"{name}.cfg");
-        var definition = CmConfigReader.Read(File.ReadAllText(path)).Definition;
+        return File.ReadAllText(path);
+    }
+
+    public static string Definition(string name)
+    {
+        var definition = CmConfigReader.Read(Text(name)).Definition;
         Assert.NotNull(definition);
         return CanonicalText.Render(definition);
     }

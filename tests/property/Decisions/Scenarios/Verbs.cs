@@ -12,6 +12,7 @@ internal static class Verbs
     private static readonly SortedDictionary<string, Action<StoryRun, string[]>> Table = new(StringComparer.Ordinal)
     {
         ["config"] = (run, words) => run.Tell(run.Cluster.Ask(new Configure(StoryRun.Definition(words[0])) { Reports = run.Cluster.View().Reports })),
+        ["apply"] = Apply,
         ["boot"] = (run, words) => Each(run, words, host => host.BootAnew()),
         ["restart"] = (run, words) => Each(run, words, host => host.Restart()),
         ["edit"] = Edit,
@@ -139,6 +140,14 @@ internal static class Verbs
         host.Edited = new EditedFile(StoryRun.Definition(words[0]), $"the file {words[0]}", run.Cluster.State.ConfiguredAt);
         host.Restart();
     });
+
+    /// <summary><c>apply three [after INDEX]</c>: as <c>config</c>, with the text of the file.</summary>
+    private static void Apply(StoryRun run, string[] words) => run.Tell(run.Cluster.Ask(
+        new Configure(StoryRun.Definition(words[0]), StoryRun.Text(words[0]))
+        {
+            Reports = run.Cluster.View().Reports,
+            After = words is [_, "after", var index] ? new LogIndex(Whole(index)) : LogIndex.None,
+        }));
 
     /// <summary><c>unplug eth0 of n1 n2</c>.</summary>
     private static void Link(StoryRun run, string[] words, LinkFault? fault)

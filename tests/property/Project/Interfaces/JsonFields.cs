@@ -60,6 +60,8 @@ internal static class JsonFields
         ("drcm postgres switchover", ControlJson.Default.CommandAnswer),
         ("drcm postgres upgrade", ControlJson.Default.CommandAnswer),
         ("drcm config apply", ControlJson.Default.CommandAnswer),
+        ("drcm config edit", ControlJson.Default.CommandAnswer),
+        ("drcm node remove", ControlJson.Default.WaitedAnswer),
         ("drcm config rollback", ControlJson.Default.CommandAnswer),
         ("drcm config apply: --dry-run", ControlJson.Default.ForecastAnswer),
         ("drcm config apply: --wait", ControlJson.Default.WaitedAnswer),

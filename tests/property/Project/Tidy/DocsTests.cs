@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Drcm.StateMachine.Configuration.Model.Keys;
+using Drcm.StateMachine.Configuration.Reading.Places;
 using Xunit;
 
 namespace Drcm.Property.Tests.Project.Tidy;
@@ -33,7 +34,8 @@ public sealed partial class DocsTests
 
     private static readonly HashSet<string> Known = File.ReadLines(Path.Combine(Root, "tests/property/testdata/interfaces/commands.txt")).ToHashSet(StringComparer.Ordinal);
 
-    private static readonly HashSet<string> Keys = [.. KeyTable.All.SelectMany(t => t.Keys.Concat(t.Reserved).Concat(t.Spellings.Keys))];
+    private static readonly HashSet<string> Keys =
+        [NodesValue.Key, .. KeyTable.All.SelectMany(t => t.Keys.Concat(t.Reserved).Concat(t.Spellings.Keys))];
 
     [Fact]
     public void Links_Relative_LeadToAFileAndAHeading() => Assert.Empty(Pages.SelectMany(p => DeadLinks(p, File.ReadAllText(p)).Select(l => $"{Path.GetRelativePath(Root, p)}: {l}")));

@@ -39,7 +39,7 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
     internal CmLine Before(CmLine row) =>
         row with { Raw = row.Raw[..(At.Column - row.At.Column)].TrimEnd(',', ' ', '\t') };
 
-    /// <summary>False for a shell command that sets a variable of this name, as in <c>nodes=3 /opt/ensure</c>.</summary>
+    /// <summary>False for a shell command that sets this variable, as in <c>nodes=3 /opt/ensure</c>.</summary>
     internal bool Names(IReadOnlySet<string> nodes) =>
         Words.Any(word => word.Text == All || nodes.Contains(word.Text))
         && !Words.Any(word => word.Text.Contains('/', StringComparison.Ordinal));

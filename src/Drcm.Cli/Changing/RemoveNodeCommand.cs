@@ -1,0 +1,107 @@
+using System.Diagnostics;
+using Drcm.Cli.Configuration;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Editing;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Command = System.CommandLine.Command;
+
+namespace Drcm.Cli.Changing;
+
+/// <summary><c>drcm node remove</c>: applies a cm.cfg without the node, then has its daemon end.</summary>
+internal static class RemoveNodeCommand
+{
+    /// <summary>The voters change in a few entries of the log, and perhaps after an election.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    private static readonly string NotYet = RefusalCode.NotYet.Word();
+
+    public static Command Create()
+    {
+        var (node, options) = (NodeCommand.Name(), new ApplyOptions(alwaysAsks: true));
+        var command = new Command(
+            "remove", "take a node out of cm.cfg: its resources get new home nodes and move there, and its daemon ends")
+        {
+            node,
+        };
+        return options.AddTo(command).Asking(async (parsed, client, cancellationToken) =>
+        {
+            var choices = options.Of(parsed) with { Waits = true };
+            var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
+            var name = parsed.GetRequiredValue(node);
+            var text = Without(name, file, await client.StatusAsync(cancellationToken));
+            choices = choices with { Basis = file, Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}" };
+            var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
+            return exit != ExitCodes.Success || choices.IsDryRun
+                ? exit
+                : await EndDaemonAsync(name, file, choices.AsJson, client, cancellationToken);
+        });
+    }
+
+    /// <exception cref="ControlException">The node cannot be removed.</exception>
+    private static string Without(string name, FileInForce file, ClusterStatus status)
+    {
+        if (!status.Nodes.Any(n => n.Name == name))
+        {
+            throw ControlException.NotFound(
+                $"the cluster has no node {name}", Nearest.Remedy(name, [.. status.Nodes.Select(n => n.Name)]));
+        }
+        if (name == status.Cluster.Node)
+        {
+            // Its daemon stops reading the log before the removal is complete.
+            throw ControlException.Invalid(
+                $"{name} cannot remove itself",
+                status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm");
+        }
+        var owners = new Dictionary<SlotId, NodeId>();
+        foreach (var slot in status.Slots)
+        {
+            if (slot.Owner is { } owner && SlotId.TryParse(slot.Slot, out var id)) owners[id] = new NodeId(owner);
+        }
+        var ready = status.Nodes.Where(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None });
+        var removal = new NodeRemoval(
+            file.Text, new NodeId(name), owners, ready.Select(n => new NodeId(n.Name)).ToHashSet());
+        if (removal.Obstacles.IsEmpty) return removal.Text;
+        foreach (var obstacle in removal.Obstacles) Console.Error.WriteLine(obstacle.Render(file.Path));
+        throw ControlException.Invalid(
+            $"{name} is still needed, nothing was changed", "change these lines first with drcm config edit");
+    }
+
+    private static string WhatIsLeft(string text)
+    {
+        if (CmConfigReader.Read(text).Definition is not { } next) return "";
+        var survival = Survival.Of(ConfigSummary.Of(next));
+        return survival.Survives is [var first, ..]
+            ? $"The rest survives {first}."
+            : $"The rest does not survive {survival.StopsFor[0]}.";
+    }
+
+    /// <returns>The exit code.</returns>
+    private static async Task<int> EndDaemonAsync(
+        string name, FileInForce former, bool asJson, ControlClient client, CancellationToken cancellationToken)
+    {
+        var request = new ControlRequest(
+            ControlProtocol.Version, ControlProtocol.NodeDismiss, Node: name, File: former.Text);
+        var began = Stopwatch.GetTimestamp();
+        var answer = await client.CommandAsync(request, cancellationToken);
+        while (answer.Refusal == NotYet && Stopwatch.GetElapsedTime(began) < Patience)
+        {
+            await Task.Delay(Pause, cancellationToken);
+            answer = await client.CommandAsync(request, cancellationToken);
+        }
+        if (answer.Outcome != CommandOutcome.Committed)
+        {
+            throw new ControlException(
+                $"cm.cfg no longer has {name}, but {string.Join("; ", answer.Lines)}",
+                $"leave drcm running there until drcm why {ShellWords.Quoted(name)} no longer knows the node",
+                ExitCodes.Failed);
+        }
+        foreach (var line in answer.Lines) await (asJson ? Console.Error : Console.Out).WriteLineAsync(line);
+        return ExitCodes.Success;
+    }
+}

@@ -1,0 +1,67 @@
+using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine.Views.Status;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Stories;
+
+/// <summary>Addresses whose rows have no netmask and no interface.</summary>
+[Timed]
+public sealed class FoundInterfaceStories
+{
+    private static readonly IPAddress Web = TestNetwork.FloatingAddress(1);
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Address_OwnersDaemonIsKilledAndReturns_IsInTheNetworkOfOneHostAtATime()
+    {
+        await using var cluster = await StartAsync($"web, {Web}, nodes=all");
+        await cluster.UntilAtHomeAsync(Test);
+        var (home, backup) = (cluster.Daemons[0], cluster.Daemons[1]);
+        using var observer = cluster.Observe();
+        using var asker = cluster.Network.Client.Ask(Web);
+        await AnswersAsync("node1", TimeSpan.Zero);
+        Assert.Contains($" {Web}/24 ", await AddressesAsync(home, "eth0"), StringComparison.Ordinal);
+
+        await home.KillAsync(Test);
+        await AnswersAsync("node2", TimeSpan.Zero);
+        Assert.DoesNotContain($" {Web}/", await AddressesAsync(home, "eth0"), StringComparison.Ordinal);
+
+        var returned = cluster.Network.Now;
+        await home.StartAsync(Test);
+        await AnswersAsync("node1", returned);
+        Assert.DoesNotContain($" {Web}/", await AddressesAsync(backup, "eth0"), StringComparison.Ordinal);
+        Assert.Equal(0, observer.DoubleSamples);
+
+        Task AnswersAsync(string host, TimeSpan after) =>
+            cluster.WithinPatienceAsync($"{host} answers", ct => asker.FirstAsync(h => h == host, after, ct), Test);
+    }
+
+    [Fact]
+    public async Task Address_OnlyABackupNodeIsInItsNetwork_RunsThereAndTheStatusSaysWhy()
+    {
+        await using var cluster = await StartAsync("web, 10.99.0.50, nodes=all");
+        var third = cluster.Daemons[2];
+
+        await ClusterOfHosts.RunSiteAsync(third.Host, "ip address add 10.99.0.3/25 dev eth0", Test);
+
+        await cluster.UntilAllAsync("node3 runs it, and node1 is known to lack the network", IsExplained, Test);
+        Assert.Contains(" 10.99.0.50/25 ", await AddressesAsync(third, "eth0"), StringComparison.Ordinal);
+
+        static bool IsExplained(ClusterStatus status) => status.Slots is [{ IsRunning: true, Owner: "node3" }]
+            && status.Links.Any(l => l.Problem == "node1 has no address in the network of 10.99.0.50");
+    }
+
+    private static async Task<string> AddressesAsync(HostDaemon on, string device) =>
+        (await on.Host.RunAsync(["ip", "-o", "address", "show", "dev", device], Test)).Output;
+
+    private static Task<ClusterOfHosts> StartAsync(string row)
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        var nodes = Enumerable.Range(1, ClusterConfiguration.Nodes)
+            .Select(n => $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n");
+        var text = $"[CM_SERVER]\nhttp_port = 0\n{ClusterTiming.Story.Lines}\n[CM_IPADDRS]\n{row}\n";
+        return ClusterOfHosts.StartAsync(ClusterTiming.Story, text + string.Concat(nodes), _ => { }, Test);
+    }
+}
