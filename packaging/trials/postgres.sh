@@ -3,11 +3,12 @@
 # writes rows and records the acknowledged ones. After each step, all of them must be there, except for those that a
 # restore or a recovery has given up. The trial ends after the first step that fails.
 # The hosts (see manual.sh) have postgresql, pgbackrest, pgbouncer, sudo, cron and openssh-server.
-# This machine has psql, python3 and openssl.
+# This machine has psql, python3 and openssl. The steps upgrade and slots need PostgreSQL 18:
+#   micromamba create -p DIR -c conda-forge postgresql=18; export DRCM_NEWER_POSTGRES=DIR
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and steps are called by name.
 set -euo pipefail
 # In the order in which they run. Each begins with a healthy cluster and the primary on n1.
-steps=(settings restart switchover reinit pgbouncer tablespace tls restore remote)
+steps=(settings restart switchover reinit pgbouncer tablespace tls backup restore upgrade slots remote)
 usage="postgres.sh [--steps NAME,...] PACKAGE.deb; the steps are: ${steps[*]}"
 chosen=("${steps[@]}")
 if [[ ${1-} == --steps ]]; then
@@ -17,111 +18,24 @@ fi
 for step in "${chosen[@]}"; do
     [[ " ${steps[*]} " == *" $step "* ]] || { echo "there is no step '$step'; $usage" >&2; exit 2; }
 done
+[[ " ${chosen[*]} " != *" slots "* ]] || chosen+=(upgrade)
 package=$(readlink -f "${1:?$usage}")
-# shellcheck source=packaging/trials/manual.sh
-. "$(dirname "$0")/manual.sh"
+# shellcheck source=packaging/trials/postgres-cluster.sh
+. "$(dirname "$0")/postgres-cluster.sh"
+# shellcheck source=packaging/trials/postgres-record.sh
+. "$root/packaging/trials/postgres-record.sh"
+# shellcheck source=packaging/trials/postgres-backups.sh
+. "$root/packaging/trials/postgres-backups.sh"
 
-daily=docs/postgresql-daily.md
-address=$net.52
-app="dbname=shop user=app password=app"
-# The node that cm.cfg makes the home of the group, and the one that does not vote.
-home=1
-remote=
 figures=()
-
-# put FILE K...: writes the standard input to that file of these hosts.
-put() {
-    cat >"$work/file"
-    local k
-    for k in "${@:2}"; do on "$k" install -D -m 644 /dev/stdin "$1" <"$work/file"; done
-}
-
-# sql K STATEMENT...: as the superuser, on that host.
-sql() {
-    printf '%s;\n' "${@:2}" | on "$1" sh -c 'cd /; sudo -u postgres psql -XAtq -v ON_ERROR_STOP=1 shop'
-}
-# as_client CONNINFO STATEMENT
-as_client() { "$hosts" client psql -XAtqw "host=$address connect_timeout=2 $1" -c "$2"; }
-# until_all_answer STATEMENT ANSWER
-until_all_answer() {
-    local k
-    for k in 1 2 3; do until_true $patience "n$k answers $2: $1" prints "^$2\$" sql $k "$1"; done
-}
-until_primary() {
-    until_true $patience "clients reach the primary on n$1" \
-        prints "^n$1\$" as_client "$app" "select current_setting('trial.host') where not pg_is_in_recovery()"
-}
-
-# add_rows: adds the rows of the standard input to their sections of cm.cfg.
-add_rows() { awk -v to="$work/rows/" '/^\[/ { section = $0; next } { print >>(to section) }'; }
-# remove_rows PATTERN
-remove_rows() { sed -Ei "/$1/d" "$work"/rows/*; }
-
-configuration() {
-    local section k
-    printf '[CM_SERVER]\nkeep_alive_interval_ms = 300\n'
-    for section in "$work"/rows/*; do basename "$section" | cat - "$section"; done
-    for k in 1 2 3; do
-        printf '[CM_NODE]\nnodename = n%s\nhostname = %s\nkeep_alive_ip = %s\n' $k "${names[k]}" "$net.1$k"
-        if ((k == home)); then echo 'node_groups = shop'; else echo "node_backup_groups = n$home:shop"; fi
-        [[ $k != "$remote" ]] || echo 'voter = 0'
-    done
-}
-
-apply() {
-    configuration | on $home sh -c 'cat >/etc/drcm/cm.cfg'
-    typed $home 'drcm config apply /etc/drcm/cm.cfg --yes'
-}
-
-# switch_to K
-switch_to() {
-    typed 3 "drcm postgres switchover shop n$1"
-    until_primary "$1"
-    until_healthy
-}
-
-# start_writer NAME CONNINFO: its record is $work/NAME.record. The timeouts let it notice a dead host.
-start_writer() {
-    local timeouts='connect_timeout=2 tcp_user_timeout=500 keepalives_idle=1 keepalives_interval=1'
-    "$hosts" client python3 "$root/packaging/trials/postgres-writer.py" "$1" "$2 $app $timeouts" >"$work/$1.record" &
-    background+=($!)
-    until_writes "$1"
-}
-# The rows that the records of the standard input or of these files have acknowledged.
-acknowledged() { awk '$2 == "ok" { print $3 }' "$@"; }
-lines() { wc -l <"$work/$1.record"; }
-# since LINE [WRITER]: the rest of the record.
-since() { tail -n "+$(($1 + 1))" "$work/${2:-direct}.record"; }
-has_written() { (($(since "$@" | acknowledged | wc -l) >= 10)); }
-until_writes() { until_true $patience "the writer $1 gets acknowledgements" has_written "$(lines "$1")" "$1"; }
-# The longest time between two acknowledgements of the record on the standard input.
-longest_pause() {
-    awk '$2 == "ok" { if (last && $1 - last > most) most = $1 - last; last = $1 } END { printf "%.2f\n", most }'
-}
-
-# Prints the acknowledged rows that the database lacks, and that nobody has given up.
-missing() {
-    acknowledged "$work"/*.record | sort >"$work/acknowledged"
-    as_client "$app" 'select id from written' | sort - "$work/given-up" | comm -23 "$work/acknowledged" -
-}
-
-# give_up FROM TO: the rows between these lines of the record may be missing. Sets $given_up to how many are.
-give_up() {
-    missing >"$work/missing"
-    sed -n "$(($1 + 1)),$2p" "$work/direct.record" | acknowledged | sort | comm -12 - "$work/missing" >"$work/gone"
-    cat "$work/gone" >>"$work/given-up"
-    given_up=$(wc -l <"$work/gone")
-}
 
 # measured WHAT [NOTE]: checks the rows, and notes the figures since the last call.
 measured() {
-    local lost longest
+    local longest
     until_writes direct
     longest=$(since $((mark - 5)) | longest_pause)
     mark=$(lines direct)
-    missing >"$work/missing" || fail "$1: the rows cannot be read"
-    lost=$(wc -l <"$work/missing")
-    ((lost == 0)) || fail "$1: $lost acknowledged rows are missing, such as $(head -n 1 "$work/missing")"
+    check_rows "$1"
     figures+=("| $1 | $longest s | $(wc -l <"$work/acknowledged") | $lost | ${2-} |")
     printf '\n%s\n' "${figures[-1]}"
 }
@@ -130,47 +44,6 @@ measured() {
 back_to_n1() {
     [[ $(sql 1 'select pg_is_in_recovery()') == f ]] || switch_to 1
     until_writes direct
-    mark=$(lines direct)
-}
-
-# Gives the host a setting by which a client can tell which server answers.
-prepare() {
-    install_on "$1"
-    edit "$1" "/etc/postgresql/$version/main/postgresql.conf" "\$a trial.host = 'n$1'"
-    on "$1" systemctl restart "postgresql@$version-main"
-}
-
-set_up() {
-    local k
-    "$hosts" down >/dev/null 2>&1 || true
-    "$hosts" up 3 >&2
-    version=$(on 1 ls /usr/lib/postgresql)
-    for k in 1 2 3; do
-        names[k]=$(on $k uname -n)
-        prepare $k
-    done
-    on 1 su - postgres -c "psql -q -c \"create role app login password 'app'\" -c 'create database shop owner app'"
-    sql 1 'set role app' 'create table written (id text primary key)' \
-        'create table orders as select i, md5(i::text) from generate_series(1, 200000) i'
-    mkdir "$work/rows"
-    touch "$work/given-up"
-    add_rows <<ROWS
-[CM_POSTGRES]
-shop, $version/main
-[CM_IPADDRS]
-shop, $address, 24, eth0, /etc/drcm/resources/ipv4addr.sh
-[CM_GROUPS]
-shop, postgres:shop, ip:shop
-$(shown docs/postgresql.md "Who may log in")
-ROWS
-    configuration | put /etc/drcm/cm.cfg 1
-    typed 1 'chmod 600 /etc/drcm/cm.cfg; drcm auth init'
-    for k in 2 3; do copy 1 $k .auth cm.cfg; done
-    for k in 1 2 3; do typed $k 'systemctl enable --now drcm'; done
-    until_true $patience "the nodes have joined" on 1 drcm postgres init shop --dry-run
-    typed 1 'drcm postgres init shop --yes'
-    until_healthy
-    start_writer direct "host=$address"
     mark=$(lines direct)
 }
 
@@ -198,9 +71,7 @@ step_restart() {
     for limit in 200 50; do
         remove_rows max_connections
         printf '[CM_POSTGRES_SETTINGS]\nshop, max_connections = %s\n' $limit | add_rows
-        apply
-        until_true $patience "the status names the setting" prints max_connections on 3 drcm postgres status
-        typed 3 'drcm postgres restart shop --all'
+        apply_with_restart max_connections
         until_all_answer 'show max_connections' $limit
         until_healthy
         measured "\`restart --all\`, max_connections = $limit"
@@ -233,29 +104,13 @@ step_reinit() {
 # pgbouncer is on host 3, and the primary moves between the other two.
 step_pgbouncer() {
     local k writer from errors longest
-    put /etc/pgbouncer/pgbouncer.ini 3 <<INI
-[databases]
-shop = host=$address
-[pgbouncer]
-listen_addr = $net.13
-auth_type = scram-sha-256
-auth_file = /etc/pgbouncer/userlist.txt
-admin_users = admin
-pool_mode = transaction
-server_login_retry = 1
-INI
-    printf '"%s" "%s"\n' app app admin admin | put /etc/pgbouncer/userlist.txt 3
-    typed 3 'systemctl restart pgbouncer'
-    for k in 1 2 3; do on $k sh -c "umask 077; echo '$net.13:6432:pgbouncer:admin:admin' >/root/.pgpass"; done
-    shown $daily "Moves that clients do not notice" | sed "s/$net\.21/$net.13/" | add_rows
-    apply
-    until_healthy
+    start_pgbouncer "$address"
+    pause_pgbouncer_in_moves
     from=${#background[@]}
     for writer in pooled{1..4}; do start_writer "$writer" "host=$net.13 port=6432"; done
     for k in 2 1 2 1; do switch_to $k; done
     for writer in pooled{1..4}; do until_writes "$writer"; done
-    kill "${background[@]:from}"
-    background=("${background[@]:0:from}")
+    stop_writers "$from"
     errors=$(cat "$work"/pooled*.record | grep -c ' error ' || true)
     ((errors == 0)) || fail "clients of pgbouncer got errors: $(grep -h -m 1 ' error ' "$work"/pooled*.record)"
     longest=$(for writer in "$work"/pooled*.record; do longest_pause <"$writer"; done | sort -n | tail -n 1)
@@ -344,50 +199,142 @@ step_tls() {
     back_to_n1
 }
 
-# The hosts share no folder, so the repository is on host 3, and pgBackRest reaches it with ssh.
-set_up_repository() {
-    local k ssh_folder=/var/lib/postgresql/.ssh
-    on 1 su - postgres -c 'mkdir -m 700 .ssh && cd .ssh && ssh-keygen -qN "" -t ed25519 -f id_ed25519 &&
-        cp id_ed25519.pub authorized_keys && echo StrictHostKeyChecking accept-new >config'
-    for k in 2 3; do on 1 tar -cP $ssh_folder | on $k tar -xP; done
-    for k in 1 2 3; do on $k systemctl start ssh; done
-    on 3 install -d -o postgres -g postgres /mnt/backups
-    shown $daily Backups | sed "s|/15/|/$version/|" >"$work/pgbackrest.conf"
-    sed "\$a pg1-host=$net.11\nstart-fast=y" "$work/pgbackrest.conf" | put /etc/repository.conf 3
-    sed "/^repo1-retention/c repo1-host=$net.13\nrepo1-host-user=postgres\nrepo1-host-config=/etc/repository.conf" \
-        "$work/pgbackrest.conf" | put /etc/pgbackrest.conf 1 2 3
+# ran K...: a line for each run of the crontab on these hosts.
+ran() {
+    local k
+    for k; do on "$k" find /var/lib/postgresql -maxdepth 1 -name 'ran-*' -printf '%f\n'; done
+}
+
+step_backup() {
+    local k runs backups
+    archive
+    measured 'archiving is turned on, and a backup'
+    echo "* * * * * postgres $backup --type=incr && touch ran-\$(date -Iminutes)" |
+        put /etc/drcm/crontabs/backup 1 2 3
+    grep '^backup, ' "$root/etc/examples/databases.cfg" | sed '1i [CM_CRONTABS]' | add_rows
+    sed -i 's/$/, cron:backup/' "$work/rows/[CM_GROUPS]"
+    apply
+    until_true $patience "the crontab takes a backup on n1" prints ran- ran 1
+    [[ -z $(ran 2 3) ]] || fail "the crontab has run beside a replica"
+    switch_to 2
+    until_true $patience "the crontab takes a backup on n2" prints ran- ran 2
+    remove_rows '^backup, '
+    sed -i 's/, cron:backup//' "$work/rows/[CM_GROUPS]"
+    apply
+    [[ -z $(ran 3 && ran 1 2 | sort | uniq -d) ]] || fail "the crontab has run on two nodes: $(ran 1 2 3)"
+    runs=$(ran 1 2 | wc -l)
+    backups=$(as_postgres 1 pgbackrest info | grep -c 'incr backup')
+    ((runs == backups)) || fail "$runs runs of the crontab have left $backups backups"
+    measured 'a crontab with a backup each minute, and `switchover`' "$runs minutes, $backups backups"
+    back_to_n1
 }
 
 step_restore() {
-    local backup="ssh $net.13 pgbackrest --config=/etc/repository.conf --stanza=shop backup --type=full"
-    local before moment began
-    set_up_repository
-    typed 1 'cd /; sudo -u postgres pgbackrest --stanza=shop stanza-create'
-    shown $daily Backups 2 | add_rows
-    apply
-    until_true $patience "the status names the setting" prints archive_mode on 3 drcm postgres status
-    typed 3 'drcm postgres restart shop --all'
-    # The status is DEGRADED until the first backup, because the former primary did not archive.
-    [[ $(sql 1 'select pg_is_in_recovery()') == f ]] || typed 3 'drcm postgres switchover shop n1'
-    typed 1 "sudo -u postgres $backup"
-    until_healthy
-    measured 'archiving is turned on, and a backup'
-
-    before=$(lines direct)
-    sleep 2
-    moment=$(on 1 date '+%F %T')
-    sleep 1
+    local began
+    archive
+    begin_era mistaken
     sql 1 'drop table orders'
+    until_writes direct
     began=$SECONDS
     typed 1 "drcm postgres restore shop --to '$moment' --yes"
     until_primary 1
-    give_up "$before" "$(lines direct)"
-    ((given_up > 0)) || fail "the rows after $moment are still there"
-    until_all_answer 'select count(*) from orders' 200000
+    until_writes direct
+    give_up_era mistaken
+    until_all_answer 'select count(*) from orders' $orders
     measured '`restore --to`' "on all nodes after $((SECONDS - began)) s; $given_up rows given up"
     typed 3 'drcm status' 'backups .*at risk' 0123
-    typed 1 "sudo -u postgres $backup"
+    take_backup 1
     until_healthy
+}
+
+# What the upgrade has to refuse, it refuses while the database serves.
+step_upgrade() {
+    local upgrade="drcm postgres upgrade shop $newer" checksum='select sum(hashtext(orders::text)) from orders'
+    local before began
+    before=$(sql 1 "$checksum")
+    if prints fast sql 1 'select spcname from pg_tablespace'; then
+        typed 3 "$upgrade --yes" tablespace 1234
+        sql 1 'alter table written set tablespace pg_default' 'drop tablespace fast'
+        until_all_answer 'select count(*) from pg_tablespace' 2
+    fi
+    on_each install_newer
+    if is_archiving; then
+        typed 3 "$upgrade --yes" 'pgBackRest .* cannot archive' 1234
+        stop_archiving
+    fi
+    measured 'upgrades that are refused, and their remedies'
+    back_to_n1
+
+    typed 3 "$upgrade --check" 'All checks have passed'
+    began=$SECONDS
+    typed 3 "$upgrade --yes"
+    sed -i "s|$version/main|$newer/main|" "$work/rows/[CM_POSTGRES]"
+    version=$newer
+    until_all_answer "select current_setting('server_version_num')::int / 10000" "$newer"
+    until_healthy
+    until_all_answer "$checksum" "$before"
+    measured "\`upgrade\` from $installed to $newer" "on all nodes after $((SECONDS - began)) s"
+    switch_to 2
+    measured '`switchover` to a copy of the new version'
+    back_to_n1
+}
+
+# subscriber STATEMENT: on a server of its own on host 3.
+subscriber() { as_postgres 3 "/usr/lib/postgresql/$newer/bin/psql" -XAtq -h /srv/consumers -p 5499 -c "$1"; }
+
+start_consumers() {
+    local programs=/usr/lib/postgresql/$newer/bin feed="host=$address user=feed password=feed $timeouts"
+    on 3 install -d -o postgres -g postgres /srv/consumers /srv/consumers/wal
+    as_postgres 3 "$programs/initdb" --no-sync --auth=peer /srv/consumers/data >/dev/null
+    on 3 systemd-run --quiet --unit=subscriber --uid=postgres "$programs/postgres" -D /srv/consumers/data \
+        -p 5499 -k /srv/consumers --wal_retrieve_retry_interval=500ms --wal_receiver_timeout=5s
+    on 3 systemd-run --quiet --unit=receiver --uid=postgres "$programs/pg_receivewal" -D /srv/consumers/wal \
+        --slot=barman --synchronous --status-interval=1 -d "$feed"
+    until_true $patience "the subscriber answers" subscriber 'select 1'
+    subscriber 'create table written (id text primary key, era text)'
+    subscriber "create subscription feed connection '$feed dbname=shop' publication feed with (failover)"
+}
+
+# consumed WHAT: both consumers have read on, all nodes have both slots, and the subscriber lacks no row.
+consumed() {
+    local position
+    until_writes direct
+    check_rows "$1"
+    position=$(as_client "$app" 'select pg_current_wal_flush_lsn()')
+    until_all_answer "select count(*) from pg_replication_slots where slot_name in ('barman', 'feed')
+        and not temporary and coalesce(confirmed_flush_lsn, restart_lsn) >= '$position'" 2
+    until_true $patience "the subscriber has every acknowledged row" subscriber_has_all
+    until_healthy
+    measured "$1" 'the subscriber is checked too'
+}
+subscriber_has_all() { [[ -z $(subscriber 'select id from written' | lacking) ]]; }
+
+step_slots() {
+    sql 1 "create role feed login replication password 'feed'" 'grant select on written to feed' \
+        'create publication feed for table written'
+    add_rows <<ROWS
+$(shown $daily "Replication slots")
+[CM_POSTGRES_SETTINGS]
+shop, wal_level = logical
+[CM_POSTGRES_HBA]
+shop, host shop,replication feed $net.0/24 scram-sha-256
+ROWS
+    apply_with_restart wal_level
+    back_to_n1
+    start_consumers
+    consumed 'a subscriber, and `pg_receivewal` on a physical slot'
+    switch_to 2
+    consumed '`switchover` with both'
+    "$hosts" crash 2
+    until_writes direct
+    "$hosts" start 2 >&2
+    consumed 'power cut of the primary with both'
+
+    subscriber 'drop subscription feed'
+    on 3 systemctl stop subscriber receiver
+    remove_rows _slots=
+    apply
+    back_to_n1
 }
 
 # n3 is the other site. It is cut off before the first site is lost, so it lacks the newest rows.
@@ -435,15 +382,23 @@ step_remote() {
     measured 'n1 and n2 return as replicas'
 }
 
-set_up
+start_hosts 3
+on_each install_on
+begin_database
+start_writer direct "host=$address"
+mark=$(lines direct)
 for step in "${steps[@]}"; do
     ((failures == 0)) || break
     [[ " ${chosen[*]} " == *" $step "* ]] || continue
+    if [[ -z $newer && $step == @(upgrade|slots) ]]; then
+        figures+=("| LEFT OUT: $step | | | | DRCM_NEWER_POSTGRES names no folder |")
+        continue
+    fi
     job "$step, after $SECONDS s"
     "step_$step"
 done
-((failures == 0)) || { on "$asked" drcm status || true; on "$asked" drcm events tail -n 40 || true; } >&2
+((failures == 0)) || show_cluster
 
-printf '\n| PostgreSQL %s | longest pause of writes | rows acknowledged so far | missing | |\n' "$version"
+printf '\n| PostgreSQL %s | longest pause of writes | rows acknowledged so far | missing | |\n' "$installed"
 printf '%s\n' '| --- | --- | --- | --- | --- |' "${figures[@]}" '' "Checks that failed: $failures."
 ((failures == 0))

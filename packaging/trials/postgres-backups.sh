@@ -1,0 +1,51 @@
+# shellcheck shell=bash disable=SC2154
+# pgBackRest for the database of postgres-cluster.sh. The hosts have pgbackrest and openssh-server. They share no
+# folder, so one of them has the repository, and reaches the primary at the address of the database.
+
+: "${repository:=3}"
+# For the account postgres on any host.
+backup="ssh $net.1$repository pgbackrest --config=/etc/repository.conf --stanza=shop backup"
+
+set_up_repository() {
+    local k folder=/var/lib/postgresql/.ssh
+    on 1 su - postgres -c 'mkdir -m 700 .ssh && cd .ssh && ssh-keygen -qN "" -t ed25519 -f id_ed25519 &&
+        cp id_ed25519.pub authorized_keys'
+    # The address of the database moves between hosts with different keys.
+    printf '%s\n' 'StrictHostKeyChecking no' 'UserKnownHostsFile /dev/null' 'LogLevel ERROR' 'ServerAliveInterval 5' |
+        put $folder/config 1
+    for k in $(seq 2 "$repository"); do on 1 tar -cP $folder | on "$k" tar -xP; done
+    for k in $(seq "$repository"); do on "$k" systemctl start ssh; done
+    on "$repository" install -d -o postgres -g postgres /mnt/backups
+    shown "$daily" Backups | sed "s|/15/|/$version/|" >"$work/pgbackrest.conf"
+    sed "1a start-fast=y\ncompress-type=lz4\nrepo1-bundle=y
+        \$a pg1-host=$address" "$work/pgbackrest.conf" | put /etc/repository.conf "$repository"
+    sed "/^repo1-retention/c repo1-host=$net.1$repository\nrepo1-host-user=postgres
+        1a repo1-host-config=/etc/repository.conf" "$work/pgbackrest.conf" | put /etc/pgbackrest.conf 1 2 3
+}
+
+is_archiving() { prints '^on$' sql 1 'show archive_mode'; }
+
+# take_backup K: pgBackRest knows its end only to the second, so no time in that second can be restored from it.
+take_backup() {
+    typed "$1" "sudo -u postgres $backup --type=full"
+    sleep 1
+}
+
+# Follows the recipe up to the first backup, unless that is done. The primary is on n1 before and afterwards.
+archive() {
+    ! is_archiving || return 0
+    set_up_repository
+    typed 1 'cd /; sudo -u postgres pgbackrest --stanza=shop stanza-create'
+    shown "$daily" Backups 2 | add_rows
+    apply_with_restart archive_mode
+    # The status is DEGRADED until the first backup, because the former primary did not archive.
+    [[ $(primary) == 1 ]] || typed 3 'drcm postgres switchover shop n1'
+    take_backup 1
+    until_healthy
+}
+
+stop_archiving() {
+    remove_rows archive_
+    apply_with_restart archive_mode
+    until_healthy
+}
