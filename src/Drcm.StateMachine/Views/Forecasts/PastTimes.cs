@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Views.Forecasts;
@@ -23,6 +24,8 @@ public sealed class PastTimes(Topology topology)
         else if (name == EventTable.SlotRevoked.Name) passage.Revoked = at;
         else if (name == EventTable.ResourceStarted.Name)
         {
+            // The first start of a database includes its setup, and says nothing about a promotion.
+            if (passage.Started is null && slot.Resource.Kind.IsDatabase()) passage.Assigned = null;
             passage.Started = at;
             Keep(_starts, slot.Resource, passage.Assigned, at, Before(slot).Select(b => b.Started));
             passage.Assigned = null;

@@ -25,6 +25,18 @@ public sealed class PastTimesTests
         Assert.Null(times.Of(new ResourceId(ResourceKind.Cron, "web"), StepKind.Start));
     }
 
+    [Fact]
+    public void Result_FirstStartOfADatabase_DoesNotCount()
+    {
+        var database = new SlotId(new ResourceId(ResourceKind.Postgres, "shop"), new NodeId("n1"));
+
+        var times = After(
+            ("slot.assigned", database, 0), ("resource.started", database, 1900),
+            ("slot.assigned", database, 10_000), ("resource.started", database, 10_200));
+
+        Assert.Equal(TimeSpan.FromMilliseconds(200), times.Of(database.Resource, StepKind.Start));
+    }
+
     /// <summary>A stop that hung until somebody killed the program says nothing about the next one.</summary>
     [Fact]
     public void Result_StepThatFailedFirst_DoesNotCount()
