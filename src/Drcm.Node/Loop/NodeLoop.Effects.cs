@@ -106,7 +106,7 @@ internal sealed partial class NodeLoop : INodeEffects
     void INodeEffects.Applied(LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events)
     {
         _parts.Databases.Follow(_core.State);
-        _parts.History.Add(index, term, batch, events);
+        _parts.History.Add(index, term, batch, events, _core.State);
         MakeUpForMissed(events);
         var isNews = IsCaughtUp(events);
         var now = _parts.Clock.Now;

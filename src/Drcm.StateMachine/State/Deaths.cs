@@ -30,12 +30,15 @@ public sealed record Deaths(ImmutableArray<DateTimeOffset> At, bool DelayFailbac
     /// <summary>The command with which an operator ends the wait.</summary>
     public static string EndingCommand(string node) => $"drcm node activate {ShellWords.Quoted(node)}";
 
-    /// <summary>The deaths of a node that is declared down now. After a shutdown, on standby and in maintenance,
-    /// somebody has meant it.</summary>
+    /// <summary>After a shutdown, on standby and in maintenance, somebody has meant the node to go down.</summary>
+    internal static bool IsMeant(ClusterState state, NodeState node) =>
+        Maintenance.Covers(state, node.Id) || node.Standby is StandbyKind.Shutdown or StandbyKind.Operator;
+
+    /// <summary>The deaths of a node that is declared down now.</summary>
     internal static Deaths? After(ClusterState state, NodeState node, DateTimeOffset now)
     {
-        if (state.Level < FeatureLevel.Third || node.Status != NodeStatus.Up || Maintenance.Covers(state, node.Id)
-            || node.Standby is StandbyKind.Shutdown or StandbyKind.Operator) return node.Deaths;
+        if (state.Level < FeatureLevel.Third || node.Status != NodeStatus.Up || IsMeant(state, node))
+            return node.Deaths;
         // A time stamp far in the future comes from a clock that was wrong.
         var recent = (node.Deaths?.At ?? []).Where(at => (now - at).Duration() <= Window);
         ImmutableArray<DateTimeOffset> all = [.. recent.TakeLast(CountMax - 1), now];

@@ -114,7 +114,7 @@ public sealed class FailbackWaitTests
     {
         Die(3);
         var (seen, flaps) = (LeaderSight.Of(_run), new FlapDetector());
-        foreach (var (_, batch, applied) in _run.Cluster.Log) flaps.Apply(batch, applied.Events);
+        foreach (var (_, batch, applied) in _run.Cluster.Log) flaps.Apply(batch, applied.Events, applied.State);
 
         var health = Health.Of(LeaderSight.Status(_run, seen) with { Flapping = flaps.At(_run.Cluster.Now) });
         var incidents = health.Incidents;

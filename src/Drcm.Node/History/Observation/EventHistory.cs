@@ -23,11 +23,13 @@ internal sealed class EventHistory
     private int _events;
 
     /// <summary>On the loop's thread.</summary>
-    public void Add(LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events)
+    /// <param name="state">The state after the entry.</param>
+    public void Add(
+        LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events, ClusterState state)
     {
         lock (_lock)
         {
-            _flaps.Apply(batch, events);
+            _flaps.Apply(batch, events, state);
             _events += events.Length;
             while ((_entries.Count == EntriesMax || _events > EventsMax) && _entries.TryDequeue(out var oldest))
                 (DroppedUpTo, _events) = (oldest.Index, _events - oldest.Events.Length);

@@ -55,6 +55,7 @@ internal static class StatusReport
                 LeftTo = outsiders.LeftTo(s)?.Node.Value,
                 ApartFrom = Apart.AtHome(seen.State, s),
                 StoppedWith = Stops.By(seen.State, s.Id)?.Id.ToString(),
+                Lacks = s.Phase == SlotPhase.Free ? Lacked(seen, definition, s.Id.Resource) : null,
                 MaintainedWith = Maintenance.PartOf(seen.State, s.Id),
             }))],
             counters)
@@ -84,6 +85,16 @@ internal static class StatusReport
         { IsFailing: true } failing => line with { IsFailing = true, WhyFailing = Secrets.Shown(failing.Detail) },
         var waiting => line with { Phase = SlotPhase.Assigned, WaitsFor = waiting.WaitsFor?.ToString(), Halted = waiting.Halt },
     };
+
+    private static string? Lacked(NodeSnapshot seen, ClusterDefinition definition, ResourceId resource)
+    {
+        var topology = Topology.Of(definition);
+        return topology.Needs.GetValueOrDefault(resource, []).Concat(topology.After.GetValueOrDefault(resource, []))
+            .Where(first => !topology.SlotsOf(first).Any(Runs)).Select(first => first.ToString()).FirstOrDefault();
+
+        bool Runs(SlotId slot) => seen.State.Slots.GetValueOrDefault(slot)?.Phase == SlotPhase.Started
+            && seen.Reported.GetValueOrDefault(slot) is not { IsFailing: true };
+    }
 
     private static RecoveryLine? Recovery(NodeIdentity identity, NodeSnapshot seen)
     {

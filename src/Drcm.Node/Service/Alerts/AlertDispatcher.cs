@@ -88,7 +88,7 @@ internal sealed partial class AlertDispatcher(
         var (now, wall) = (MonotonicClock.Now, wallClock.GetUtcNow());
         if (isLeading) await RaiseAsync(now, wall, seen, cancellationToken);
         else _schedule.Forget();
-        await DeliverAsync(now, seen.State, definition, cancellationToken);
+        await DeliverAsync(now, seen, definition, cancellationToken);
         var isSilenced = seen.State.StopNote is not null
             || AlertState.Of(seen.State).IsSilenced(wall, [identity.Id.Value]);
         var alerts = AlertState.Of(seen.State);
@@ -104,12 +104,17 @@ internal sealed partial class AlertDispatcher(
     }
 
     /// <summary>Sends the alerts that the log assigns to this run of this node, row by row.</summary>
-    private async Task DeliverAsync(TimeSpan now, ClusterState state, ClusterDefinition definition, CancellationToken cancellationToken)
+    private async Task DeliverAsync(
+        TimeSpan now, NodeSnapshot seen, ClusterDefinition definition, CancellationToken cancellationToken)
     {
+        var state = seen.State;
         var mine = AlertState.Of(state).Incidents.Where(i => i.Value.By == identity.Id && i.Value.Incarnation == incarnation && !i.Value.Owed.IsEmpty).ToArray();
+        var causes = mine.Length < 2 ? null : Health.Of(status(seen)).Incidents
+            .Where(i => i.Follows is not null).ToDictionary(i => i.Key, i => i.Follows!, StringComparer.Ordinal);
         foreach (var row in definition.Alerts)
         {
             if (!_rows.TryGetValue(row.Label, out var delivery)) _rows.Add(row.Label, delivery = new RowDelivery(identity.Id, new RowSender(sender)));
+            delivery.Causes = causes;
             ImmutableArray<(string Key, IncidentRecord Record)> owed = [.. mine.Where(i => i.Value.Owed.Contains(row.Label)).Select(i => (i.Key, i.Value))];
             if (await delivery.StepAsync(now, row, owed, cancellationToken) is not { } report) continue;
             LogDelivery(row.Label, report.Type!, report.Reason!);

@@ -16,16 +16,36 @@ internal sealed record AlertMessage(string Id, ImmutableArray<AlertItem> Items)
     /// <summary>Null until some of the recipients have it.</summary>
     public MailProgress? Progress { get; init; }
 
+    /// <summary>Keys of the incidents that follow from another one in this message.</summary>
+    public ImmutableHashSet<string> Effects { get; private init; } = [];
+
     /// <summary>At least one incident is critical and not over.</summary>
     public bool IsCritical => Items.Any(i => i.Severity == AlertSeverity.Critical && i.Step != AlertStep.Recovered);
 
     /// <summary>For incidents in the log. Node, run and time of their alerts make the id unique among clusters.</summary>
-    public static AlertMessage Of(string row, ImmutableArray<(string Key, IncidentRecord Record)> owed) => new(
-        IdOf([row, .. owed.Select(o => $"{o.Key} {o.Record.By} {o.Record.Incarnation} {o.Record.RaisedAt} {o.Record.At.UtcTicks}").Order(StringComparer.Ordinal)]),
-        [
-            .. owed.Select(o => AlertItem.Of(o.Key, o.Record)).OrderByDescending(i => i.Step != AlertStep.Recovered).ThenByDescending(i => i.Severity)
-                .ThenBy(i => i.Kind).ThenBy(i => i.Key, StringComparer.Ordinal),
-        ]);
+    /// <param name="causes">For the key of each incident that follows from another one, the slot of that one.</param>
+    public static AlertMessage Of(
+        string row, ImmutableArray<(string Key, IncidentRecord Record)> owed,
+        IReadOnlyDictionary<string, string>? causes = null)
+    {
+        var items = owed.Select(o => AlertItem.Of(o.Key, o.Record)).ToList();
+        var down = items.Where(i => i is { Kind: IncidentKind.NotRunning or IncidentKind.Unknown })
+            .Where(i => i.Step != AlertStep.Recovered).Select(i => i.Subject).ToHashSet(StringComparer.Ordinal);
+        var effects = items.Select(i => i.Key)
+            .Where(key => causes?.GetValueOrDefault(key) is { } slot && down.Contains(slot)).ToImmutableHashSet();
+        var parts = owed.Select(
+            o => $"{o.Key} {o.Record.By} {o.Record.Incarnation} {o.Record.RaisedAt} {o.Record.At.UtcTicks}");
+        return new(
+            IdOf([row, .. parts.Order(StringComparer.Ordinal)]),
+            [
+                .. items.OrderByDescending(i => i.Step != AlertStep.Recovered).ThenByDescending(i => i.Severity)
+                    .ThenBy(i => effects.Contains(i.Key)).ThenBy(i => i.Kind)
+                    .ThenBy(i => i.Key, StringComparer.Ordinal),
+            ])
+        {
+            Effects = effects,
+        };
+    }
 
     /// <summary>For an incident that is not in the log.</summary>
     public static AlertMessage Of(AlertItem item) => new(IdOf([Guid.NewGuid().ToString()]), [item]);

@@ -24,7 +24,8 @@ internal static class MailText
             MessageId = $"{message.Id}@{host}",
             Body = new TextPart("plain")
             {
-                Text = isShort ? text.Short(message.Items) : text.Body(message.Items, now, row.Relay.Length == 0 ? LocalBodyBytesMax : RelayBodyBytesMax),
+                Text = isShort ? text.Short(message.Items) : text.Body(
+                    message.Items, now, row.Relay.Length == 0 ? LocalBodyBytesMax : RelayBodyBytesMax, message.Effects),
                 ContentTransferEncoding = ContentEncoding.EightBit,
             },
         };

@@ -13,6 +13,9 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
 {
     private readonly List<Delivery> _ended = [];
 
+    /// <summary>For the key of each incident that follows from another one, the slot of that one.</summary>
+    public IReadOnlyDictionary<string, string>? Causes { get; set; }
+
     public bool IsBusy => sender.IsBusy;
 
     public Task Running => sender.Running;
@@ -31,7 +34,7 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
         _ended.RemoveAll(d => d.Outcome != DeliveryOutcome.Disabled && !d.Message.Items.Any(items.ContainsKey));
         ImmutableArray<(string Key, IncidentRecord Record)> due =
             [.. items.Where(i => !sender.Has(i.Key) && !_ended.Exists(d => d.Message.Items.Contains(i.Key))).Select(i => i.Value).OrderBy(o => o.Record.RaisedAt).ThenBy(o => o.Key, StringComparer.Ordinal)];
-        if (!due.IsEmpty) sender.TryBegin(now, row, AlertMessage.Of(row.Label, due), cancellationToken);
+        if (!due.IsEmpty) sender.TryBegin(now, row, AlertMessage.Of(row.Label, due, Causes), cancellationToken);
         return failure is not null ? Report(row, failure, UpTo(failure, items)) : Settled(row, items);
     }
 

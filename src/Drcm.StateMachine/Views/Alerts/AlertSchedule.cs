@@ -16,13 +16,18 @@ public sealed class AlertSchedule
     /// <summary>An incident is over when it has been absent for this long; if it returns earlier, it is the same one.</summary>
     public static TimeSpan RecoverAfter { get; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Planned work that takes longer is reported like a fault: enough to patch and reboot a host.</summary>
+    public static TimeSpan PlannedMax { get; } = TimeSpan.FromMinutes(15);
+
     private readonly SortedDictionary<string, TimeSpan> _since = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, TimeSpan> _unplannedSince = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, TimeSpan> _goneSince = new(StringComparer.Ordinal);
 
     /// <summary>Resets the measured durations, because the leadership has changed.</summary>
     public void Forget()
     {
         _since.Clear();
+        _unplannedSince.Clear();
         _goneSince.Clear();
     }
 
@@ -37,13 +42,15 @@ public sealed class AlertSchedule
         if (state.Definition is not { Alerts: { IsEmpty: false } all }) return [];
         ImmutableArray<AlertRow> rows = [.. all.Where(r => !AlertState.Of(state).IsDisabled(r.Label))];
         Measure(now, present, _since, i => i.Key);
+        Measure(now, present.RemoveAll(i => i.IsPlanned), _unplannedSince, i => i.Key);
+        var felt = present.Where(i => i.Follows is not null && HasLasted(now, i, i.Kind)).ToLookup(i => i.Follows!);
         var alerts = AlertState.Of(state);
         var keys = present.Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
         var gone = alerts.Incidents.Where(r => r.Value.IsOpen && !keys.Contains(r.Key)).Select(r => r.Key).ToImmutableArray();
         Measure(now, gone, _goneSince, k => k);
         IEnumerable<AlertNotice?> due =
         [
-            .. present.Select(i => OfPresent(now, wall, state, alerts, rows, i)),
+            .. present.Select(i => OfPresent(now, wall, state, rows, i, felt[i.Subject])),
             .. gone.Where(k => now - _goneSince[k] >= RecoverAfter).Select(k => Recovery(wall, state, alerts, k)),
             .. alerts.Incidents.Where(r => IsOrphaned(state, r.Value)).Select(r => Again(r.Key, r.Value)),
         ];
@@ -54,9 +61,13 @@ public sealed class AlertSchedule
         ];
     }
 
-    private AlertNotice? OfPresent(TimeSpan now, DateTimeOffset wall, ClusterState state, AlertState alerts, ImmutableArray<AlertRow> rows, Incident incident)
+    /// <param name="effects">Incidents that are due and follow from this one. With them, it waits no longer than a bad
+    /// check does.</param>
+    private AlertNotice? OfPresent(
+        TimeSpan now, DateTimeOffset wall, ClusterState state, ImmutableArray<AlertRow> rows, Incident incident,
+        IEnumerable<Incident> effects)
     {
-        var known = alerts.Incidents.GetValueOrDefault(incident.Key);
+        var known = AlertState.Of(state).Incidents.GetValueOrDefault(incident.Key);
         if (incident.Since is null)
         {
             var since = known is { IsOpen: true } ? known.Since : wall - (now - _since[incident.Key]);
@@ -71,10 +82,17 @@ public sealed class AlertSchedule
         if (labels.IsEmpty) return null;
         if (known is { IsOpen: true })
             return (wall - known.At).Duration() >= Repeat ? incident.Notice(AlertStep.Repeated, number, labels) : null;
-        if (now - _since[incident.Key] < Incident.HoldOf(incident.Kind)) return null;
+        var isFelt = incident.Kind == IncidentKind.NotRunning && effects.Any();
+        if (!HasLasted(now, incident, isFelt ? IncidentKind.ChecksBad : incident.Kind)) return null;
         // During maintenance, the operator expects warnings; critical incidents are still reported.
         return IsExpected(state, incident.Subject) && incident.Severity < AlertSeverity.Critical ? null : incident.Notice(AlertStep.Opened, number, labels);
     }
+
+    /// <param name="kind">The kind whose waiting time counts. That time begins when planned work ends, because a node
+    /// that has just returned needs a moment.</param>
+    private bool HasLasted(TimeSpan now, Incident incident, IncidentKind kind) =>
+        now - _since[incident.Key] >= PlannedMax
+        || (_unplannedSince.TryGetValue(incident.Key, out var since) && now - since >= Incident.HoldOf(kind));
 
     /// <summary>Whether the node or slot with the problem is in maintenance.</summary>
     private static bool IsExpected(ClusterState state, string subject) =>

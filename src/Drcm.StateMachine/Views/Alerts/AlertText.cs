@@ -36,9 +36,14 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
     }
 
     /// <param name="bytesMax">Limit of the body in UTF-8. Incidents that do not fit are shortened, then only counted.</param>
-    public string Body(ImmutableArray<AlertItem> items, DateTimeOffset now, int bytesMax)
+    /// <param name="effects">Keys of the incidents that follow from another one of them. Each gets one line.</param>
+    public string Body(
+        ImmutableArray<AlertItem> items, DateTimeOffset now, int bytesMax, IReadOnlySet<string>? effects = null)
     {
-        for (var (full, named) = (Math.Min(FullMax, items.Length), Math.Min(NamedMax, items.Length)); ; (full, named) = full > 1 ? (full - 1, named) : (full, named / 2))
+        var own = items.ToLookup(item => effects?.Contains(item.Key) != true);
+        items = [.. own[true], .. own[false]];
+        var most = (Math.Min(FullMax, own[true].Count()), Math.Min(NamedMax, items.Length));
+        for (var (full, named) = most; ; (full, named) = full > 1 ? (full - 1, named) : (full, named / 2))
         {
             var body = Body(items, now, full, named);
             if (Encoding.UTF8.GetByteCount(body) <= bytesMax || (full <= 1 && named <= 1)) return body;

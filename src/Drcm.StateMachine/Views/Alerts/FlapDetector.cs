@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.History;
 
 namespace Drcm.StateMachine.Views.Alerts;
 
@@ -22,15 +23,23 @@ public sealed class FlapDetector
     /// <summary>Slots whose home node died with them. Their takeover and their return count for that node, so that a
     /// host that dies again and again causes one alert, and not one for each of its slots.</summary>
     private readonly SortedSet<SlotId> _orphans = [];
+    /// <summary>Slots that stop for planned work, or that fail back from it. Their next move does not count.</summary>
+    private readonly SortedSet<SlotId> _planned = [];
+
+    /// <summary>Slots whose newest move has counted, so that their failback counts too.</summary>
+    private readonly SortedSet<SlotId> _counted = [];
+
     private DateTimeOffset? _conflictAt;
 
-    public void Apply(EventBatch batch, ImmutableArray<AppliedEvent> events)
+    /// <param name="state">The state after the entry.</param>
+    public void Apply(EventBatch batch, ImmutableArray<AppliedEvent> events, ClusterState state)
     {
         foreach (var applied in events)
         {
             if (!applied.IsEffective) continue;
             if (applied.Event.Event is QuorumConflict) _conflictAt = batch.At;
-            if (applied.Event.Event is NodeDown down) Died(down.Node, batch.At);
+            if (applied.Event.Event is NodeDown down) Died(state, down.Node, batch.At);
+            if (applied.Event.Event is SlotRevoked revoked) Revoked(revoked.Slot, AuditCauses.OfRevoked(applied.Event));
             if (applied.Event.Event is SlotAssigned assigned) Assigned(assigned.Slot, assigned.Node, batch.At);
         }
     }
@@ -52,9 +61,16 @@ public sealed class FlapDetector
     /// <summary>False also for a time stamp far in the future: it comes from a clock that was wrong.</summary>
     private static bool IsRecent(DateTimeOffset wall, DateTimeOffset at) => (wall - at).Duration() <= Window;
 
-    private void Died(NodeId node, DateTimeOffset at)
+    private void Revoked(SlotId slot, AuditCause cause)
     {
-        Count(node.Value, isNode: true, at);
+        if (cause is AuditCause.Operator or AuditCause.Standby or AuditCause.Shutdown or AuditCause.Configuration
+            || (cause == AuditCause.Failback && !_counted.Contains(slot))) _planned.Add(slot);
+    }
+
+    private void Died(ClusterState state, NodeId node, DateTimeOffset at)
+    {
+        if (state.Nodes.GetValueOrDefault(node) is not { } known || !Deaths.IsMeant(state, known))
+            Count(node.Value, isNode: true, at);
         _orphans.UnionWith(_owners.Where(o => o.Value == node && o.Key.Home == node).Select(o => o.Key));
     }
 
@@ -62,7 +78,13 @@ public sealed class FlapDetector
     {
         var isMoved = _owners.TryGetValue(slot, out var before) && before != node;
         var isByDeath = node == slot.Home ? _orphans.Remove(slot) : before == slot.Home && _orphans.Contains(slot);
-        if (isMoved && !isByDeath) Count(slot.ToString(), isNode: false, at);
+        if (_planned.Remove(slot) || isByDeath) _counted.Remove(slot);
+        else if (isMoved)
+        {
+            _counted.Add(slot);
+            Count(slot.ToString(), isNode: false, at);
+        }
+
         _owners[slot] = node;
     }
 

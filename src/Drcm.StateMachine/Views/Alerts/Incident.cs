@@ -19,6 +19,12 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
     /// <summary>Nodes and slots besides the subject that <c>only</c> of a row, or a silence, may name.</summary>
     public ImmutableArray<string> Others { get; init; } = [];
 
+    /// <summary>The slot that does not run and explains this incident, or may do so; null: none is known.</summary>
+    public string? Follows { get; init; }
+
+    /// <summary>Only nodes that an operator has put on standby or shut down cause it.</summary>
+    public bool IsPlanned { get; init; }
+
     public string Key => $"{Kind.Word()}:{Subject}";
 
     public AlertSeverity Severity => IncidentRow.Of(Kind).Severity;
@@ -36,6 +42,7 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
            let parts = found.Where(part => part.What == first.What || !SlotId.TryParse(part.Subject, out _)).ToList()
            select first with
            {
+               IsPlanned = found.All(part => part.IsPlanned),
                Since = parts.Min(part => part.Since),
                What = List(parts.Select(part => part.What)),
                Why = Sentences([.. parts.SelectMany(part => parts.Count == 1 ? [part.Why] : part.Why.Split(". "))]),

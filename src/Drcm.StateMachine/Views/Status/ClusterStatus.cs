@@ -319,6 +319,11 @@ public sealed record SlotLine(
     /// <summary>The resource that has to run on the owner before this one can start, <c>kind:nickname</c>; null if the slot waits for none.</summary>
     public string? WaitsFor { get; init; }
 
+    /// <summary>Of a slot without an owner: a resource that has to run before it and does not, <c>kind:nickname</c>;
+    /// null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Lacks { get; init; }
+
     /// <summary>Why the slot is degraded although it runs, or empty if its OCF agent gives no reason; null if it is not degraded.</summary>
     public string? Degraded { get; init; }
 

@@ -22,7 +22,8 @@ public sealed class EventHistoryTests
         ImmutableArray<AppliedEvent> events = [.. batch.Events.Select(e => new AppliedEvent(e, WhyNot: null))];
         var history = new EventHistory();
 
-        for (var index = 1; index <= Entries; index++) history.Add(new LogIndex(index), new Term(1), batch, events);
+        for (var index = 1; index <= Entries; index++)
+            history.Add(new LogIndex(index), new Term(1), batch, events, ClusterState.Empty);
 
         Assert.Equal(Entries - kept, history.DroppedUpTo.Value);
         Assert.Equal(Enumerable.Range(Entries - kept + 1, kept), history.After(LogIndex.None).Entries.Select(e => (int)e.Index.Value));

@@ -33,7 +33,7 @@ internal sealed class Projection(LogCompaction compaction, EventHistory history)
                 var batch = EventCodec.Decode(entry.Payload);
                 var applied = Transition.Apply(State, new LogIndex(entry.Index), batch);
                 State = applied.State;
-                history.Add(new LogIndex(entry.Index), new Term(entry.Term), batch, applied.Events);
+                history.Add(new LogIndex(entry.Index), new Term(entry.Term), batch, applied.Events, State);
                 compaction.Applied(State, entry.Payload.Length);
                 Applied++;
             }

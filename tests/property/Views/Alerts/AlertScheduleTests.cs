@@ -108,7 +108,8 @@ public sealed class AlertScheduleTests
     [Fact]
     public void TwoNodesBesidesTheOwner_Gone_OneMoreFailureAndWebHasNoHome()
     {
-        _world.Append(new NodeStandby(new NodeId("n2"), StandbyKind.Operator), new NodeStandby(N1, StandbyKind.Operator));
+        _world.Append(new NodeStandby(new NodeId("n2"), StandbyKind.Operator),
+            new NodeStandby(N1, StandbyKind.Trouble));
         _world.Seconds(11);
 
         Assert.Equal("if n3 fails as well, service:web has no node left", AlertState.Of(_world.State).Incidents["no-backup:n3"].What);
@@ -231,7 +232,7 @@ public sealed class AlertScheduleTests
         {
             var death = new ReasonedEvent(new NodeDown(N1, LogIndex.None, []), "");
             detector.Apply(new EventBatch(_world.Wall + TimeSpan.FromMinutes(i), "node:n2", [death]),
-                [new AppliedEvent(death, WhyNot: null)]);
+                [new AppliedEvent(death, WhyNot: null)], _world.State);
         }
 
         var flap = Assert.Single(detector.At(_world.Wall + TimeSpan.FromMinutes(5)));
@@ -259,7 +260,8 @@ public sealed class AlertScheduleTests
         var lost = new Generation(1, N1, new Incarnation(1));
         var conflict = new ReasonedEvent(new QuorumConflict(lost.Owner, lost.Number, lost.By), "");
         var detector = new FlapDetector();
-        detector.Apply(new EventBatch(_world.Wall, "node:n3", [conflict]), [new AppliedEvent(conflict, WhyNot: null)]);
+        detector.Apply(new EventBatch(_world.Wall, "node:n3", [conflict]), [new AppliedEvent(conflict, WhyNot: null)],
+            _world.State);
 
         var incident = Assert.Single(After(TimeSpan.FromMinutes(59)));
         Assert.Equal(("conflict:n1", AlertSeverity.Critical, TimeSpan.Zero), (incident.Key, incident.Severity, Incident.HoldOf(incident.Kind)));

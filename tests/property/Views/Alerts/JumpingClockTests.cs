@@ -53,7 +53,8 @@ public sealed class JumpingClockTests
     private static void Die(FlapDetector detector, DateTimeOffset at)
     {
         var death = new ReasonedEvent(new NodeDown(N1, LogIndex.None, []), "");
-        detector.Apply(new EventBatch(at, "node:n2", [death]), [new AppliedEvent(death, WhyNot: null)]);
+        detector.Apply(new EventBatch(at, "node:n2", [death]), [new AppliedEvent(death, WhyNot: null)],
+            ClusterState.Empty);
     }
 
     private static ImmutableArray<AlertNotice> Due(ClusterState state, DateTimeOffset wall) =>

@@ -17,7 +17,7 @@ public enum HealthLevel
 
 /// <summary>The cluster's health: its findings, the worst first. They follow from a status alone, so the status of a
 /// daemon of an earlier release is judged in the same way.</summary>
-public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
+public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableArray<Finding> Findings)
 {
     /// <summary>The findings that say why a node takes nothing, or a slot does not run.</summary>
     private static readonly ImmutableArray<string> Causes =
@@ -27,18 +27,18 @@ public sealed record Health(HealthLevel Level, ImmutableArray<Finding> Findings)
     public IReadOnlyList<string> Sentences => [.. Findings.Select(finding => finding.Text)];
 
     /// <summary>What the leader sends alerts about, if it lasts.</summary>
-    public ImmutableArray<Incident> Incidents => Incident.Joined(Findings.SelectMany(finding => finding.Incidents));
+    public ImmutableArray<Incident> Incidents => Incident.Joined(IncidentCauses.Of(Status, Findings));
 
     public static Health Of(ClusterStatus status)
     {
         var findings = WithCauses([.. All(status).OrderByDescending(finding => finding.Severity)]);
-        if (findings is [{ Severity: > HealthLevel.Good } worst, ..]) return new Health(worst.Severity, findings);
-        if (status.ClusterStop is not null) return new Health(HealthLevel.Good, findings);
+        if (findings is [{ Severity: > HealthLevel.Good } worst, ..]) return new(status, worst.Severity, findings);
+        if (status.ClusterStop is not null) return new(status, HealthLevel.Good, findings);
         var active = status.Nodes.Count(node => node.IsActive);
         var running = status.Slots.Where(slot => slot is { StoppedWith: null, Halted: null }).ToList();
         var atHome = running.All(slot => slot.Owner == slot.Home) ? " at home" : "";
         var healthy = $"Healthy: {Count(active, "node")} up, {Count(running.Count, "resource")} running{atHome}";
-        return new Health(HealthLevel.Good, [new Finding(HealthLevel.Good, "healthy", [], healthy), .. findings]);
+        return new(status, HealthLevel.Good, [new Finding(HealthLevel.Good, "healthy", [], healthy), .. findings]);
     }
 
     /// <summary>The findings about a node or a slot, also those about the slot's group.</summary>

@@ -32,8 +32,8 @@ internal static class RiskFindings
             Incident.List(slot.Failures.Select(f => $"{Sentences.Failures(f.Count)} on {f.Node}"));
     }
 
-    /// <summary>Nothing ends it but time, and an operator's moves count too. So it does not change the health. A node
-    /// to which nothing fails back has a finding that does.</summary>
+    /// <summary>Nothing ends it but time, so it does not change the health. A node to which nothing fails back has a
+    /// finding that does.</summary>
     private static IEnumerable<Finding> Flapping(ClusterStatus status) =>
         from flap in status.Flapping
         where !status.Nodes.Any(n => n.Name == flap.Subject && n is { IsActive: true, DelaysFailback: true })

@@ -4,6 +4,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.TestHosts;
 using Xunit;
@@ -145,6 +146,27 @@ public sealed class RowAnswerTests : IDisposable
     private async Task LookAsync(ImmutableArray<(string Key, IncidentRecord Record)> owed)
     {
         if (await _delivery.StepAsync(_now, _row, owed, Test) is { } report) _reports.Add(report);
+    }
+
+    [Fact]
+    public void Message_CauseAndItsEffect_BeginsWithTheCauseAndGivesTheEffectOneLine()
+    {
+        var record = Owed(7, AlertSeverity.Critical)[0].Record;
+        var causes = new Dictionary<string, string> { ["not-running:application:app@n2"] = "service:db@n1" };
+
+        var message = AlertMessage.Of(
+            "mail:root",
+            [
+                ("not-running:application:app@n2", record with { What = "app runs nowhere" }),
+                ("not-running:service:db@n1", record with { What = "db runs nowhere" }),
+            ],
+            causes);
+
+        var text = new AlertText(new NodeId("n1"), TimeSpan.Zero);
+        Assert.Equal("[drcm] critical: db runs nowhere (and 1 more)", text.Subject(message.Items));
+        Assert.Matches(
+            "^critical: db runs nowhere\n\n[^$]*\ncritical: app runs nowhere, since [^\n]*\n\n-- ",
+            text.Body(message.Items, default, 4096, message.Effects));
     }
 
     private static async Task UntilAsync(Func<bool> holds)

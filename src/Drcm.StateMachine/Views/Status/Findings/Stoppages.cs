@@ -1,0 +1,45 @@
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.Status.Findings;
+
+/// <summary>Separates the slots that are down for a reason of their own from those that only wait for them.</summary>
+internal sealed class Stoppages
+{
+    private readonly SortedDictionary<string, string> _heldUp = new(StringComparer.Ordinal);
+
+    public Stoppages(ClusterStatus status)
+    {
+        var down = status.Slots.Where(slot => IsDown(status, slot)).ToList();
+        var byResource = down.ToLookup(slot => slot.Resource, StringComparer.Ordinal);
+        foreach (var slot in down)
+        {
+            var root = slot;
+            // The configuration has no cycles, but a status from the network could.
+            for (var step = 0; step < down.Count && Awaited(root) is { } first; step++) root = first;
+            if (Awaited(slot) is not null && Awaited(root) is null) _heldUp[slot.Slot] = root.Slot;
+        }
+
+        Suspect = down.Find(slot => !Waits(slot) && slot.Kind != ResourceKind.Cron.Word())?.Slot;
+
+        SlotLine? Awaited(SlotLine slot) =>
+            Waits(slot) ? byResource[slot.WaitsFor ?? slot.Lacks!].FirstOrDefault() : null;
+    }
+
+    /// <summary>Each slot that only waits, and the slot at the end of what it waits for.</summary>
+    public IReadOnlyDictionary<string, string> HeldUp => _heldUp;
+
+    /// <summary>The slot that may explain a check that is bad on all nodes; null: there is none. drcm does not know
+    /// what a check depends on.</summary>
+    public string? Suspect { get; }
+
+    private static bool Waits(SlotLine slot) =>
+        slot is { IsFailing: false, Failures.IsEmpty: true }
+        && (slot.WaitsFor is not null || slot is { Phase: SlotPhase.Free, Lacks: not null });
+
+    private static bool IsDown(ClusterStatus status, SlotLine slot) =>
+        slot is { IsRetired: false, StoppedWith: null, LeftTo: null }
+        && (slot is { Phase: SlotPhase.Free or SlotPhase.Unknown or SlotPhase.Releasing } or { IsFailing: true }
+            || slot.WaitsFor is not null
+            || status.Databases.Any(d => d.Database == slot.Resource && (d.WhyNoPrimary ?? d.WhyCommitsWait) != null));
+}
