@@ -134,7 +134,7 @@ until_true $patience "the row is on n2" prints '^42$' sql 'select i from t'
 "$hosts" start 1 >&2
 until_served_by n1
 until_healthy
-typed 3 'drcm audit --since 12h --outages' 'service:web@n1 .* death +n2'
+typed 3 'drcm audit --since 12h --outages' 'death +n2 .*:web'
 typed 3 'drcm resource move group:shop n1 --wait'
 
 job Send a report

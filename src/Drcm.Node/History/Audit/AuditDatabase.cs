@@ -6,6 +6,9 @@ namespace Drcm.Node.History.Audit;
 /// Commits are not flushed one by one: after a loss of power the newest transactions may be missing, and their entries are read from the log again.</summary>
 internal sealed class AuditDatabase : IDisposable
 {
+    /// <summary>Tables that a file of an earlier release lacks.</summary>
+    private const string AddedTables = StoredNeeds.Table + StoredBadChecks.Table;
+
     public const string FileName = "audit.db";
 
     /// <summary>Suffix of a damaged file that was set aside. An older one is replaced, so only one is kept.</summary>
@@ -128,12 +131,14 @@ internal sealed class AuditDatabase : IDisposable
         var version = connection.Number("pragma user_version");
         if (version == AuditSchema.Version && connection.Number("pragma application_id") == AuditSchema.ApplicationId)
         {
-            connection.Execute(StoredNeeds.Table);
+            connection.Execute(AddedTables);
             return;
         }
         if (version != 0 || connection.Number("select count(*) from sqlite_master") != 0)
             throw new AuditDamagedException($"{path} has tables of version {version}; this release reads {AuditSchema.Version}");
-        connection.Execute($"begin; {AuditSchema.Text} {StoredNeeds.Table} pragma application_id = {AuditSchema.ApplicationId}; pragma user_version = {AuditSchema.Version}; commit");
+        connection.Execute($"begin; {AuditSchema.Text} {AddedTables} "
+            + $"pragma application_id = {AuditSchema.ApplicationId}; "
+            + $"pragma user_version = {AuditSchema.Version}; commit");
     }
 }
 

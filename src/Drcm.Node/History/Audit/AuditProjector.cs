@@ -22,6 +22,7 @@ internal sealed class AuditProjector : IDisposable
     private readonly AuditRows _rows;
     private readonly Statement _termOf;
     private readonly OpenRows _known;
+    private readonly StoredBadChecks _badChecks;
     /// <summary>The state after the newest written entry.</summary>
     private ClusterState _replayed = ClusterState.Empty;
     private AuditTrail? _trail;
@@ -37,6 +38,7 @@ internal sealed class AuditProjector : IDisposable
         _termOf = new Statement(database.Connection, $"select term from event_rows where id between ?1 and ?1 + {AuditSchema.OrdinalsPerEntry - 1} limit 1");
         Applied = Committed = new LogIndex(database.Number(AppliedKey));
         _known = OpenRowsReader.Read(database.Connection);
+        _badChecks = new StoredBadChecks(database);
         if (Applied == LogIndex.None) _trail = new AuditTrail(ClusterState.Empty, _known);
     }
 
@@ -118,6 +120,7 @@ internal sealed class AuditProjector : IDisposable
         // The tables contain everything that the former trail knew, including the rows of this transaction.
         _trail = AuditTrail.Resume(state, OpenRowsReader.Read(_database.Connection), _rows);
         KeepNeeds(state, state.Version);
+        _badChecks.Keep(state, AuditTrail.NewestTime(state));
         NoteRepairs(state);
         Applied = state.Version;
         Gaps++;
@@ -133,7 +136,9 @@ internal sealed class AuditProjector : IDisposable
         if (entry.Index <= Applied.Value) return;
         Begin();
         var (former, level) = (_trail.State.Definition, _trail.State.Level);
-        _trail.Apply(new LogIndex(entry.Index), new Term(entry.Term), EventCodec.Decode(entry.Payload), _rows);
+        var batch = EventCodec.Decode(entry.Payload);
+        _trail.Apply(new LogIndex(entry.Index), new Term(entry.Term), batch, _rows);
+        _badChecks.Keep(_trail.State, batch.At);
         Applied = _trail.State.Version;
         if (level < FeatureLevel.Third) NoteRepairs(_trail.State);
         if (!ReferenceEquals(former, _trail.State.Definition)) KeepNeeds(_trail.State, Applied);

@@ -66,6 +66,7 @@ internal static class AuditRetention
             update outage_rows set why = (select reason from event_rows where id = why) where typeof(why) = 'integer' and why < {end};
             delete from node_intervals where until_idx <= {upTo};
             delete from needs where until_idx <= {upTo};
+            delete from bad_checks where until_idx <= {upTo};
             delete from gaps where to_idx <= {upTo};
             delete from script_runs where at_ms <= {at};
             delete from event_rows where id < {end};

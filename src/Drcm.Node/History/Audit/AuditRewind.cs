@@ -21,6 +21,8 @@ internal static class AuditRewind
             update node_intervals set until_idx = null, until_ms = null where until_idx > {to};
             delete from needs where from_idx > {to};
             update needs set until_idx = null where until_idx > {to};
+            delete from bad_checks where from_idx > {to};
+            update bad_checks set until_idx = null, until_ms = null, owner = null where until_idx > {to};
             delete from gaps where to_idx > {to};
             """);
         database.Set(AuditProjector.AppliedKey, to.Value);

@@ -48,6 +48,9 @@ internal sealed record AuditArguments
 
     public AuditFormat Format { get; private init; }
 
+    /// <summary>Columns at which text for people is wrapped; 0: it is not.</summary>
+    public int Width { get; private init; }
+
     public string? Spool { get; private init; }
 
     /// <summary>An audit.db, or an archive of <c>drcm report</c>; null: the history of this node.</summary>
@@ -96,6 +99,7 @@ internal sealed record AuditArguments
                 "--resource" => arguments with { Resource = options.Value() },
                 "--node" => arguments with { Node = options.Value() },
                 "--format" => arguments with { Format = FormatOf(options.Value()) },
+                "--width" => arguments with { Width = WidthOf(options.Value()) },
                 "--json" => arguments with { Format = AuditFormat.Json },
                 "--spool" or "--spool-dir" => arguments with { Spool = Path.GetFullPath(options.Value()) },
                 "--db" => arguments with { Db = options.Value() },
@@ -115,6 +119,11 @@ internal sealed record AuditArguments
     private static string Unknown(string word, bool isFirst) => word.StartsWith('-')
         ? $"unknown option {word}; {Nearest.Remedy(word, [.. ToolOption.Audit.Select(o => o.Name)])}"
         : isFirst ? $"'{word}' is neither verify nor rebuild; {Nearest.Remedy(word, Verbs)}" : $"unexpected word '{word}'";
+
+    private static int WidthOf(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var width)
+            ? width
+            : throw new UsageException($"--width {text} is not a number of columns");
 
     private static AuditFormat FormatOf(string text) => text switch
     {

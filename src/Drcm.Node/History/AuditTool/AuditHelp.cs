@@ -21,10 +21,11 @@ internal static class AuditHelp
           Reads audit.db in this node's spool directory, which the daemon writes. It needs no running daemon and changes
           nothing. docs/internals/audit-tables.md describes the tables for your own SQL.
 
-          Without --at, --outages and --owners it prints every event of that time, then the availability and takeovers of each
-          resource, the longest outage, and resources that moved too often.
+          Without --at, --outages and --owners it prints the availability of each resource, those that moved too
+          often, a row for each incident, and then every event of that time.
           An outage is the time in which clients got no answer: a resource did not run, or one that it needs. An address
-          needs the services of its group. A repair on the same node counts too. After a death the outage starts
+          needs the services of its group. A repair on the same node counts too, and so does an address
+          whose checks are bad on all nodes. The first start does not. After a death the outage starts
           D before the death was declared, because the owner may have failed then.
 
           verify     replays the log and compares every row with it, and the log with the daemon's state.

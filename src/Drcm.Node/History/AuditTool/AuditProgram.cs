@@ -26,7 +26,7 @@ internal static class AuditProgram
             }
             if (arguments.Db is { } named)
             {
-                await using var output = Output();
+                await using var output = Output(arguments);
                 NamedHistory.Print(named, words, arguments, output);
                 return Done;
             }
@@ -61,14 +61,20 @@ internal static class AuditProgram
     /// <param name="isKept">This account may not read the spool, so the daemon makes the report. Its control socket is also open to the cluster group.</param>
     private static async Task<int> ReportAsync(AuditArguments arguments, AuditPlace place, bool isKept)
     {
-        await using var output = Output();
+        await using var output = Output(arguments);
         if (isKept) await DaemonAsk.ReportAsync(place.RunDir, arguments.Question, output);
         else AuditReports.Print(place.Path, arguments, output);
         return Done;
     }
 
-    private static StreamWriter Output() =>
-        new(Console.OpenStandardOutput(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), BufferBytes);
+    private static TextWriter Output(AuditArguments arguments)
+    {
+        var output = new StreamWriter(
+            Console.OpenStandardOutput(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), BufferBytes);
+        return arguments is { Width: > 0, Format: AuditFormat.Table }
+            ? new WrappedLines(output, arguments.Width)
+            : output;
+    }
 
     private static async Task<int> MaintainAsync(AuditArguments arguments, AuditPlace place)
     {

@@ -51,6 +51,13 @@ internal sealed class AuditQueries : IDisposable
             r.GetString(0), r.GetString(1), r.GetBoolean(2), r.GetInt64(3), r.IsDBNull(4) ? null : r.GetInt64(4)),
         span.After, span.Before);
 
+    /// <summary>The times in which addresses were where one of their checks was bad, in the order of the log.</summary>
+    public IEnumerable<OutageRow> BadChecks(AuditSpan span) =>
+        Number("select count(*) from sqlite_master where name = 'bad_checks'") == 0 ? [] : _connection.Rows(
+            "select slot, from_idx, from_ms, 0, 'check', why, until_idx, until_ms, owner from bad_checks "
+            + "where from_idx <= $2 and (until_idx is null or until_idx > $1) order by from_idx",
+            OutageRow.Of, span.After, span.Before);
+
     /// <summary>From this entry on, the log has the end of each repair; 0: it does not yet.</summary>
     public long RepairsFrom => Number($"select value from meta where key = '{AuditProjector.RepairsKey}'");
 

@@ -14,7 +14,9 @@ internal sealed record AuditSummary(
     /// <summary>A group that the question names is also first in <see cref="Availability"/>.</summary>
     public ImmutableArray<AvailabilityLine> Groups { get; init; } = [];
 
-    public static AuditSummary Of(AuditQueries history, AuditQuestion question, AuditSpan span, IReadOnlyList<EventLine> events, DateTimeOffset now)
+    public static AuditSummary Of(
+        AuditQueries history, AuditQuestion question, AuditSpan span, ClientOutages felt,
+        IReadOnlyList<EventLine> events, DateTimeOffset now)
     {
         var known = history.Slots();
         var knownSlots = known.ToHashSet(StringComparer.Ordinal);
@@ -23,7 +25,6 @@ internal sealed record AuditSummary(
         var failures = events.Where(e => e is { Event: "resource.failed", IsEffective: true, Slot: not null }).ToLookup(e => e.Slot!);
         var end = question.EndAt(now);
         var slots = known.Where(s => question.IsAbout(s) || movesOf.Contains(s)).ToArray();
-        var felt = new ClientOutages(history, question, span);
         var outages = slots.Concat(felt.Groups).ToDictionary(s => s, felt.Of, StringComparer.Ordinal);
         ImmutableArray<AvailabilityLine> groups =
             [.. felt.Groups.Select(g => Line(g, felt.MembersOf(g))).OfType<AvailabilityLine>()];
@@ -38,8 +39,8 @@ internal sealed record AuditSummary(
 
         AvailabilityLine? Line(string subject, string[] members)
         {
-            var present = members.Where(knownSlots.Contains).Select(s => Present(history, s, question.Since, end))
-                .ToArray();
+            var present = members.Where(knownSlots.Contains)
+                .Select(s => Present(history, s, felt.FirstStart(s), question.Since, end)).ToArray();
             return present.Length == 0 ? null : AvailabilityLine.Of(
                 subject, (present.Min(p => p.From), present.Max(p => p.To)), outages[subject],
                 members.Max(s => movesOf[s].Count()), members.Sum(s => failures[s].Count()));
@@ -59,10 +60,11 @@ internal sealed record AuditSummary(
         return low == 0 ? null : outages[low - 1];
     }
 
-    /// <summary>The part of the time in which the slot was in the configuration.</summary>
-    private static (DateTimeOffset From, DateTimeOffset To) Present(AuditQueries history, string slot, DateTimeOffset since, DateTimeOffset until)
+    /// <summary>The part of the time in which the slot was in the configuration, after its first start.</summary>
+    private static (DateTimeOffset From, DateTimeOffset To) Present(
+        AuditQueries history, string slot, DateTimeOffset? started, DateTimeOffset since, DateTimeOffset until)
     {
-        var first = history.FirstSeen(slot);
+        var first = started ?? history.FirstSeen(slot);
         var last = history.LastSeen(slot) ?? until;
         return (first > since ? first : since, last < until ? last : until);
     }

@@ -2,19 +2,23 @@ using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary>The times in which the clients of a slot or group got no answer: because the slot itself did not run, or
-/// one that it needs (<see cref="ClientNeeds"/>).</summary>
+/// <summary>The times in which the clients of a slot or group got no answer: because the slot itself did not run or
+/// had a bad check, or one that it needs (<see cref="ClientNeeds"/>).</summary>
 internal sealed class ClientOutages
 {
+    private const string FirstStartCause = "first_start";
+
     private readonly AuditQueries _history;
     private readonly AuditSpan _span;
     private readonly Repairs _repairs;
     private readonly ILookup<string, NeedRow> _needs;
+    private readonly ILookup<string, OutageRow> _badChecks;
     private readonly Dictionary<string, OutageRow[]> _own = new(StringComparer.Ordinal);
 
     public ClientOutages(AuditQueries history, AuditQuestion question, AuditSpan span)
     {
         (_history, _span, _repairs) = (history, span, new Repairs(history, span));
+        _badChecks = history.BadChecks(span).ToLookup(o => o.Slot, StringComparer.Ordinal);
         List<NeedRow> needs = [.. history.Needs(span)];
         // Earlier releases stored no groups. The members that cm.cfg has now stand in for them.
         if (!question.Members.IsEmpty && !needs.Exists(n => question.IsGroup(n.Subject)))
@@ -48,9 +52,9 @@ internal sealed class ClientOutages
     /// <param name="subject">A slot or a group.</param>
     public IReadOnlyList<OutageRow> Of(string subject)
     {
-        var own = ClientNeeds.IsGroup(subject) ? [] : Own(subject);
-        if (!_needs.Contains(subject)) return own;
-        var first = _needs[subject].Min(n => n.FromIndex);
+        var own = ClientNeeds.IsGroup(subject) ? [] : Felt(subject);
+        if (!_needs.Contains(subject) && !_badChecks.Contains(subject)) return [.. own];
+        var first = _needs[subject].Select(n => n.FromIndex).DefaultIfEmpty().Min();
         var merged = new List<OutageRow>();
         foreach (var outage in own.Concat(_needs[subject].SelectMany(n => Through(n, first))).OrderBy(o => o.Since))
         {
@@ -59,6 +63,17 @@ internal sealed class ClientOutages
         }
         return merged;
     }
+
+    /// <summary>When the slot had started for the first time, if that was in this period.</summary>
+    public DateTimeOffset? FirstStart(string slot) =>
+        Own(slot) is [{ Cause: FirstStartCause } first, ..] && first.From <= _history.FirstSeen(slot)
+            ? first.Until
+            : null;
+
+    /// <summary>Nobody misses a resource before its first start. One that has not started yet does count, so that a
+    /// report never calls it available.</summary>
+    private IEnumerable<OutageRow> Felt(string slot) =>
+        Own(slot).Where(o => o is not { Cause: FirstStartCause, Until: not null }).Concat(_badChecks[slot]);
 
     private static OutageRow Merged(OutageRow first, OutageRow second)
     {
@@ -71,10 +86,10 @@ internal sealed class ClientOutages
     /// until it has started once.</param>
     private IEnumerable<OutageRow> Through(NeedRow need, long first)
     {
-        foreach (var outage in Own(need.Slot))
+        foreach (var outage in Felt(need.Slot))
         {
             if (outage.FromIndex < need.FromIndex || outage.FromIndex >= need.UntilIndex) continue;
-            if (outage.Cause == "first_start" && need.FromIndex > first) continue;
+            if (outage.Cause == FirstStartCause && need.FromIndex > first) continue;
             if ((need.IsCopy ? Beside(need.Subject, outage) : outage) is { } felt)
                 yield return felt with { Slot = need.Subject, BecauseOf = need.Slot };
         }

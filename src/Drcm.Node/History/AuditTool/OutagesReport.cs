@@ -1,4 +1,3 @@
-using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.History.AuditTool;
 
@@ -9,11 +8,8 @@ internal static class OutagesReport
     {
         var span = history.Span(question.Since, question.Until);
         var felt = new ClientOutages(history, question, span);
-        var slots = history.Slots().Where((question with { Node = null }).IsAbout).SelectMany(felt.Of)
-            .Where(o => question.IsAbout(o.Slot) || (question.Resource is null && o.Owner == question.Node)).ToArray();
-        var groups = felt.Groups.SelectMany(felt.Of).ToArray();
-        var listed = Lines(
-            question.Members.IsEmpty && arguments.Format != AuditFormat.Table ? slots : [.. groups, .. slots]);
+        var (slots, groups) = Asked(history, question, felt);
+        var listed = Lines(question.Members.IsEmpty ? slots : [.. groups, .. slots]);
         var report = new AuditJsonOutages(question.Since, question.Until, listed) { Groups = Lines(groups) };
         if (MachineText.TryWriteReport(
             arguments.Format, output, report, AuditJson.Default.AuditJsonOutages,
@@ -26,21 +22,7 @@ internal static class OutagesReport
             })))
             return;
         output.Write($"Outages from {TimelineReport.Stamp(question.Since)} to {TimelineReport.Stamp(question.Until)}\n\n");
-        if (listed.IsEmpty) output.Write("There were none.\n");
-        else
-        {
-            output.Write(TextColumns.Render(
-            [
-                ["RESOURCE", "FROM", "LASTED", "CAUSE", "ENDED BY", "WHY"],
-                .. listed.Select(o => new[]
-                {
-                    o.Slot, TimelineReport.Stamp(o.From), Lasted(o), o.Cause.Replace('_', ' '),
-                    o.Owner ?? (o.Until is null ? "(it lasts)" : "(configuration)"), o.Why,
-                }),
-            ], alignsNumbers: true));
-        }
-        if (listed.Any(o => !o.IsExact))
-            output.Write("\nThis node does not know when some repairs ended. Run this on the node that ended them.\n");
+        output.Write(Incidents(history, question, arguments.Now, isLongestFirst: true, felt));
         foreach (var hole in TimelineReport.Holes(history, question)) output.Write($"\n{hole}\n");
 
         ImmutableArray<OutageLine> Lines(OutageRow[] rows) =>
@@ -50,7 +32,24 @@ internal static class OutagesReport
         ];
     }
 
-    private static string Lasted(OutageLine outage) => outage.IsExact ? TimelineReport.Seconds(outage.Seconds)
-        : outage.Seconds > 0 ? $"over {TimelineReport.Seconds(outage.Seconds)}"
-        : "unknown";
+    /// <summary>The table for people, with a row for each incident.</summary>
+    public static string Incidents(
+        AuditQueries history, AuditQuestion question, DateTimeOffset now, bool isLongestFirst, ClientOutages felt)
+    {
+        var (slots, groups) = Asked(history, question, felt);
+        var lines = groups.Concat(slots).Select(o => OutageLine.Of(o, question.EndAt(now))).ToList();
+        return new IncidentTable(history, history.Span(question.Since, question.Until), felt, lines)
+                .Render(isLongestFirst)
+            + (lines.TrueForAll(o => o.IsExact) ? ""
+                : "\nThis node does not know when some repairs ended. Run this on the node that ended them.\n");
+    }
+
+    private static (OutageRow[] Slots, OutageRow[] Groups) Asked(
+        AuditQueries history, AuditQuestion question, ClientOutages felt) =>
+    (
+        [
+            .. history.Slots().Where((question with { Node = null }).IsAbout).SelectMany(felt.Of)
+                .Where(o => question.IsAbout(o.Slot) || (question.Resource is null && o.Owner == question.Node)),
+        ],
+        [.. felt.Groups.SelectMany(felt.Of)]);
 }

@@ -5,7 +5,7 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary><c>drcm audit</c>: every event of a period, then a summary.</summary>
+/// <summary><c>drcm audit</c>: availability and incidents of a period, then every event.</summary>
 internal static class TimelineReport
 {
     /// <param name="setAside">Other histories in the same directory; read only if the report mentions them.</param>
@@ -20,18 +20,22 @@ internal static class TimelineReport
             return;
         }
         var kept = events.ToArray();
-        var summary = AuditSummary.Of(history, question, span, kept, arguments.Now);
+        var felt = new ClientOutages(history, question, span);
+        var summary = AuditSummary.Of(history, question, span, felt, kept, arguments.Now);
         if (arguments.Format == AuditFormat.Json)
         {
             var report = new AuditJsonReport(question.Since, question.Until, history.Applied, history.PrunedUpTo, [.. history.Gaps()], [.. kept], summary, [.. setAside]);
             output.Write($"{JsonSerializer.Serialize(report, AuditJson.Default.AuditJsonReport)}\n");
             return;
         }
-        output.Write($"From {Stamp(question.Since)} to {Stamp(question.Until)}\n\n");
-        foreach (var line in kept) output.Write($"{EventSentence.Of(line, TimeText.Exact(line.At))}\n");
-        if (kept.Length == 0) output.Write("Nothing was committed in this time.\n");
+        output.Write($"From {Stamp(question.Since)} to {Stamp(question.Until)}\n");
         foreach (var hole in Holes(history, question)) output.Write($"\n{hole}\n");
         PrintSummary(summary, output);
+        output.Write("\nIncidents\n");
+        output.Write(OutagesReport.Incidents(history, question, arguments.Now, isLongestFirst: false, felt));
+        output.Write("\nTimeline\n");
+        foreach (var line in kept) output.Write($"{EventSentence.Of(line, TimeText.Exact(line.At))}\n");
+        if (kept.Length == 0) output.Write("Nothing was committed in this time.\n");
         foreach (var log in setAside) output.Write($"\n{log}\n");
     }
 
@@ -58,20 +62,6 @@ internal static class TimelineReport
                 a.Slot, a.Availability.ToString("0.000 %", CultureInfo.InvariantCulture), Seconds(a.DownSeconds), $"{a.Outages}", Seconds(a.LongestSeconds), $"{a.Moves}", $"{a.Failures}",
             }),
         ], alignsNumbers: true));
-        if (!summary.Takeovers.IsEmpty)
-        {
-            output.Write("\nWho got what\n");
-            output.Write(TextColumns.Render(
-            [
-                ["TIME", "RESOURCE", "NODE", "WHAT", "CAUSE", "AFTER", "WHY"],
-                .. summary.Takeovers.Select(t => new[]
-                {
-                    Stamp(t.At), t.Slot, t.Owner, t.Kind, t.Cause.Replace('_', ' '), t.Seconds is { } s ? Seconds(s) : "never started", t.Why,
-                }),
-            ], alignsNumbers: true));
-        }
-        if (summary.LongestOutage is { } longest)
-            output.Write($"\nLongest outage: {longest.Slot}, {Seconds(longest.Seconds)}{(longest.Until is null ? " so far" : "")} from {Stamp(longest.From)}: {longest.Why}\n");
         foreach (var flapping in summary.Flapping)
             output.Write($"Flapping: {flapping.Slot} was assigned {flapping.Moves} times from {Stamp(flapping.From)} to {Stamp(flapping.To)}\n");
     }

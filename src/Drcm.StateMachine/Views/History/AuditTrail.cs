@@ -184,6 +184,7 @@ public sealed class AuditTrail
     private AuditMoment At(SlotId slot, AuditMoment now) =>
         State.Slots.TryGetValue(slot, out var state) && state.Since != default ? now with { At = state.Since } : now;
 
-    private static DateTimeOffset NewestTime(ClusterState state) =>
+    /// <summary>The best estimate for the time of a snapshot.</summary>
+    public static DateTimeOffset NewestTime(ClusterState state) =>
         state.Nodes.Values.Select(n => n.Since).Concat(state.Slots.Values.Select(s => s.Since)).DefaultIfEmpty(DateTimeOffset.UnixEpoch).Max();
 }

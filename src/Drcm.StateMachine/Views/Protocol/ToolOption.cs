@@ -24,6 +24,7 @@ public sealed record ToolOption(string Name, string Value, string Meaning)
         new("--resource", "R", "kind:nickname, nickname, kind:nickname@home, or group:nickname"),
         new("--node", "N", "only what is about this node"),
         new("--format", "F", "table, json (one object) or csv"),
+        new("--width", "N", "wrap tables at N columns; 0: never (default: the terminal's)"),
         new("--db", "FILE", "an archive of drcm report, or an audit.db, instead of this node's history"),
         .. AuditPlace,
     ];

@@ -133,9 +133,57 @@ public sealed class ClientOutageTests : IDisposable
         _file.Project(_log.Entries);
 
         Assert.Matches(@"\ngroup:shop +96\.997 % +30\.0 s +1 ", Print());
-        Assert.Matches(@"\ngroup:shop .* 30\.0 s +standby", Print("--outages", "--resource=group:shop"));
+        Assert.Matches(@" 30\.0 s +standby +n2 +group:shop:", Print("--outages", "--resource=group:shop"));
         var refused = Assert.Throws<UsageException>(() => Print("--resource=group:shpo"));
         Assert.EndsWith("did you mean group:shop?", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Report_GroupMovesAndFailsToStart_BeginsWithAvailabilityAndHasOneRowForIt()
+    {
+        _log.Revoke(100, CauseCode.Operator, Service);
+        _log.Stop(100, Service);
+        _log.At(101, new SlotAssigned(_log[Service].Id, new NodeId("n1")));
+        _log.Fail(102, Service, "start");
+        _log.Fail(103, Service, "start");
+        _log.At(130, new ResourceStarted(_log[Service].Id, _log[Service].Token, new Incarnation(1)));
+        _file.Project(_log.Entries);
+
+        Assert.Matches(
+            @"^From .*\n\nAvailability\n(.+\n)+\nIncidents\nFROM .*\n.* 30\.0 s +operator +n1 +group:shop.*: "
+            + @"Operator\. Then 2 starts failed, last service:shop@n1: start failed: exit 1\n\nTimeline\n",
+            Print());
+    }
+
+    [Fact]
+    public void Outages_CheckOfAnAddressIsBadOnItsNode_LastUntilItIsGoodThere()
+    {
+        var (n1, n2) = (new NodeId("n1"), new NodeId("n2"));
+        _log = new ShopLog(FeatureLevel.Third);
+        _log.Configure(0, Text.Replace("with=service:proxy", "with=service:proxy check:up", StringComparison.Ordinal)
+            .Replace("[CM_OPTIONS]", "[CM_CHECKS]\nup, http://127.0.0.1/\n[CM_OPTIONS]", StringComparison.Ordinal));
+        _log.At(50, new NodeUnfit(n2, "check:up", "503"));
+        _log.At(100, new NodeUnfit(n1, "check:up", "503"));
+        _file.Project(_log.Entries);
+        _log.At(150, new NodeFit(n1, "check:up"), new NodeUnfit(n1, "check:up", "refused"));
+        _log.At(232, new NodeFit(n1, "check:up"));
+
+        Assert.Equal([$"{Proxy} 100-232 check"], Outages());
+        Assert.Equal([132], Sums(Proxy));
+    }
+
+    [Fact]
+    public void Outages_FirstStart_CountsOnlyWhileItLasts()
+    {
+        const string News = "service:news@n1";
+        _log.Configure(100, Text.Replace("[CM_CRONTABS]", "news, inn, s.sh\n[CM_CRONTABS]", StringComparison.Ordinal)
+            .Replace("proxy, mail", "proxy, mail, news", StringComparison.Ordinal));
+        Assert.Equal([$"{News} 100- first_start"], Outages());
+
+        _log.Start(120, News, "n1");
+
+        Assert.Empty(Outages());
+        Assert.Matches(@"\nservice:news@n1 +100\.000 % +0 s +0 ", Print());
     }
 
     /// <summary>The service takes 10 s to stop and 18 s to start; the address is away for one second.</summary>
