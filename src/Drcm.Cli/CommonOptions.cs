@@ -12,5 +12,7 @@ internal static class CommonOptions
         DefaultValueFactory = _ => DefaultConfig,
     };
 
+    public static Option<bool> Verbose(string shows) => new("--verbose") { Description = $"also show {shows}" };
+
     public static Option<bool> Json() => new("--json") { Description = "one JSON object" };
 }

@@ -25,12 +25,24 @@ internal static class DrcmCommand
     /// <summary>Time that a command has after Ctrl-C or SIGTERM to remove what it created. A busy machine needs some of it.</summary>
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(30);
 
+    internal static GroupedHelp Help { get; } = new(
+        ("See what runs, and why", "status why events audit ping"),
+        ("Run the cluster", "resource node maintenance cluster alerts"),
+        ("Replicated data", "postgres drbd sync"),
+        ("Set up and change", "config auth agents import"),
+        ("Try things out", "simulate drill demo"),
+        ("Support", "report log version"));
+
     public static async Task<int> RunAsync(string[] args)
     {
+        Terminal.KeepKeypad();
+        if (args is ["help", .. var asked]) args = [.. asked, "--help"];
+        if (args is [LogCommand.AuditName, .. var words and ([] or [['-', ..], ..])] && Screen.Width > 0)
+            args = [LogCommand.AuditName, $"--width={Screen.Width}", .. words];
         if (args is [LogCommand.Name or LogCommand.AuditName or LogCommand.CronExecName, ..]) return LogCommand.Become(args);
         var parsed = Create().Parse(args);
         if (parsed.Errors.Count == 0) return await InvokeAsync(parsed);
-        Console.Error.WriteLine($"drcm: {UsageText.Of(parsed)}");
+        Screen.Complain($"drcm: {UsageText.Of(parsed)}");
         return ExitCodes.Usage;
     }
 
@@ -86,7 +98,8 @@ internal static class DrcmCommand
             CompletionCommand.Create(Create),
             ManualCommand.Create(Create),
         };
-        root.SetAction(parsed => new HelpAction().Invoke(parsed));
+        root.Options.OfType<HelpOption>().Single().Action = Help;
+        root.SetAction(Help.Invoke);
         return root;
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Drcm.Cli.Migration.Import;
 
 namespace Drcm.Cli;
 
@@ -23,6 +24,8 @@ internal static class UsageText
             return ($"there is no option {word}", Suggestion(near ?? Nearest.To(word, OptionsOf(command).Where(o => o.StartsWith("--", StringComparison.Ordinal)))));
         }
         if (command.Subcommands.Count == 0) return ($"unexpected argument '{word}'", $"put a value with blanks in quotes, and see {path} --help");
+        if (ForeignWords.Remedy(ParentOf(command) is null ? path : command.Name, word) is { } remedy)
+            return ($"there is no command {path} {word}", remedy);
         return ($"there is no command {path} {word}", Suggestion(Elsewhere(command, word) ?? (Nearest.To(word, Visible(command).Select(c => c.Name)) is { } name ? $"{path} {name}" : null)));
     }
 

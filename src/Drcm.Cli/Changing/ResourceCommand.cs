@@ -83,20 +83,24 @@ internal static class ResourceCommand
     }
 
     private static Argument<string> Name() =>
-        new("RESOURCE") { Description = "kind:nickname@home; shorter, nickname or kind:nickname, where that is one slot; or group:nickname" };
+        new("RESOURCE")
+        {
+            Description = "its nickname, or that of its group. If not unique: kind:nickname or kind:nickname@home",
+        };
 
     /// <exception cref="ControlException">The name matches no resource, or several.</exception>
     internal static async Task<string> SlotOrGroupAsync(
         ControlClient client, string name, CancellationToken cancellationToken, bool mayBeOnSeveral = false) => GroupDefinition.NicknameIn(name) is null
-            ? await SlotAsync(client, name, cancellationToken, mayBeOnSeveral: mayBeOnSeveral)
+            ? await SlotAsync(client, name, cancellationToken, mayBeOnSeveral: mayBeOnSeveral, mayBeGroup: true)
             : name;
 
     /// <param name="mayHaveLeft">A resource that is no longer in the configuration may still run on a node.</param>
     /// <param name="mayBeOnSeveral">If several nodes list the resource as their own, it is named without a node.</param>
+    /// <param name="mayBeGroup">False: the first member stands for a group.</param>
     /// <exception cref="ControlException">The name matches no resource, or several.</exception>
     private static async Task<string> SlotAsync(
         ControlClient client, string name, CancellationToken cancellationToken, bool mayHaveLeft = false,
-        bool mayBeOnSeveral = false)
+        bool mayBeOnSeveral = false, bool mayBeGroup = false)
     {
         if (SlotId.TryParse(name, out _)) return name;
         var all = (await client.StatusAsync(cancellationToken)).Slots;
@@ -113,11 +117,14 @@ internal static class ResourceCommand
             [var one] => one.Slot,
             [var one, ..] when mayBeOnSeveral && slots.All(slot => slot.Kind == one.Kind) =>
                 $"{one.Kind}:{one.Nickname}",
+            _ when !mayHaveLeft && all.FirstOrDefault(slot => slot.Group == $"group:{name}") is { } member
+                && slots.All(slot => slot.Group == member.Group) => mayBeGroup ? member.Group! : member.Slot,
             [] when mayHaveLeft && ResourceId.TryParse(name, out _) => name,
             [] => throw ControlException.NotFound($"there is no resource {name}", Nearest.Remedy(
                 name, [.. all.Select(slot => $"{slot.Kind}:{slot.Nickname}").Distinct(StringComparer.Ordinal)])),
             _ => throw ControlException.Invalid(
-                $"{name} is more than one slot", $"name one: {string.Join(", ", slots.Select(slot => slot.Slot))}", ExitCodes.Usage),
+                $"{name} is more than one resource",
+                $"name one: {string.Join(", ", slots.Select(slot => slot.Slot))}", ExitCodes.Usage),
         };
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Acting;
+using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Text;
 
@@ -38,7 +39,7 @@ internal static class AlertsCommand
         {
             var status = await client.StatusAsync(cancellationToken);
             if (parsed.GetValue(json)) Console.Out.WriteLine(JsonSerializer.Serialize(status.Alerts ?? new AlertsStatus([], [], []), ControlJson.Default.AlertsStatus));
-            else Console.Out.Write(AlertsPage.Of(status));
+            else Console.Out.Write(Screen.Fit(AlertsPage.Of(status)));
             return ExitCodes.Success;
         });
     }

@@ -20,7 +20,7 @@ internal static class AlertsPage
     }
 
     private static TableModel Incidents(AlertsStatus alerts, DateTimeOffset now) => new(
-        ["INCIDENT", "SEVERITY", "SINCE", "TOLD", "WHAT", "WHY"],
+        ["INCIDENT", "SEVERITY", "SINCE", "TOLD", "WHAT, AND WHY"],
         [
             .. alerts.Incidents.OrderByDescending(i => i.Severity).Select(i => (Cell[])
             [
@@ -28,8 +28,7 @@ internal static class AlertsPage
                 new Cell(i.Severity == AlertSeverity.Critical ? "critical" : "warning", i.Severity == AlertSeverity.Critical ? Tone.Bad : Tone.Warn),
                 TimeText.Short(i.Since, now),
                 i.Owed.IsEmpty ? TimeText.Short(i.RaisedAt, now) : $"not yet: {string.Join(", ", i.Owed)}",
-                i.Step == AlertStep.Recovered ? $"over: {i.What}" : i.What,
-                i.Why,
+                $"{(i.Step == AlertStep.Recovered ? "over: " : "")}{i.What}. {i.Why}",
             ]),
         ]);
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Shell.Programs;
 
 namespace Drcm.Cli.Watching;
@@ -21,7 +22,7 @@ internal static partial class LogCommand
     };
 
     public static Command CreateAudit() => With(
-        new Command(AuditName, "the history of the cluster: timeline with reasons, availability, outages, owners")
+        new Command(AuditName, "the history of the cluster: availability, incidents, timeline, owners")
         {
             With(new Command("verify", "check the history against the log and the live state"), ToolOption.AuditPlace),
             With(new Command("rebuild", "rebuild the history from the log"), ToolOption.AuditPlace),
@@ -45,6 +46,8 @@ internal static partial class LogCommand
             Console.Error.WriteLine($"drcm: {e.Message}");
             return ExitCodes.Failed;
         }
+        // Reports use no function of the terminal, and must leave its keypad as it is. Jobs get their own variables.
+        if (words is [Name or AuditName, ..]) _ = SetVariable("TERM", Terminal.TypeWithoutKeypad, overwrites: 1);
         _ = Execute(program, [title ?? program, .. words, null]);
         Console.Error.WriteLine($"drcm: {program} cannot be started: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; check its mode and owner");
         return ExitCodes.Failed;
@@ -60,6 +63,9 @@ internal static partial class LogCommand
         }
         return command;
     }
+
+    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int SetVariable(string name, string value, int overwrites);
 
     [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Execute(string path, string?[] arguments);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Text;
 
@@ -9,13 +10,16 @@ internal static class WhyCommand
 {
     public static Command Create()
     {
-        var name = new Argument<string>("NAME") { Description = "a resource (kind:nickname@home, kind:nickname or nickname) or a node" };
+        var name = new Argument<string>("NAME") { Description = "a resource, a group, a floating address or a node" };
         var at = new Option<string>("--at") { Description = $"explain the state at an earlier time: {TimeText.Help}", HelpName = "TIME" };
         var json = new Option<bool>("--json") { Description = "one JSON object per line" };
         var command = new Command("why", "explain why a resource runs where it does, or why a node is in its state, and what would change that") { name, at, json };
+        var verbose = CommonOptions.Verbose("full names, and the log index of each event");
+        command.Add(verbose);
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
-            var isFirst = true;
+            var (isFirst, isVerbose) = (true, parsed.GetValue(verbose));
+            var names = await client.NamesAsync(isVerbose || parsed.GetValue(json), cancellationToken);
             await foreach (var answer in client.WhyAsync(parsed.GetValue(name)!, TimeArgument.Of("--at", parsed.GetValue(at)), cancellationToken))
             {
                 if (parsed.GetValue(json))
@@ -25,7 +29,9 @@ internal static class WhyCommand
                 }
                 if (!isFirst) Console.Out.WriteLine();
                 isFirst = false;
-                foreach (var line in WhyText.Lines(answer, t => $"{TimeText.Exact(t)}  ", t => TimeText.Short(t, DateTimeOffset.Now))) Console.Out.WriteLine(line);
+                var lines = WhyText.Lines(
+                    answer, t => $"{TimeText.Exact(t)}  ", t => TimeText.Short(t, DateTimeOffset.Now), isVerbose);
+                foreach (var line in lines) Screen.Say(names.In(line));
             }
             return ExitCodes.Success;
         });

@@ -32,7 +32,9 @@ public sealed class CommandTests
         Assert.Equal(0, result.Exit);
         Assert.Contains("on backup, 2 failed", result.Output, StringComparison.Ordinal);
         Assert.Contains("1 node down: n3;", result.Output, StringComparison.Ordinal);
-        Assert.Contains("\nn1 is protected by its guard, NOT by a kernel gate\n\n", result.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("is protected by", result.Output, StringComparison.Ordinal);
+        var verbose = (await DrcmAsync("status", "--verbose", "--socket", served.Path)).Output;
+        Assert.Contains("\nn1 is protected by its guard, NOT by a kernel gate\n\n", verbose, StringComparison.Ordinal);
         Assert.DoesNotContain('\u001b', result.Output);
     }
 
@@ -185,6 +187,34 @@ public sealed class CommandTests
 
         var asked = Assert.Single(served.Source.Commands).Request;
         Assert.Equal((command, resource), (asked.Command, asked.Resource));
+    }
+
+    [Theory]
+    [InlineData("move", "ip:shop@n1")]
+    [InlineData("stop", "group:shop")]
+    public async Task Resource_NicknameOfAGroupAndOfItsMembers_MeansTheGroup(string word, string resource)
+    {
+        await using var served = await ServedSocket.StartAsync();
+        var address = FakeDaemon.Status.Slots[0] with { Slot = "ip:shop@n1", Nickname = "shop", Group = "group:shop" };
+        var service = address with { Slot = "service:shop@n1", Kind = "service" };
+        served.Source.Shown = FakeDaemon.Status with { Slots = [address, service] };
+
+        await DrcmAsync("resource", word, "shop", "--socket", served.Path);
+
+        Assert.Equal(resource, Assert.Single(served.Source.Commands).Request.Resource);
+    }
+
+    [Theory]
+    [InlineData("help", "Run the cluster:")]
+    [InlineData("--help", "Run the cluster:")]
+    [InlineData("help status", "--watch")]
+    [InlineData("resource move --help", "--dry-run")]
+    public async Task Help_AskedInAnyWay_IsPrinted(string words, string text)
+    {
+        var result = await DrcmAsync(words.Split(' '));
+
+        Assert.Equal((0, ""), (result.Exit, result.Errors));
+        Assert.Contains(text, result.Output, StringComparison.Ordinal);
     }
 
     [Fact]

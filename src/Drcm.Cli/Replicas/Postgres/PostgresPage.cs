@@ -8,10 +8,12 @@ namespace Drcm.Cli.Replicas.Postgres;
 internal static class PostgresPage
 {
     /// <summary>These databases, and all that are stopped.</summary>
-    public static string Of(ClusterStatus status, ImmutableArray<DatabaseLine> databases)
+    /// <param name="hasCopyNames">Also shows the <c>application_name</c> of each copy.</param>
+    public static string Of(ClusterStatus status, ImmutableArray<DatabaseLine> databases, bool hasCopyNames = true)
     {
         var stopped = status.Slots.Where(s => s.Kind == ResourceKind.Postgres.Word() && s.StoppedWith is not null);
-        string[] parts = [.. databases.Select(Of), .. stopped.Select(slot => $"{WhyStopped(status, slot)}.\n")];
+        var running = databases.Select(d => Of(d, hasCopyNames ? Copies(d) : Copies(d).Without("COPY")));
+        string[] parts = [.. running, .. stopped.Select(slot => $"{WhyStopped(status, slot)}.\n")];
         return parts is [] ? "There are no rows in [CM_POSTGRES].\n" : string.Join('\n', parts);
     }
 
@@ -31,8 +33,8 @@ internal static class PostgresPage
             where copy.Position.Length > 0
             select $"{line.Database}: {copy.Node} has last reported WAL up to {copy.Position}.\n");
 
-    private static string Of(DatabaseLine line) =>
-        $"{Heading(line)}\n{Promises(line)}\n{PlainTable.Render(Copies(line))}{string.Concat(Settings(line))}";
+    private static string Of(DatabaseLine line, TableModel copies) =>
+        $"{Heading(line)}\n{Promises(line)}\n{PlainTable.Render(copies)}{string.Concat(Settings(line))}";
 
     private static IEnumerable<string> Settings(DatabaseLine line)
     {

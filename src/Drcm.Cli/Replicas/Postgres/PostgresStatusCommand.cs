@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
@@ -10,10 +11,10 @@ internal static class PostgresStatusCommand
     public static Command Create()
     {
         var nickname = new Argument<string?>("NICKNAME") { Description = "first value of its row; default: all", Arity = ArgumentArity.ZeroOrOne };
-        var json = CommonOptions.Json();
+        var (json, verbose) = (CommonOptions.Json(), CommonOptions.Verbose("the name of each copy in PostgreSQL"));
         var command = new Command("status", "the copies of each database, how far they are behind, and what a takeover would lose now")
         {
-            nickname, json,
+            nickname, verbose, json,
         };
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
@@ -22,7 +23,8 @@ internal static class PostgresStatusCommand
             var isKnown = status.Cluster.HasQuorum || databases.IsEmpty;
             if (parsed.GetValue(json))
                 foreach (var line in databases) Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
-            else if (isKnown) Console.Out.Write(PostgresPage.Of(status, databases));
+            else if (isKnown)
+                Console.Out.Write(Screen.Fit(PostgresPage.Of(status, databases, parsed.GetValue(verbose))));
             else Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
             if (databases.Any(d => d.WhyNoPrimary is not null)) return ExitCodes.Failed;
             return isKnown ? ExitCodes.Success : ExitCodes.Unavailable;

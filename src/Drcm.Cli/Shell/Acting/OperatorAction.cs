@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Forecasts;
+using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Cli.Shell.Acting;
@@ -33,12 +34,15 @@ internal static class OperatorAction
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
             var (asked, isJson) = (await request(parsed, client, cancellationToken), parsed.GetValue(json));
-            if (parsed.GetValue(dryRun)) return Foretell(await client.ForecastAsync(asked, cancellationToken), isJson);
+            var names = await client.NamesAsync(isJson, cancellationToken);
+            if (parsed.GetValue(dryRun))
+                return Foretell(await client.ForecastAsync(asked, cancellationToken), isJson, names);
             var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;
             var answer = await client.CommandAsync(asked, cancellationToken);
+            answer = answer with { Lines = [.. answer.Lines.Select(names.In)] };
             return waiting is null
                 ? Report(answer, isJson, asked.Until)
-                : await waiting.EndAsync(answer, isJson, a => Report(a, isJson, asked.Until), cancellationToken);
+                : await waiting.EndAsync(answer, isJson, a => Report(a, isJson, asked.Until, true), cancellationToken);
         });
     }
 
@@ -51,26 +55,28 @@ internal static class OperatorAction
         new("--accept-gap") { Description = "also if that may leave a gap in the WAL archive of a database" };
 
     /// <returns>The exit code: as if the command had been given.</returns>
-    public static int Foretell(ForecastAnswer answer, bool isJson)
+    public static int Foretell(ForecastAnswer answer, bool isJson, ShortNames? names = null)
     {
         if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
         else if (answer.Refused.IsEmpty)
         {
             Console.Out.WriteLine("Nothing has changed. This would happen:");
-            ForecastPage.Print(answer, Console.Out);
+            ForecastPage.Print(answer, Console.Out, names);
         }
-        foreach (var line in answer.Refused) Console.Error.WriteLine($"drcm: would be refused: {line}");
+        foreach (var line in answer.Refused) Screen.Complain($"drcm: would be refused: {line}");
         return answer.Refused.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     /// <param name="until">When the effect of the command ends by itself; null: it does not.</param>
+    /// <param name="hasWaited">The caller prints what has followed.</param>
     /// <returns>The exit code.</returns>
-    public static int Report(CommandAnswer answer, bool isJson, DateTimeOffset? until = null) => Report(answer, isJson, "whether it is in the log", "repeat the command", () =>
-    {
-        foreach (var line in answer.Lines) Console.Out.WriteLine(line);
-        EndOptions.PrintLocal(until);
-        if (answer.Index > 0) Console.Out.WriteLine($"In the log at index {answer.Index}; drcm status shows what follows.");
-    });
+    public static int Report(CommandAnswer answer, bool isJson, DateTimeOffset? until = null, bool hasWaited = false) =>
+        Report(answer, isJson, "whether it is in the log", "repeat the command", () =>
+        {
+            foreach (var line in answer.Lines) Screen.Say(line);
+            EndOptions.PrintLocal(until);
+            if (answer.Index > 0 && !hasWaited) Screen.Say("The cluster has accepted this.");
+        });
 
     /// <param name="question">What the user cannot know if the result of the command is unknown.</param>
     /// <param name="repetition">What the user can safely do then.</param>
@@ -87,7 +93,7 @@ internal static class OperatorAction
         }
         else
         {
-            foreach (var line in answer.Lines) Console.Error.WriteLine($"drcm: refused: {line}");
+            foreach (var line in answer.Lines) Screen.Complain($"drcm: refused: {line}");
         }
         return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
     }

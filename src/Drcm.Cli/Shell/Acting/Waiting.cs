@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Cli.Shell.Acting;
@@ -54,7 +55,7 @@ internal sealed class Waiting
             report(answer);
             if (missed.IsEmpty)
                 Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"In effect after {took.TotalSeconds:0.0} s."));
-            foreach (var line in missed) Console.Error.WriteLine($"drcm: {line}");
+            foreach (var line in missed) Screen.Complain($"drcm: {line}");
         }
         return missed.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine.Help;
 using System.Text.Json;
+using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Shell.Connection;
 
@@ -42,7 +43,7 @@ internal static class CommandAction
                     var answer = CommandAnswer.Refused(refusal, e.Text);
                     Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
                 }
-                await Console.Error.WriteLineAsync($"drcm: {e.Text}");
+                Screen.Complain($"drcm: {e.Text}");
                 return e.Code;
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

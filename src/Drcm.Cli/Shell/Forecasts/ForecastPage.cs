@@ -10,7 +10,14 @@ internal static class ForecastPage
     /// <summary>Longer lists end with the number of lines that are left out; <c>--json</c> has all of them.</summary>
     private const int LinesMax = 200;
 
-    public static void Print(ForecastAnswer answer, TextWriter output)
+    public static void Print(ForecastAnswer answer, TextWriter output, ShortNames? names = null)
+    {
+        using var page = new StringWriter();
+        Write(answer, page);
+        output.Write(Screen.Fit((names ?? ShortNames.None).In(page.ToString())));
+    }
+
+    private static void Write(ForecastAnswer answer, TextWriter output)
     {
         foreach (var note in answer.Notes) output.WriteLine(note);
         if (answer.Steps.IsEmpty) output.WriteLine("No resource would stop, start or move.");

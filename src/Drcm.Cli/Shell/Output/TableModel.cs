@@ -26,6 +26,18 @@ internal sealed record TableModel(IReadOnlyList<string> Headers, IReadOnlyList<I
         return column < 0 ? this : new TableModel(Except(Headers, column), [.. Rows.Select(row => Except(row, column))]);
     }
 
+    /// <summary>Leaves the column out if no row has text in it.</summary>
+    public TableModel WithoutEmpty(string header) =>
+        Headers.ToList().IndexOf(header) is >= 0 and var column && Rows.All(row => row[column].Text.Length == 0)
+            ? Without(header)
+            : this;
+
+    /// <summary>Changes the text of each cell.</summary>
+    public TableModel With(Func<string, string> change) => this with
+    {
+        Rows = [.. Rows.Select(row => row.Select(cell => cell with { Text = change(cell.Text) }).ToList())],
+    };
+
     private static List<T> Except<T>(IReadOnlyList<T> cells, int column) => [.. cells.Where((_, index) => index != column)];
 }
 

@@ -7,8 +7,14 @@ namespace Drcm.Cli.Watching.Events;
 /// <summary>One event as one line for people, in local time.</summary>
 internal static class EventText
 {
-    public static string Line(EventLine line, bool inColour) =>
-        EventSentence.Of(line, TimeText.Exact(line.At), inColour ? name => Painted(name, ToneOf(line)) : null);
+    public static string Line(EventLine line, bool inColour)
+    {
+        var text = Screen.Fit(EventSentence.Of(line, TimeText.Exact(line.At)));
+        // Escape sequences have no width, so they are added after the wrapping.
+        return inColour && text.Split(line.Event, 2) is [var before, var after]
+            ? before + Painted(line.Event, ToneOf(line)) + after
+            : text;
+    }
 
     /// <summary>Colour of an event, so that important ones stand out.</summary>
     public static Tone ToneOf(EventLine line) => line switch

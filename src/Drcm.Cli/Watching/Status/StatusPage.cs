@@ -1,11 +1,12 @@
 using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Status.Findings;
+using Drcm.StateMachine.Views.Text;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
 namespace Drcm.Cli.Watching.Status;
 
-/// <summary>The whole status for a pipe or a terminal: a summary in one line, nodes, resources, then problems and their remedies.</summary>
+/// <summary>The whole status for a pipe or a terminal: a summary, problems and remedies, then the tables.</summary>
 internal static class StatusPage
 {
     /// <summary>Columns that the whole page needs. A narrower terminal shows less, so that no words are broken.</summary>
@@ -17,46 +18,74 @@ internal static class StatusPage
     /// <summary>If the terminal is narrower, the tables show only which resource runs where.</summary>
     private const int WidthForTimes = 75;
 
-    private const string WrongHeading = "What is wrong, and what to do";
+    /// <param name="isVerbose">Also shows how drcm works inside, and each finding on its own.</param>
+    public static string Plain(ClusterStatus status, bool isVerbose = false)
+    {
+        var briefs = Briefs(status, isVerbose);
+        string[] parts =
+        [
+            Lines([Health.Summary(status), .. briefs[true].Select(brief => Told(brief, ShortNames.None, 0))]),
+            Lines(Standing(status, isVerbose)),
+            .. Tables(status, isVerbose).Select(PlainTable.Render),
+            Lines(briefs[false].Select(brief => brief.Cause).Concat(StatusTables.DeadPaths(status))),
+        ];
+        return string.Join('\n', parts.Where(part => part.Length > 0));
 
-    public static string Plain(ClusterStatus status) =>
-        $"{Health.Summary(status)}\n"
-        + string.Concat(Standing(status).Select(line => line + "\n")) + "\n"
-        + $"{PlainTable.Render(StatusTables.Nodes(status))}\n"
-        + $"{PlainTable.Render(StatusTables.Resources(status))}\n"
-        + (status.Databases.IsEmpty ? "" : $"{PlainTable.Render(DatabaseTable.Of(status))}\n")
-        + (status.Disks.IsEmpty ? "" : $"{PlainTable.Render(DiskTable.Of(status))}\n")
-        + (Health.Of(status).Level > HealthLevel.Good ? $"{WrongHeading}\n" : "")
-        + string.Concat(Health.Of(status).Sentences.Concat(StatusTables.DeadPaths(status)).Select(sentence => sentence + "\n"));
+        static string Lines(IEnumerable<string> lines) => string.Concat(lines.Select(line => line + "\n"));
+    }
 
     /// <param name="width">Columns of the terminal.</param>
-    public static IRenderable Drawn(ClusterStatus status, int width)
+    /// <param name="isVerbose">As for <see cref="Plain"/>, and with the full names of slots.</param>
+    public static IRenderable Drawn(ClusterStatus status, int width, bool isVerbose = false)
     {
-        var health = Health.Of(status);
-        var style = TerminalTable.StyleOf(StatusTables.ToneOf(health.Level));
+        var (briefs, names) = (Briefs(status, isVerbose), isVerbose ? ShortNames.None : ShortNames.Of(status));
+        Text[] notes =
+        [
+            .. briefs[false].Select(brief => new Text(Wrapping.Of(names.In(brief.Cause), width))),
+            .. StatusTables.DeadPaths(status).Select(path => Painted(Wrapping.Of(path, width), HealthLevel.Critical)),
+        ];
         return new Rows(
         [
-            new Text(Health.Summary(status), style),
-            .. Standing(status).Select(line => new Text(line)),
+            Painted(Wrapping.Of(Health.Summary(status), width), Health.Of(status).Level),
+            .. briefs[true].Select(brief => Painted(Told(brief, names, width), brief.Severity)),
             Text.Empty,
-            TerminalTable.Render(Fitted(StatusTables.Nodes(status), width, "HOSTNAME", "ADDRESS")),
-            Text.Empty,
-            TerminalTable.Render(Fitted(StatusTables.Resources(status), width, "WHAT")),
-            Text.Empty,
-            .. status.Databases.IsEmpty ? (IRenderable[])[] : [TerminalTable.Render(Fitted(DatabaseTable.Of(status), width)), Text.Empty],
-            .. status.Disks.IsEmpty ? (IRenderable[])[] : [TerminalTable.Render(Fitted(DiskTable.Of(status), width)), Text.Empty],
-            .. health.Level > HealthLevel.Good ? (IRenderable[])[new Text(WrongHeading, new Style(decoration: Decoration.Bold))] : [],
-            .. health.Sentences.Select(sentence => new Text(sentence, style)),
-            .. StatusTables.DeadPaths(status).Select(sentence => new Text(sentence, TerminalTable.StyleOf(Tone.Bad))),
+            .. Standing(status, isVerbose).Select(line => new Text(Wrapping.Of(names.In(line), width))),
+            .. Tables(status, isVerbose).SelectMany(
+                table => (IRenderable[])[Text.Empty, TerminalTable.Render(Fitted(table.With(names.In), width))]),
+            .. notes.Length == 0 ? [] : notes.Prepend(Text.Empty),
         ]);
     }
 
-    private static IEnumerable<string> Standing(ClusterStatus status) =>
-        ((string[])[StatusTables.Heading(status), StatusTables.Margin(status), StatusTables.Protection(status), StatusTables.Advice(status)]).Where(line => line.Length > 0);
+    private static Text Painted(string text, HealthLevel level) =>
+        new(text, TerminalTable.StyleOf(StatusTables.ToneOf(level)));
 
-    private static TableModel Fitted(TableModel table, int width, params string[] extras)
+    /// <summary>True: problems; false: notes. The first line of the page says whether the cluster is healthy.</summary>
+    private static ILookup<bool, Brief> Briefs(ClusterStatus status, bool isVerbose) =>
+        (isVerbose ? Briefing.Plain(status) : Briefing.Of(status))
+            .Skip(Health.Of(status).Findings is [{ Code: "healthy" }, ..] ? 1 : 0)
+            .ToLookup(brief => brief.Severity > HealthLevel.Good);
+
+    private static string Told(Brief brief, ShortNames names, int width) => string.Join('\n', brief.Effects
+        .Select(effect => Wrapping.Fill("  - ", names.In(effect), 4, width))
+        .Prepend(Wrapping.Fill("* ", names.In(brief.Cause), 2, width)));
+
+    private static IEnumerable<TableModel> Tables(ClusterStatus status, bool isVerbose)
     {
-        if (width < WidthForEverything) table = extras.Aggregate(table, (fitted, header) => fitted.Without(header));
+        yield return StatusTables.Nodes(status, isVerbose).WithoutEmpty("WHY");
+        yield return StatusTables.Resources(status, isVerbose).WithoutEmpty("WHY");
+        if (!status.Databases.IsEmpty) yield return DatabaseTable.Of(status);
+        if (!status.Disks.IsEmpty) yield return DiskTable.Of(status);
+    }
+
+    private static IEnumerable<string> Standing(ClusterStatus status, bool isVerbose) => ((string[])
+    [
+        StatusTables.Heading(status, isVerbose), StatusTables.Margin(status),
+        isVerbose ? StatusTables.Protection(status) : "", StatusTables.Advice(status),
+    ]).Where(line => line.Length > 0);
+
+    private static TableModel Fitted(TableModel table, int width)
+    {
+        if (width < WidthForEverything) table = table.Without("HOSTNAME").Without("ADDRESS").Without("WHAT");
         if (width < WidthForReasons) table = table.Without("WHY").Without("WHY NOT");
         return width < WidthForTimes ? table.Without("SINCE").Without("HEARD").Without("VERSION").Without("HOME") : table;
     }

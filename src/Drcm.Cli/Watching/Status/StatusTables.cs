@@ -10,14 +10,16 @@ namespace Drcm.Cli.Watching.Status;
 /// <summary>The lines and tables of <c>drcm status</c>.</summary>
 internal static class StatusTables
 {
-    public static string Heading(ClusterStatus status)
+    public static string Heading(ClusterStatus status, bool isVerbose)
     {
         var cluster = status.Cluster;
+        var seen = $"Seen from {cluster.Node} at {TimeText.Short(status.At, status.At)}";
+        if (!isVerbose) return cluster.HasQuorum ? seen : $"{seen}: NO QUORUM";
         var leader = cluster.Leader is null ? "no leader" : $"leader {cluster.Leader} (term {cluster.Term})";
         var lease = cluster.LeaseRemainingMs > 0
             ? string.Create(CultureInfo.InvariantCulture, $"lease for {cluster.LeaseRemainingMs:0} ms")
             : status.IsOfWitness ? "needs no lease" : "no lease";
-        return $"Seen from {cluster.Node} at {TimeText.Short(status.At, status.At)}: {leader}, "
+        return $"{seen}: {leader}, "
             + $"{(cluster.HasQuorum ? "quorum" : "NO QUORUM")}, {lease}, log index {cluster.Applied}"
             + (status.HistoryBeginsAfter > 0 ? $", events up to {status.HistoryBeginsAfter} in the snapshot" : "");
     }
@@ -76,11 +78,22 @@ internal static class StatusTables
         .SelectMany(node => node.Paths.Where(path => !path.IsAlive).Select(path =>
             $"The path {path.From} - {path.To} to {node.Name} is DEAD: nothing was received over it{(path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "")}; {node.Name} is reachable over another path"));
 
-    public static TableModel Nodes(ClusterStatus status) => new(
+    public static TableModel Nodes(ClusterStatus status, bool isVerbose) => new(
         ["NODE", "HOSTNAME", "ADDRESS", "STATUS", "ROLE", "HEARD", "VERSION", "SINCE", "WHY"],
-        [.. status.Nodes.Select(node => NodeRow(node, status))]);
+        [.. status.Nodes.Select(n => NodeRow(isVerbose || !IsWell(n) ? n : n with { Reason = "" }, status))]);
 
-    public static TableModel Resources(ClusterStatus status) => new(
+    /// <param name="isVerbose">False: a resource that runs at home has no reason.</param>
+    public static TableModel Resources(ClusterStatus status, bool isVerbose) => Resources(status with
+    {
+        Slots = [.. status.Slots.Select(slot => isVerbose || !IsWell(slot) ? slot : slot with { Reason = "" })],
+    });
+
+    private static bool IsWell(NodeLine node) => NodeWord(node).Tone == Tone.Good;
+
+    private static bool IsWell(SlotLine slot) =>
+        slot is { IsRunning: true, LastFailure: "" } && slot.Owner == slot.Home;
+
+    private static TableModel Resources(ClusterStatus status) => new(
         ["RESOURCE", "HOME", "OWNER", "STATUS", "SINCE", "WHAT", "WHY"],
         [.. status.Slots.Where(slot => slot.GroupPlace < 2).GroupBy(InstanceTable.NameOf)
             .SelectMany(slots => slots.ToArray() switch
@@ -192,6 +205,8 @@ internal static class StatusTables
         Health.IsLeft(status, slot) ? new Cell("left running", Tone.Warn) : SlotWord(slot),
         TimeText.Short(slot.Since, status.At),
         slot.Description,
-        slot.LastFailure.Length > 0 ? $"{slot.Reason} (last failure: {slot.LastFailure})" : slot.Reason,
+        slot.LastFailure.Length > 0 ? $"{slot.Reason} (last failure: {slot.LastFailure})"
+            : slot is { Lacks: { } first, StoppedWith: null } ? $"{first} has to run first"
+            : slot.Reason,
     ];
 }

@@ -14,7 +14,7 @@ internal static class StatusWatch
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(100);
 
     /// <exception cref="ControlException">The daemon does not answer the first question.</exception>
-    public static async Task<int> RunAsync(ControlClient client, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(ControlClient client, bool isVerbose, CancellationToken cancellationToken)
     {
         var status = await client.StatusAsync(cancellationToken);
         using var picture = new LivePicture(Console.Out);
@@ -30,7 +30,7 @@ internal static class StatusWatch
                     asked = TimeProvider.System.GetTimestamp();
                     (status, lost) = await AskAsync(client, status, lost, cancellationToken);
                 }
-                picture.Show(width => Drawn(status, lost, width));
+                picture.Show(width => Drawn(StatusPage.Drawn(status, width, isVerbose), lost));
             }
             while (await beat.WaitForNextTickAsync(cancellationToken));
         }
@@ -41,9 +41,9 @@ internal static class StatusWatch
         return ExitCodes.Success;
     }
 
-    private static IRenderable Drawn(ClusterStatus status, string lost, int width) => lost.Length == 0
-        ? StatusPage.Drawn(status, width)
-        : new Rows(new Text(lost, TerminalTable.StyleOf(Tone.Bad)), Text.Empty, StatusPage.Drawn(status, width));
+    private static IRenderable Drawn(IRenderable page, string lost) => lost.Length == 0
+        ? page
+        : new Rows(new Text(lost, TerminalTable.StyleOf(Tone.Bad)), Text.Empty, page);
 
     private static async Task<(ClusterStatus Status, string Lost)> AskAsync(ControlClient client, ClusterStatus former, string lost, CancellationToken cancellationToken)
     {

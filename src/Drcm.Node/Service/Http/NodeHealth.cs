@@ -14,13 +14,21 @@ namespace Drcm.Node.Service.Http;
 /// <param name="Reasons">Sentences: why the answer is not good or, if it is, what else is worth knowing.</param>
 internal sealed record NodeHealth(string Node, [property: JsonPropertyName("ok")] bool IsGood, string Level, ImmutableArray<string> Reasons)
 {
+    /// <summary>The reasons as the status page shows them; null: there are only <see cref="Reasons"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Told>? Causes { get; init; }
+
     public static NodeHealth Hung { get; } = new("", false, StatusReport.Word(HealthLevel.Critical), ["The daemon's loop does not answer: its process or its host hangs."]);
 
     /// <summary>Whether the daemon works. A node without a quorum, or one that hands its resources over, is alive too: a restart would not help it.</summary>
     public static NodeHealth Alive(ClusterStatus status)
     {
         var health = Health.Of(status);
-        return new NodeHealth(status.Cluster.Node, status.Trouble is null, StatusReport.Word(health.Level), [.. health.Sentences]);
+        var names = ShortNames.Of(status);
+        return new(status.Cluster.Node, status.Trouble is null, StatusReport.Word(health.Level), [.. health.Sentences])
+        {
+            Causes = [.. Briefing.Of(status).Select(b => new Told(names.In(b.Cause), [.. b.Effects.Select(names.In)]))],
+        };
     }
 
     /// <summary>Whether the node could own resources now.</summary>
@@ -48,6 +56,9 @@ internal sealed record NodeHealth(string Node, [property: JsonPropertyName("ok")
         foreach (var line in status.Protection.Where(p => p is { By: Protector.Guard, State: ProtectionState.Missing })) yield return $"It is not guarded: {line.Why}.";
     }
 }
+
+/// <summary>A cause and what follows from it, as sentences for people.</summary>
+internal sealed record Told(string Cause, ImmutableArray<string> Effects);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(NodeHealth))]

@@ -85,7 +85,8 @@ internal sealed class WhatWouldMove(
                 ? $"if {owner} goes down, it runs nowhere: {why}"
                 : $"{owner} goes down: {heir} takes it";
         }
-        if (fit.Length > 0) yield return $"drcm resource move {ShellWords.Quoted(slot.Id)} {string.Join('|', fit)}";
+        var further = fit.Length > 1 ? $", or to {string.Join(" or ", fit.Skip(1))}" : "";
+        if (fit.Length > 0) yield return $"drcm resource move {ShellWords.Quoted(slot.Id)} {fit[0]}{further}";
         if (wanted is null && fit.Contains(slot.Id.Home) && WhenHome(failback, slot.Id.Home) is { } when) yield return $"{when}: it fails back";
         if (wanted is not null) yield return $"drcm resource move {ShellWords.Quoted(slot.Id)}: cancels the operator's request, and the cluster places it again";
         foreach (var candidate in others)

@@ -13,7 +13,8 @@ public static class Why
     /// <summary>Most events of a chain, so that the whole answer fits on a screen.</summary>
     private const int ChainMax = 8;
 
-    /// <param name="name">A node, its hostname, <c>kind:nickname@home</c>, <c>kind:nickname</c>, a nickname, or <c>group:nickname</c> for all members.</param>
+    /// <param name="name">A node, its hostname, <c>kind:nickname@home</c>, <c>kind:nickname</c>, a nickname, a floating
+    /// address, or a group for all members.</param>
     /// <param name="events">Events up to this state, in the order of the log, as far as they are available.</param>
     /// <param name="whyNot">Empty, or why there is no answer, with what may have been meant.</param>
     public static ImmutableArray<Explanation> Of(ClusterState state, WhyFacts facts, IEnumerable<EventLine> events, string name, out string whyNot)
@@ -25,9 +26,14 @@ public static class Why
             return [];
         }
         var groups = Topology.Of(state.Definition).Groups;
-        var slots = state.Slots.Values.Where(s => IsMeant(s.Id, name) || groups.GetValueOrDefault(s.Id.Resource)?.Name == name).Take(AnswersMax).ToArray();
+        var address = state.Definition.Resources.OfType<IpAddressDefinition>().FirstOrDefault(ip => ip.Address == name);
+        var slots = state.Slots.Values.Where(s => IsMeant(s.Id, name) || s.Id.Resource == address?.Id
+            || groups.GetValueOrDefault(s.Id.Resource)?.Name == name).Take(AnswersMax).ToArray();
         var node = state.Nodes.GetValueOrDefault(new NodeId(name));
         if (node is null && slots.Length == 0 && state.Definition.NodeOf(name) is { } host) node = state.Nodes.GetValueOrDefault(host.Id);
+        if (slots.Length == 0 && node is null
+            && state.Definition.Groups.FirstOrDefault(g => g.Nickname == name) is { } group)
+            slots = [.. state.Slots.Values.Where(s => group.Members.Contains(s.Id.Resource)).Take(AnswersMax)];
         if (slots.Length == 0 && node is null)
         {
             whyNot = $"there is no resource and no node {name}; {Nearest.Remedy(name, Names(state), namesMax: 20)}";

@@ -96,7 +96,8 @@ internal static class WhyNode
                 yield return "its daemon is started, reaches the others, and has read the log: it comes up by itself";
                 break;
             case (NodeStatus.Down, _):
-                yield return $"its daemon is reachable again, has read of its death at {node.DownAt}, and holds nothing exclusive: it comes up by itself";
+                yield return $"its daemon is reachable again, knows that it was declared dead, and holds nothing "
+                    + "exclusive: it comes up by itself";
                 if (state.Slots.Values.Any(s => s.Owner == node.Id))
                     yield return $"drcm node confirm-down {ShellWords.Quoted(node.Id)}, once it is switched off: frees the resources that it may still run";
                 break;

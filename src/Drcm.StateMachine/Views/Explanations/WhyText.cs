@@ -7,8 +7,10 @@ public static class WhyText
 {
     /// <param name="time">Formats a time stamp for the reader, including the separator after it.</param>
     /// <param name="clock">Formats a time within a sentence.</param>
+    /// <param name="hasIndexes">Each event begins with its log index.</param>
     public static IEnumerable<string> Lines(
-        Explanation explanation, Func<DateTimeOffset, string> time, Func<DateTimeOffset, string> clock)
+        Explanation explanation, Func<DateTimeOffset, string> time, Func<DateTimeOffset, string> clock,
+        bool hasIndexes = true)
     {
         yield return $"{explanation.Now[0]}.";
         foreach (var sentence in explanation.Now.Skip(1)) yield return $"  {sentence}";
@@ -29,6 +31,7 @@ public static class WhyText
         yield return explanation.Nodes.IsEmpty ? "What would change it:" : "What would move it:";
         foreach (var sentence in explanation.Changes) yield return $"  {sentence}";
         if (!explanation.Chain.IsEmpty) yield return "How it came to this:";
-        foreach (var line in explanation.Chain) yield return $"  {line.Index,6}  {time(line.At)}{line.Event}: {line.Reason}";
+        foreach (var line in explanation.Chain)
+            yield return $"  {(hasIndexes ? $"{line.Index,6}  " : "")}{time(line.At)}{line.Event}: {line.Reason}";
     }
 }

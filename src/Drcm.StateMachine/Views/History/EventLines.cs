@@ -51,14 +51,13 @@ public static class EventSentence
     private const int NameWidth = 20;
 
     /// <param name="time">Time stamp of the event, formatted for the reader.</param>
-    /// <param name="paint">Highlights the event's name, for example with a colour; null for plain text.</param>
-    public static string Of(EventLine line, string time, Func<string, string>? paint = null)
+    public static string Of(EventLine line, string time)
     {
         var subject = string.Join(" ", new[] { line.Slot ?? line.Resource, line.Node }.Where(part => part is not null));
         var name = line.Event.PadRight(NameWidth);
         var stale = line.IsEffective ? "" : "[no effect] ";
         // Many reasons already quote the detail.
         var detail = line.Detail is null || line.Reason.Contains(line.Detail, StringComparison.Ordinal) ? "" : $" ({line.Detail})";
-        return $"{line.Index,6}  {time}  {paint?.Invoke(name) ?? name} {subject}: {stale}{line.Reason}{detail}";
+        return $"{line.Index,6}  {time}  {name} {subject}: {stale}{line.Reason}{detail}";
     }
 }

@@ -23,6 +23,11 @@ public sealed record Finding(
     /// <summary>The alerts that it raises if it lasts. Only the leader reads them.</summary>
     internal IEnumerable<Incident> Incidents { get; init; } = [];
 
+    /// <summary>Replaces <see cref="Text"/> in a <see cref="Briefing"/>; null: that says enough.</summary>
+    internal string? Lead { get; init; }
+
+    internal string Told => Lead ?? Text;
+
     /// <summary>Sentence and remedy for people. A remedy that is a sentence of its own follows a full stop.</summary>
     [JsonIgnore]
     public string Text => Remedy switch

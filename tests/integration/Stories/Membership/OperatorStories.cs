@@ -90,7 +90,7 @@ public sealed class OperatorStories : IDisposable
     {
         var result = await _cluster.RunAsync(through, words, Test);
         Assert.True(result.Exit == 0, result.Errors);
-        Assert.Contains("In the log at index ", result.Output, StringComparison.Ordinal);
+        Assert.Contains("The cluster has accepted this.", result.Output, StringComparison.Ordinal);
     }
 
     private async Task RefusedAsync(string why, params string[] words)

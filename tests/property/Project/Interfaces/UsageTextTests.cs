@@ -1,4 +1,7 @@
 using Drcm.Cli;
+using Drcm.Cli.Help;
+using Drcm.Cli.Help.Completion;
+using Drcm.Cli.Migration.Import;
 using Xunit;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
@@ -10,8 +13,13 @@ public sealed class UsageTextTests
     [InlineData("stauts", "there is no command drcm stauts; did you mean drcm status?")]
     [InlineData("resource mov ip:web n2", "there is no command drcm resource mov; did you mean drcm resource move?")]
     [InlineData("move ip:web n2", "there is no command drcm move; did you mean drcm resource move?")]
-    [InlineData("node status", "there is no command drcm node status; did you mean drcm status, drcm postgres status or drcm sync status?")]
-    [InlineData("failover", "there is no command drcm failover; see drcm --help")]
+    [InlineData("node status", "there is no command drcm node status; use drcm status")]
+    [InlineData("restart",
+        "there is no command drcm restart; did you mean drcm resource restart or drcm postgres restart?")]
+    [InlineData("node unstandby n1", "there is no command drcm node unstandby; use drcm node activate NODE")]
+    [InlineData("resource cleanup web", "there is no command drcm resource cleanup; use drcm resource clear RESOURCE")]
+    [InlineData("postgres list", "there is no command drcm postgres list; use drcm postgres status")]
+    [InlineData("frobnicate", "there is no command drcm frobnicate; see drcm --help")]
     [InlineData("status --wach", "there is no option --wach; did you mean --watch?")]
     [InlineData("--json status", "--json stands before the command; write drcm status --json")]
     [InlineData("-v", "there is no option -v; see drcm --help")]
@@ -22,4 +30,27 @@ public sealed class UsageTextTests
     [InlineData("resource move", "RESOURCE is missing; see drcm resource move --help")]
     [InlineData("alerts silence", "NAME is missing; see drcm alerts silence --help")]
     public void Of_MistypedLine_NamesTheMistakeAndTheRemedy(string line, string text) => Assert.Equal(text, UsageText.Of(DrcmCommand.Create().Parse(line)));
+
+    [Fact]
+    public void ForeignWords_EachRemedy_NamesCommandsThatExist()
+    {
+        var paths = CommandTree.Of(DrcmCommand.Create()).Where(e => !e.Subcommands.Any()).Select(e => e.Path).ToList();
+
+        Assert.All(
+            ForeignWords.Table.SelectMany(row => row.Remedy.Split("drcm ").Skip(1)),
+            rest => Assert.Contains(paths, path => $"drcm {rest}".StartsWith(path, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Help_OfDrcm_HasEachCommandOnceAndOnlyRareOnesOutsideTheGroups()
+    {
+        var root = DrcmCommand.Create();
+
+        var parts = DrcmCommand.Help.Of(root).Split(GroupedHelp.Others)
+            .Select(part => part.Split('\n').Where(l => l is [' ', ..]).Select(l => l.Trim().Split(' ')[0])).ToList();
+
+        Assert.Equivalent(root.Subcommands.Where(c => !c.Hidden).Select(c => c.Name), parts.SelectMany(p => p), true);
+        Assert.DoesNotContain("status", parts[1]);
+        Assert.Contains("cron-exec", parts[1]);
+    }
 }

@@ -10,6 +10,9 @@ namespace Drcm.StateMachine.Views.Status.Findings;
 /// <summary>Findings about resources that do not run, or not at home.</summary>
 internal static class SlotFindings
 {
+    /// <summary>Number of failures whose reasons stand in one paragraph.</summary>
+    private const int ReasonsMax = 3;
+
     public static IEnumerable<Finding> Of(ClusterStatus status) => [.. Unreleased(status), .. Down(status), .. Running(status)];
 
     private static IEnumerable<Finding> Unreleased(ClusterStatus status)
@@ -63,6 +66,9 @@ internal static class SlotFindings
                 $"not running, but tried again on {(failing.Length == 1 ? "its node" : "their nodes")}",
                 $"correct what drcm why {Quoted(failing[0])} shows") with
             {
+                Lead = string.Join("; ", Lines(status, failing).Take(ReasonsMax).Select(Fails))
+                    + (Lines(status, failing).Skip(ReasonsMax).Count() is > 0 and var more ? $"; {more} more fail" : "")
+                    + $". drcm why {Quoted(failing[0])} says more.",
                 Because = Lines(status, failing).Select(s => s.Slot),
                 Incidents = Lines(status, failing).Select(s => RunsNowhere(s) with
                 {
@@ -114,6 +120,12 @@ internal static class SlotFindings
 
     private static Finding Several(HealthLevel level, string code, ImmutableArray<string> slots, string what, string remedy = "") =>
         new(level, code, slots, $"{Count(slots.Length, "resource")} {what}: {Names(slots)}", remedy);
+
+    private static string Fails(SlotLine slot)
+    {
+        var why = slot.WhyFailing is [_, ..] said ? said : slot.LastFailure;
+        return $"{slot.Slot} does not run, because it fails on {slot.Owner}: {why}".TrimEnd('.', ' ', ':');
+    }
 
     private static Incident RunsNowhere(SlotLine slot) => new(
         IncidentKind.NotRunning, slot.Slot, slot.Since, $"{slot.Resource} runs nowhere",

@@ -70,6 +70,37 @@ public sealed class LargeClusterPageTests
             Assert.Equal(expected, await page.EvaluateAsync(expression, Ended));
     }
 
+    [Fact]
+    public async Task StatusPage_DatabaseFails_BeginsWithItAndListsTheBadChecks()
+    {
+        Assert.SkipUnless(Chromium.IsInstalled, "needs chromium");
+        const string Why = "start failed: max_connections is too low";
+        await using var served = await ServedHttp.StartAsync();
+        served.Source.Shown = FakeDaemon.Status with
+        {
+            Slots =
+            [
+                Slot("application", "app", 2) with { Phase = SlotPhase.Free, Owner = null, Lacks = "service:db" },
+                Slot("ip", "www", 2),
+                Slot("service", "db", 1) with { IsFailing = true, WhyFailing = Why, LastFailure = Why },
+            ],
+            Unfit = [new("n2", "check:ready", "it answers 503", DateTimeOffset.UnixEpoch, ["ip:www@n2"])],
+        };
+        await using var page = await Chromium.StartAsync(Ended);
+        await page.ResizeAsync(1200, 900, Ended);
+
+        await page.GoAsync(served.Client.BaseAddress!, Ended);
+
+        await page.UntilShownAsync("Bad checks", Ended);
+        await page.PictureAsync("cause", Ended);
+        Assert.StartsWith(
+            $"db does not run, because it fails on n1: {Why}. drcm why db says more.|app does not run without db.|"
+            + "Perhaps because of that, check:ready is bad on n2",
+            await page.EvaluateAsync("[...$('health').children].map(p => p.textContent).join('|')", Ended),
+            StringComparison.Ordinal);
+        Assert.Equal("", await page.EvaluateAsync("$('resources').lastChild.lastChild.textContent", Ended));
+    }
+
     /// <summary>100 groups and 300 single services, in turns on n1 and n2. One has failed, one runs on its
     /// backup.</summary>
     private static IEnumerable<SlotLine> Slots()

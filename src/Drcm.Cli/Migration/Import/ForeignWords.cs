@@ -1,0 +1,43 @@
+namespace Drcm.Cli.Migration.Import;
+
+/// <summary>What to type instead of a command of pcs, crm or patronictl. docs/commands.md has the long table.</summary>
+internal static class ForeignWords
+{
+    private const string Edit = "edit cm.cfg, then run drcm config apply FILE";
+
+    /// <summary>The first row that matches counts. A row without a family holds for all families.</summary>
+    internal static ImmutableArray<(string Family, string Words, string Remedy)> Table { get; } =
+    [
+        ("", "unstandby online", "use drcm node activate NODE"),
+        ("", "cleanup refresh", "use drcm resource clear RESOURCE"),
+        ("node", "disable", "use drcm node standby NODE"),
+        ("node", "enable", "use drcm node activate NODE"),
+        ("cluster", "enable disable", "that is a job of systemctl, for the unit drcm"),
+        ("postgres", "start", "use drcm resource start RESOURCE"),
+        ("postgres", "stop", "use drcm resource stop RESOURCE"),
+        ("", "disable", "use drcm resource stop RESOURCE"),
+        ("", "enable", "use drcm resource start RESOURCE"),
+        ("", "ban migrate relocate", "use drcm resource move RESOURCE NODE"),
+        ("", "unban unmove unmigrate", "use drcm resource move RESOURCE, without a node"),
+        ("", "unmanage pause", "use drcm maintenance on, or drcm maintenance on NAME"),
+        ("", "manage resume unmaintenance", "use drcm maintenance off, or drcm maintenance off NAME"),
+        ("", "failcount", "use drcm why RESOURCE"),
+        ("postgres", "list topology", "use drcm postgres status"),
+        ("postgres", "history", "use drcm events tail --type database.promoted"),
+        ("drcm", "list topology", "use drcm status, or drcm postgres status"),
+        ("node", "list show status", "use drcm status"),
+        ("resource", "list show status", "use drcm status"),
+        ("cluster", "list show status", "use drcm status"),
+        ("", "failover promote", "use drcm postgres switchover NICKNAME NODE, or drcm node standby NODE"),
+        ("", "stonith fence", "if you have switched a node off, use drcm node confirm-down NODE"),
+        ("", "show-config", "use drcm config show"),
+        ("resource", "create add update delete remove group meta", Edit),
+        ("", "edit-config constraint property configure", Edit),
+    ];
+
+    /// <param name="family">The last word that drcm knows: <c>drcm</c>, <c>node</c>.</param>
+    /// <returns>Null: the word is not known from elsewhere either.</returns>
+    public static string? Remedy(string family, string word) => Table
+        .Where(row => (row.Family.Length == 0 || row.Family == family) && row.Words.Split(' ').Contains(word))
+        .Select(row => row.Remedy).FirstOrDefault();
+}
