@@ -1,0 +1,55 @@
+using Drcm.Integration.Tests.Stories.Clusters;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Stories.Postgres;
+
+/// <summary><c>drcm node remove</c> for the home node of a database, while a client writes.</summary>
+[Calm]
+public sealed class RemovedNodeStories
+{
+    [Fact]
+    public async Task Remove_NodeOfThePrimary_ItIsHandedOverAndItsServerStops()
+    {
+        await using var shop = await StartAsync();
+
+        await RemoveAsync(shop);
+
+        await shop.UntilRowAsync(notBy: shop[1]);
+        await shop.NoRowIsLostAsync();
+        await ShopCluster.RunAsync(shop[1], "! owner pg_ctl status");
+    }
+
+    [Fact]
+    public async Task Remove_PrimaryIsOnAnotherNode_ItStaysThereWithoutAPause()
+    {
+        await using var shop = await StartAsync();
+        await shop.MoveAsync(shop[3]);
+        await shop.UntilAsync("node3 runs the group", s => s.Slots.All(l => l is { IsRunning: true, Owner: "node3" }));
+        await shop.UntilWholeAsync();
+        var before = await TraceAsync();
+
+        await RemoveAsync(shop);
+
+        await shop.UntilRowAsync();
+        Assert.Equal(before, await TraceAsync());
+        await shop.NoRowIsLostAsync();
+
+        async Task<(string Server, int Stops)> TraceAsync() =>
+            (await ShopCluster.RunAsync(shop[3], "server"), (await shop.EventsAsync("resource.stopped")).Length);
+    }
+
+    private static async Task<ShopCluster> StartAsync()
+    {
+        var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
+        await shop.Hosts.ReadyAsync(shop.BeginAsync);
+        await shop.Hosts.ReadyAsync(() => shop.UntilRowAsync());
+        return shop;
+    }
+
+    private static async Task RemoveAsync(ShopCluster shop)
+    {
+        shop[1].ExpectEnd();
+        await ShopCluster.RunAsync(shop[2], "drcm node remove node1 --yes");
+        await shop.Hosts.UntilAsync("its daemon ends", () => !shop[1].IsRunning, TestContext.Current.CancellationToken);
+    }
+}
