@@ -51,7 +51,7 @@ drcm_installed() {
         if [ -e /etc/drcm/cm.cfg ]; then
             echo "drcm: /etc/drcm/cm.cfg is there; drcm config check, then: systemctl enable --now drcm"
         else
-            echo "drcm: put the cluster's cm.cfg and .auth into /etc/drcm (drcm config template, drcm auth init, drcm config check), then: systemctl enable --now drcm"
+            echo "drcm: to begin a cluster, run drcm cluster init; to join one, run drcm node invite on a node of it"
         fi
         return 0
     fi

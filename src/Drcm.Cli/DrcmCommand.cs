@@ -2,6 +2,7 @@ using System.CommandLine.Help;
 using Drcm.Cli.Changing;
 using Drcm.Cli.Changing.Auth;
 using Drcm.Cli.Changing.Drills;
+using Drcm.Cli.Changing.Joining;
 using Drcm.Cli.Configuration;
 using Drcm.Cli.Configuration.Agents;
 using Drcm.Cli.Demo;
@@ -76,8 +77,8 @@ internal static class DrcmCommand
             ReportCommand.Create(),
             NodeCommand.Create(),
             CommandAction.Family(
-                "cluster", "stop or start everything; continue when most hosts are lost for good",
-                ClusterStopCommands.Stop(), ClusterStopCommands.Start(), RecoverCommand.Create()),
+                "cluster", "begin a cluster; stop or start everything; continue when most hosts are lost for good",
+                InitCommand.Create(), ClusterStopCommands.Stop(), ClusterStopCommands.Start(), RecoverCommand.Create()),
             ResourceCommand.Create(),
             MaintenanceCommand.Create(),
             PostgresCommand.Create(),

@@ -1,3 +1,4 @@
+using Drcm.Cli.Changing.Joining;
 using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Changing;
@@ -6,7 +7,9 @@ namespace Drcm.Cli.Changing;
 internal static class NodeCommand
 {
     public static Command Create() => CommandAction.Family(
-        "node", "put a node on standby or activate it; remove it; confirm that a dead one is switched off",
+        "node", "add or remove a node, put it on standby or activate it; confirm that a dead one is switched off",
+        InviteCommand.Create(),
+        JoinCommand.Create(),
         Standby(),
         Activate(),
         RemoveNodeCommand.Create(),

@@ -18,7 +18,8 @@ internal static class ApplyCommand
     {
         var file = new Argument<string>("FILE") { Description = "the new cm.cfg" };
         var options = new ApplyOptions();
-        return options.AddTo(new Command("apply", Explanation) { file }).Asking(async (parsed, client, cancellationToken) =>
+        var command = options.AddTo(new Command("apply", Explanation) { file }, mayCopy: true);
+        return command.Asking(async (parsed, client, cancellationToken) =>
         {
             var path = parsed.GetRequiredValue(file);
             return await RunAsync(path, ConfigFiles.Text(path), options.Of(parsed), client, cancellationToken);
@@ -42,11 +43,13 @@ internal static class ApplyCommand
         if (basis is not null) await basis.RequireAsync(client, cancellationToken);
         var onlyTells = isSure || isDryRun || basis is not null;
         Ask(preview.Dropped, onlyTells);
-        if (choices.Config is { } config)
-        {
-            var lacks = ClusterCheck.Lacks(config, file, status, Console.Error);
-            Ask([.. lacks, .. ClusterCheck.Unproven(definition, status.Nodes)], onlyTells);
-        }
+        var files = choices.WithFiles ? await FileCopies.PlanAsync(client, file, cancellationToken) : FileCopies.None;
+        ImmutableArray<string> lacks = choices.Config is not { } config ? [] :
+        [
+            .. ClusterCheck.Lacks(config, file, status, files, Console.Error),
+            .. ClusterCheck.Unproven(definition, status.Nodes),
+        ];
+        Ask([.. files.LeftOut, .. lacks], onlyTells);
         var uses = AssumedRows.Of(definition, host, preview.Uses);
         // Older releases do not know the option 'with', so nothing is added for them.
         var found = cluster.FeatureLevel >= FeatureLevel.Second ? FoundOptions.Of(definition, host, uses.Kept) : [];
@@ -56,6 +59,7 @@ internal static class ApplyCommand
             After = basis?.Index ?? 0,
         };
         if (!asJson) ShowLines(choices, path, text);
+        if (isDryRun && await files.CopyAsync(client, request, choices, cancellationToken) is { } code) return code;
         if (isDryRun) return OperatorAction.Foretell(await client.ForecastAsync(request, cancellationToken), asJson);
         var plan = asJson ? null : await ShowPlanAsync(client, request, cancellationToken);
         if (basis is not null && !isSure)
@@ -67,6 +71,7 @@ internal static class ApplyCommand
         var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
         if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
             Confirmation.Ask("config apply", "With this file, not everything that stops starts again.", "yes", "that it is to stay down", "");
+        if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit) return exit;
         var waiting = waits ? await Waiting.BeginAsync(client, request, cancellationToken) : null;
         var answer = await client.CommandAsync(request, cancellationToken);
         return waiting is null ? Report(answer) : await waiting.EndAsync(answer, asJson, Report, cancellationToken);

@@ -16,14 +16,22 @@ internal sealed class ApplyOptions(bool alwaysAsks = false)
     private readonly Option<bool> _dryRun = OperatorAction.DryRun();
     private readonly Option<bool> _wait = Waiting.Option();
 
-    public Command AddTo(Command command)
+    private readonly Option<bool> _withFiles = new("--with-files")
     {
+        Description = "first copy the scripts and crontab templates below /etc/drcm that the file names to all nodes",
+    };
+
+    /// <param name="mayCopy">The command has <c>--with-files</c>.</param>
+    public Command AddTo(Command command, bool mayCopy = false)
+    {
+        if (mayCopy) command.Options.Add(_withFiles);
         foreach (var option in new Option[] { _dryRun, _wait, _json, _yes }) command.Options.Add(option);
         return command;
     }
 
     public Choices Of(ParseResult parsed) => new(parsed.GetValue(_dryRun), parsed.GetValue(_wait), parsed.GetValue(_json), parsed.GetValue(_yes))
     {
+        WithFiles = parsed.GetValue(_withFiles),
         Config = parsed.GetValue<string>("--config")
             ?? ((parsed.GetValue<string>("--socket") ?? parsed.GetValue<string>("--run-dir")) is null ? CommonOptions.DefaultConfig : null),
     };
@@ -31,6 +39,8 @@ internal sealed class ApplyOptions(bool alwaysAsks = false)
     /// <summary>What the user has chosen.</summary>
     public readonly record struct Choices(bool IsDryRun, bool Waits, bool AsJson, bool IsSure)
     {
+        public bool WithFiles { get; init; }
+
         /// <summary>The cm.cfg of the daemon that is asked; null: only its socket is known.</summary>
         public string? Config { get; init; }
 

@@ -34,9 +34,11 @@ internal static class ClusterCheck
 
     /// <summary>What the nodes could not start with a file that is about to be applied, one line each.</summary>
     /// <param name="config">The cm.cfg that names the nodes.</param>
+    /// <param name="files">Files that the nodes are about to get.</param>
     /// <param name="errors">Receives a line for each node that is up and was not checked.</param>
     /// <exception cref="ControlException">A daemon would not start again with the file.</exception>
-    public static ImmutableArray<string> Lacks(string config, string file, ClusterStatus status, TextWriter errors)
+    public static ImmutableArray<string> Lacks(
+        string config, string file, ClusterStatus status, FileCopies files, TextWriter errors)
     {
         // Older releases do not answer the question.
         if (status.Cluster.FeatureLevel < FeatureLevel.Third) return [];
@@ -51,7 +53,13 @@ internal static class ClusterCheck
             if (answer.Findings.FirstOrDefault(f => HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname or HostFaultKind.Directory }) is { What: { } what, Why: var why })
                 throw ControlException.Invalid($"with this file, {UnfitNode.TitleOf(answer.Node, what)}: {why}; nothing was changed", UnfitNode.RemedyOf(answer.Node, what));
         }
-        return [.. answers.SelectMany(a => a.Findings, (a, f) => $"{UnfitNode.TitleOf(a.Node, f.What)}: {f.Why}")];
+        return
+        [
+            .. from answer in answers
+               from finding in answer.Findings
+               where !files.Mends(answer.Node, finding.Why)
+               select $"{UnfitNode.TitleOf(answer.Node, finding.What)}: {finding.Why}",
+        ];
     }
 
     /// <summary>New hostnames of nodes that cannot be asked, one line each.</summary>

@@ -17,7 +17,7 @@ internal static class EditCommand
             Description = "continue with a text that an earlier edit has kept", Arity = ArgumentArity.ZeroOrOne,
         };
         var options = new ApplyOptions(alwaysAsks: true);
-        var command = options.AddTo(new Command("edit", Explanation) { kept });
+        var command = options.AddTo(new Command("edit", Explanation) { kept }, mayCopy: true);
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
             var choices = options.Of(parsed);

@@ -35,6 +35,9 @@ internal sealed class PeerListener(
     /// <summary>Called with the name of that member when the engine has released the connection.</summary>
     public Action<string>? Closed { get; set; }
 
+    /// <inheritdoc cref="TransportOptions.Guests"/>
+    public GuestDoor? Guests { get; set; }
+
     private string Generation => handshake.Generation;
 
     private EndPoint MainEndPoint
@@ -155,12 +158,14 @@ internal sealed class PeerListener(
 
     private async Task ServeAsync(Socket socket)
     {
-        (PeerStream Stream, Preamble Preamble)? opened;
+        (PeerStream Stream, Preamble Preamble)? opened = null;
+        bool isGuest;
         try
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
             deadline.CancelAfter(preambleTimeout);
-            opened = await handshake.AcceptAsync(socket, kind => kind != Preamble.Raft || Volatile.Read(ref _engines) > 0, deadline.Token);
+            isGuest = Guests is not null && await Guests.IsGuestAsync(socket, deadline.Token);
+            if (!isGuest) opened = await handshake.AcceptAsync(socket, IsServed, deadline.Token);
         }
         finally
         {
@@ -190,11 +195,14 @@ internal sealed class PeerListener(
                 await LetGoAsync(stream);
                 break;
             default:
+                if (isGuest && !await Guests!.TryServeAsync(socket, _stop.Token)) counters.CountRejected();
                 break;
         }
 
         Interlocked.Decrement(ref _connections);
     }
+
+    private bool IsServed(byte kind) => kind != Preamble.Raft || Volatile.Read(ref _engines) > 0;
 
     private ValueTask LetGoAsync(PeerStream stream)
     {

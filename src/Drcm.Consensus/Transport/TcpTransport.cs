@@ -32,6 +32,7 @@ internal sealed class TcpTransport : ILogTransport
         _requests = new(options.Self, handshake, localAddress, options.Times.Connect, counters);
         _listener = new(
             [self, .. IsAny(self.Address) ? [] : options.Paths.Own], handshake, options.PreambleTimeout, () => ConnectionsPerMemberMax * (_peerCount + 1), counters, _peers.ServeAsync, _requests.ServeAsync);
+        _listener.Guests = options.Guests;
         if (!IsAny(self.Address)) options.Paths.Listen = own => _listener.Listen([self, .. own]);
         SetPeers(options.Members);
         _connector = new(handshake, localAddress, options.Times.Connect, options.Times.Request, counters);

@@ -22,6 +22,9 @@ public record TransportOptions
     /// <summary>Further addresses of this member and the others.</summary>
     public PeerPaths Paths { get; init; } = new();
 
+    /// <summary>Takes the connections of hosts that are no members yet; null: there are none.</summary>
+    public GuestDoor? Guests { get; init; }
+
     /// <summary>When members become candidates, and how long they wait for each other.</summary>
     public ElectionTimes Times { get; init; } = ElectionTimes.Default;
 

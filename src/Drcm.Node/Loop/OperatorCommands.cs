@@ -57,6 +57,7 @@ internal static class OperatorCommands
         [DatabaseUpgraded] = (_, r) => ReadUpgraded(r),
         [JobStop] = (actor, r) => OfJob(actor, r with { Command = ResourceStopUntil }),
         [JobStart] = (actor, r) => OfJob(actor, r with { Command = ResourceStart }),
+        [JoinReport] = (_, r) => ReadJoin(r),
         [SyncReport] = (_, r) => ReadPush(r.Push),
         [AlertsDelivered] = ReadDelivery,
     };
@@ -146,6 +147,11 @@ internal static class OperatorCommands
         var upgraded = new UpgradedCopy(database, new(request.After), new(node), copy, new WalEnd(1, end));
         return (read is Configure next ? new UseUpgradedCopy(upgraded, next) : null, whyNot);
     }
+
+    private static (Command? Command, ImmutableArray<string> WhyNot) ReadJoin(ControlRequest request) =>
+        Enum.TryParse<JoinNews>(request.Type, out var news) && Enum.IsDefined(news)
+            ? OfNode(request, node => new ReportJoin(node, news, request.Name ?? "", FirstWord(request)))
+            : (null, ["this is not a report of a join; use nodes of the same release"]);
 
     private static (Command? Command, ImmutableArray<string> WhyNot) ReadPush(PushedReport? push) =>
         push is not null && SlotId.TryParse(push.Slot, out var slot)

@@ -7,11 +7,14 @@ using Drcm.Node.Replicas.Directories;
 using Drcm.Node.Service.Alerts;
 using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
+using Drcm.Node.Service.Joining;
 using Drcm.Node.Service.Rotation;
 using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Microsoft.Extensions.Logging;
 using static Drcm.StateMachine.Views.Protocol.ControlProtocol;
 
 namespace Drcm.Node.Startup;
@@ -76,6 +79,16 @@ internal sealed class ControlAssembly
     {
         dismissal.Open(Peers);
         Routes.AddCommand(NodeDismiss, (call, stop) => dismissal.RunAsync(call.Request, stop));
+    }
+
+    public void AddJoining(GuestDoor door, KeyRing keys, ILogger<Reception> logger)
+    {
+        var reception = new Reception(new Admission(Identity, Loop, Commands, keys), TimeProvider.System, logger);
+        door.Serve = reception.TryServeAsync;
+        Routes.Add(NodeInvite, reception.InviteAsync);
+        var files = new FileSender(Identity, Loop, Peers);
+        Routes.Add(ConfigFiles, (call, stop) => files.SendAsync(call, isPreview: false, stop));
+        Routes.Add(ConfigFilesPreview, (call, stop) => files.SendAsync(call, isPreview: true, stop));
     }
 
     public void AddAlerts(AlertDispatcher alerts) => Routes.AddCommand(AlertsTest, async (call, stop) =>

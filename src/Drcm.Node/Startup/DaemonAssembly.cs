@@ -29,6 +29,7 @@ using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
 using Drcm.Node.Service.Databases;
 using Drcm.Node.Service.Http;
+using Drcm.Node.Service.Joining;
 using Drcm.Node.Service.Rotation;
 using Drcm.Node.Service.Scraping;
 using Drcm.Node.Service.Support;
@@ -67,7 +68,10 @@ internal static class DaemonAssembly
         var ring = new KeyRing(OpenKeys(identity));
         if (RuntimeFeature.IsDynamicCodeCompiled) _ = Task.Run(() => TlsWarming.RunAsync(ring.Transport, CancellationToken.None));
         var paths = new PeerPaths { Own = local.BindToKeepAliveIp ? NodeAddresses.Of(here, identity.Places).FurtherLog : [] };
-        var log = OpenLog(identity, applied is not null, ring.Transport, paths, LogGenerations.Of(spool.Promises.Generation), loggers.CreateLogger(LogDetail.EngineCategory));
+        var guests = new GuestDoor(GuestWire.Mark);
+        var log = OpenLog(
+            identity, applied is not null, ring.Transport, paths, guests, LogGenerations.Of(spool.Promises.Generation),
+            loggers.CreateLogger(LogDetail.EngineCategory));
         var history = new EventHistory();
         var meter = new EventMeter();
         var leaseMargin = new LeaseMargin();
@@ -197,6 +201,7 @@ internal static class DaemonAssembly
         words.AddKeys(rotator);
         var dismissal = new Dismissal(identity.Id, log, loop, ring);
         words.AddDismissal(dismissal);
+        words.AddJoining(guests, ring, loggers.CreateLogger<Reception>());
         words.AddAlerts(alerts);
         words.AddDirectories(replicator);
         PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>());
@@ -285,7 +290,9 @@ internal static class DaemonAssembly
     }
 
     /// <summary>cm.cfg names the first members of a new cluster. Once there is a log, the log defines its members.</summary>
-    private static ClusterLog OpenLog(NodeIdentity identity, bool knowsPlaces, TransportKeys keys, PeerPaths paths, LogGeneration generation, ILogger logger)
+    private static ClusterLog OpenLog(
+        NodeIdentity identity, bool knowsPlaces, TransportKeys keys, PeerPaths paths, GuestDoor guests,
+        LogGeneration generation, ILogger logger)
     {
         var definition = identity.Places;
         var nodes = definition.Nodes.ToDictionary(n => n.Id.Value, n => NodeAddresses.Of(n, definition).Log);
@@ -300,6 +307,7 @@ internal static class DaemonAssembly
                 Directory = identity.Local.SpoolDir,
                 Generation = generation,
                 Paths = paths,
+                Guests = guests,
                 Digest = ConfigDigest.Of(identity.Definition),
                 Times = ElectionTimes.Within(definition.Timing.LeaderlessMax),
                 Witnesses = definition.Nodes.Where(n => n.IsWitness).Select(n => n.Id.Value).ToHashSet(),

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Members;
 using Drcm.StateMachine.Decisions.Requests;
 using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.State;
@@ -79,6 +80,7 @@ public static class Decider
             case SwitchPartMaintenance c: MaintenanceCommands.Run(plan, c); break;
             case AdvanceKeyRotation c: KeyRotationCommand.Run(plan, c); break;
             case ConfirmFenced or ConfirmCutOff or ReportFencing: FenceReports.Run(plan, command); break;
+            case ReportJoin c: JoinReports.Run(plan, c); break;
             case RaiseAlerts c: AlertCommands.Raise(plan, c); break;
             case ReportDelivery c: AlertCommands.Report(plan, c); break;
             case SilenceAlerts c: AlertCommands.Silence(plan, c); break;

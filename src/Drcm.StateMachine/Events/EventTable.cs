@@ -333,6 +333,17 @@ internal static class EventTable
     public static readonly EventType ClusterStartRequested = Add<ClusterStartRequested>(
         "cluster.start_requested", (ref _, _) => new(), (_, _) => new(), FeatureLevel.Fourth);
 
+    public static readonly EventType JoinInvited = Add<JoinInvited>(
+        "join.invited", (ref f, e) => new(f.Node(e?.Node)), (e, _) => new(e.Node), FeatureLevel.Fourth);
+
+    public static readonly EventType JoinAdmitted = Add<JoinAdmitted>(
+        "join.admitted", (ref f, e) => new(f.Node(e?.Node), f.Text(e?.From)),
+        (e, _) => new(e.Node, Detail: e.From), FeatureLevel.Fourth);
+
+    public static readonly EventType JoinRefused = Add<JoinRefused>(
+        "join.refused", (ref f, e) => new(f.Node(e?.Node), f.Text(e?.From)),
+        (e, _) => new(e.Node, Detail: e.From), FeatureLevel.Fourth);
+
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 
     /// <summary>All events, in the order in which they were introduced.</summary>

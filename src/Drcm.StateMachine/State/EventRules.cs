@@ -91,6 +91,7 @@ internal static class EventRules
         DatabaseRestored e => DatabaseRecords.Apply(state, context, e),
         DatabaseStarted e => DatabaseRecords.Apply(state, context, e),
         DatabaseDataDeleted or DatabaseCopySetAside => state,
+        JoinInvited or JoinAdmitted or JoinRefused => state,
         DiskGuarded e => DiskRecords.Apply(state, e),
         DiskUnguarded e => DiskRecords.Apply(state, e),
         DiskOutdated e => DiskRecords.Apply(state, context, e),

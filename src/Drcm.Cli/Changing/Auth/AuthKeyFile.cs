@@ -7,13 +7,14 @@ namespace Drcm.Cli.Changing.Auth;
 /// <summary>The auth key on disk.</summary>
 internal static class AuthKeyFile
 {
-    /// <summary>Writes a new key and its hash. Each file appears complete and with its mode, or not at all.</summary>
-    public static void Create(string configPath)
+    /// <summary>Writes a key and its hash. Each file appears complete and with its mode, or not at all.</summary>
+    /// <param name="key">Null: a new one. It is erased from memory afterwards.</param>
+    public static void Create(string configPath, byte[]? key = null)
     {
         var directory = AuthKeyRules.DirectoryOf(configPath);
         Directory.CreateDirectory(directory, AuthKeyRules.DirectoryMode);
         File.SetUnixFileMode(directory, AuthKeyRules.DirectoryMode);
-        var key = RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);
+        key ??= RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);
         Write(AuthKeyRules.KeyPathOf(configPath), key);
         Write(AuthKeyRules.HashPathOf(configPath), Encoding.ASCII.GetBytes(AuthKeyRules.OldHashOf(key)));
         CryptographicOperations.ZeroMemory(key);

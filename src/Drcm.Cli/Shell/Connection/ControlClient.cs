@@ -73,6 +73,10 @@ internal sealed class ControlClient(string socketPath)
         string command, SyncRequest request, CancellationToken cancellationToken) =>
         _socket.AskAsync(Request(command) with { Sync = request }, cancellationToken);
 
+    /// <summary>Sends a request whose answer has several lines.</summary>
+    public IAsyncEnumerable<ControlAnswer> AllAsync(ControlRequest request, CancellationToken cancellationToken) =>
+        _socket.AskAsync(request, cancellationToken);
+
     /// <summary>Has the daemon do a job on a database, and waits for its end.</summary>
     /// <param name="progress">Receives each sentence about it.</param>
     public async Task<CommandAnswer> JobAsync(

@@ -46,6 +46,9 @@ internal static class PeerKind
     /// <summary>A piece of the node's files, for <c>drcm report</c>.</summary>
     public const byte ReportPiece = 32;
 
+    /// <summary>A script or a template that travels with the configuration.</summary>
+    public const byte TravellingFile = 36;
+
     /// <summary>The node's clock and files, and which probes have arrived there.</summary>
     public const byte Visit = 40;
 

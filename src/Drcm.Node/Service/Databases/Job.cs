@@ -61,9 +61,8 @@ internal sealed class Job(
 
     public ClusterState State => parts.Loop.State;
 
-    /// <summary>The cm.cfg that was applied last. The first configuration comes from the nodes' own files.</summary>
-    public string Configuration =>
-        State.ConfigurationFile is { Length: > 0 } applied ? applied : OwnFile.Text(parts.ConfigFile);
+    /// <inheritdoc cref="OwnFile.InForce"/>
+    public string Configuration => OwnFile.InForce(State, parts.ConfigFile);
 
     /// <summary>Ends with the daemon, not with the operator's terminal.</summary>
     public CancellationToken Stop => stop;

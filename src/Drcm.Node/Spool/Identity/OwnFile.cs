@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Spool.Identity;
 
@@ -11,6 +12,10 @@ internal static class OwnFile
 
     /// <returns>Empty: the file cannot be read.</returns>
     public static string Text(string path) => BestEffort.Read(() => File.ReadAllText(path), "");
+
+    /// <summary>The cm.cfg that was applied last. The first configuration comes from the nodes' own files.</summary>
+    public static string InForce(ClusterState state, string path) =>
+        state.ConfigurationFile is { Length: > 0 } applied ? applied : Text(path);
 
     public static CmConfigFile Of(string text) =>
         (_newest is { } known && known.Text == text ? known : _newest = new Known(text, CmConfigReader.Read(text))).File;

@@ -37,6 +37,15 @@ internal sealed class KeyRing
         }
     }
 
+    /// <summary>The key that this node sends.</summary>
+    public byte[] Current
+    {
+        get
+        {
+            lock (_sync) return _store.Current;
+        }
+    }
+
     /// <summary>Password with which the nodes copy that database (<see cref="AuthKeys.PasswordOf"/>). It changes with the key that this node
     /// sends.</summary>
     public string PasswordOf(string database)

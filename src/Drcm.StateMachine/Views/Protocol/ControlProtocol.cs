@@ -8,6 +8,7 @@ using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Protocol.Joining;
 using Drcm.StateMachine.Views.Protocol.Postgres;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
@@ -46,6 +47,18 @@ public static class ControlProtocol
 
     /// <summary>Reports what <see cref="ConfigApply"/> would end, and changes nothing.</summary>
     public const string ConfigPreview = "config_preview";
+
+    /// <summary>Copies the scripts and templates that a file names to the other nodes.</summary>
+    public const string ConfigFiles = "config_files";
+
+    /// <summary>Reports what <see cref="ConfigFiles"/> would do, and changes nothing.</summary>
+    public const string ConfigFilesPreview = "config_files_preview";
+
+    /// <summary>Opens an invitation for a new host, on the node that is asked.</summary>
+    public const string NodeInvite = "node_invite";
+
+    /// <summary>Between nodes only: a node reports to the leader what happens to its invitations.</summary>
+    public const string JoinReport = "join_report";
 
     public const string ConfirmDown = "node_confirm_down";
 
@@ -204,6 +217,8 @@ public static class ControlProtocol
         // A daemon that works answers these within milliseconds, even if it is busy.
         Status or Ping or VersionCommand or State or Events or Why or ConfigPreview or SyncStatus
             or RotateKey or KeyProgressCommand => TimeSpan.FromSeconds(5),
+        // The nodes store one file after the other.
+        ConfigFiles or ConfigFilesPreview => TimeSpan.FromMinutes(2),
         // A little longer than the time limit for sending to one row.
         AlertsTest => TimeSpan.FromSeconds(40),
         // After its own time, the daemon may still have to find out an unknown result.
@@ -294,7 +309,9 @@ public sealed record ControlAnswer(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ForecastAnswer? Forecast = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] StateFile? State = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] PostgresPlan? Postgres = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DiskHost? Disk = null)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DiskHost? Disk = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Invitation? Invitation = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FileCopy? Copy = null)
 {
     public static ControlAnswer End { get; } = new(Done: true);
 
@@ -366,7 +383,8 @@ internal sealed class WordOf<T>() : JsonStringEnumConverter<T>(System.Text.Json.
         typeof(WordOf<HealthLevel>),
         typeof(WordOf<Protector>), typeof(WordOf<ProtectionState>), typeof(WordOf<AlertStep>), typeof(WordOf<AlertSeverity>),
         typeof(WordOf<StepKind>), typeof(WordOf<HaltCause>), typeof(WordOf<WishKind>),
-        typeof(WordOf<SyncMode>), typeof(WordOf<CopyRole>), typeof(WordOf<DiskStep>)])]
+        typeof(WordOf<SyncMode>), typeof(WordOf<CopyRole>), typeof(WordOf<DiskStep>),
+        typeof(WordOf<GuestStep>), typeof(WordOf<CopyOutcome>)])]
 [JsonSerializable(typeof(ControlRequest))]
 [JsonSerializable(typeof(NodeAnswer))]
 [JsonSerializable(typeof(ControlAnswer))]
@@ -390,6 +408,11 @@ internal sealed class WordOf<T>() : JsonStringEnumConverter<T>(System.Text.Json.
 [JsonSerializable(typeof(StateFile))]
 [JsonSerializable(typeof(PostgresPlan))]
 [JsonSerializable(typeof(PostgresNeeds))]
+[JsonSerializable(typeof(Invitation))]
+[JsonSerializable(typeof(GuestRequest))]
+[JsonSerializable(typeof(GuestAnswer))]
+[JsonSerializable(typeof(FileOrder))]
+[JsonSerializable(typeof(FileCopy))]
 [JsonSerializable(typeof(DiskOrder))]
 [JsonSerializable(typeof(DiskHost))]
 [JsonSerializable(typeof(AlertPayload))]

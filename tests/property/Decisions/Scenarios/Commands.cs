@@ -44,6 +44,8 @@ internal static class Commands
         ["accept-disk-loss", var disk, var node] => new AcceptLoss(disk, new(node)),
         ["stray", var database, "on", var node, .. var why] =>
             new ReportStrayCopy(database, new(node), string.Join(' ', why)),
+        ["join", var news, "on", var node, "from", var from, .. var what] =>
+            new ReportJoin(new(node), Enum.Parse<JoinNews>(news, ignoreCase: true), from, string.Join(' ', what)),
         ["deleted", var database, "on", var node, var folder] => new ReportDeletion(database, new(node), folder),
         ["restored", var database, "on", var node, "timeline", var timeline] => new UseRestoredCopy(
             database, new(node), $"{node}.2", new(int.Parse(timeline, CultureInfo.InvariantCulture), 1), "a backup"),

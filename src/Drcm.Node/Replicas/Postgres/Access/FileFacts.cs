@@ -13,12 +13,15 @@ internal sealed partial record FileFacts(uint User, ulong Device, ulong Inode, l
     private const int NoFollow = 0x100;
     private const int PathBytesMax = 4096;
 
+    /// <summary>It is no directory, link, pipe, socket or device.</summary>
+    public bool IsRegular { get; private init; }
+
     /// <returns>Null: there is no such file.</returns>
     public static unsafe FileFacts? Of(string path, bool followsLink = true)
     {
         // statx(2)
-        const int bytes = 256, user = 20, inode = 32, birth = 80, device = 136;
-        const uint wanted = 0xfff, hasBirth = 0x800;
+        const int bytes = 256, user = 20, mode = 28, inode = 32, birth = 80, device = 136;
+        const uint wanted = 0xfff, hasBirth = 0x800, kinds = 0xf000, regular = 0x8000;
         var answer = stackalloc byte[bytes];
         fixed (byte* name = Encoding.UTF8.GetBytes(path + '\0'))
         {
@@ -28,7 +31,11 @@ internal sealed partial record FileFacts(uint User, ulong Device, ulong Inode, l
             ? 0
             : (Unsafe.ReadUnaligned<long>(answer + birth) * 1_000_000_000) + Unsafe.ReadUnaligned<uint>(answer + birth + sizeof(long));
         return new FileFacts(
-            Unsafe.ReadUnaligned<uint>(answer + user), Unsafe.ReadUnaligned<ulong>(answer + device), Unsafe.ReadUnaligned<ulong>(answer + inode), born);
+            Unsafe.ReadUnaligned<uint>(answer + user), Unsafe.ReadUnaligned<ulong>(answer + device),
+            Unsafe.ReadUnaligned<ulong>(answer + inode), born)
+        {
+            IsRegular = (Unsafe.ReadUnaligned<ushort>(answer + mode) & kinds) == regular,
+        };
     }
 
     /// <summary>The path without symbolic links; that of a missing file stays as it is.</summary>

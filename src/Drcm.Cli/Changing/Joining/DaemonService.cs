@@ -1,0 +1,66 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Drcm.Cli.Shell.Programs;
+
+namespace Drcm.Cli.Changing.Joining;
+
+/// <summary>Starts drcm on this host, with systemd or with its init script. Its methods throw
+/// <see cref="ControlException"/>.</summary>
+internal sealed class DaemonService
+{
+    private const string InitScript = "/etc/init.d/drcm";
+
+    /// <summary>Longer than the unit may take to start or to stop.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    private readonly bool _hasSystemd = Directory.Exists("/run/systemd/system");
+    private bool _wasEnabled;
+
+    /// <summary>What the operator still has to do; null: nothing.</summary>
+    public string? Advice =>
+        _hasSystemd ? null : "To start drcm at boot, run update-rc.d drcm defaults, or chkconfig drcm on.";
+
+    /// <summary>Where the reason is if the daemon does not run.</summary>
+    public string Remedy => _hasSystemd ? "see journalctl -u drcm" : "see drcm.log in /var/log/drcm";
+
+    public void CheckInstalled()
+    {
+        if (_hasSystemd || File.Exists(InitScript)) return;
+        throw new ControlException(
+            $"this host has neither systemd nor {InitScript}, so drcm cannot be started",
+            "install the package; in a container, mount cm.cfg and the key instead", ExitCodes.Failed);
+    }
+
+    public void Start()
+    {
+        if (_hasSystemd) _wasEnabled = Run("systemctl", "is-enabled", "--quiet", "drcm").Exit == 0;
+        Must(_hasSystemd ? ["systemctl", "enable", "--now", "--quiet", "drcm"] : [InitScript, "start"]);
+    }
+
+    /// <summary>Undoes <see cref="Start"/>.</summary>
+    public void Stop() => Must(
+        !_hasSystemd ? [InitScript, "stop"]
+        : _wasEnabled ? ["systemctl", "stop", "drcm"]
+        : ["systemctl", "disable", "--now", "--quiet", "drcm"]);
+
+    private static ProgramRun Run(params string[] words)
+    {
+        try
+        {
+            return ProgramRun.ToEnd(new ProcessStartInfo(words[0], words[1..]), Patience);
+        }
+        catch (Win32Exception e)
+        {
+            return new ProgramRun(null, "", e.Message);
+        }
+    }
+
+    private void Must(string[] words)
+    {
+        var run = Run(words);
+        if (run.Exit == 0) return;
+        var said = (run.Errors + run.Output).Split('\n')[0].TrimEnd('.');
+        throw new ControlException(
+            $"{string.Join(' ', words)} has failed{(said.Length > 0 ? $": {said}" : "")}", Remedy, ExitCodes.Failed);
+    }
+}

@@ -1,0 +1,82 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Drcm.Node.Host.Network;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Views.Protocol.Joining;
+
+namespace Drcm.Cli.Changing.Joining;
+
+/// <summary>The node that has made a token, as the new host sees it: docs/internals/adr/0012-joining.md.</summary>
+internal sealed class InvitingNode(IPEndPoint endPoint, InvitationToken token)
+{
+    /// <summary>The node may wait for the new daemon, and apply two files.</summary>
+    public static readonly TimeSpan AnswerPatience = GuestRequest.ArrivalPatience + (3 * GuestWire.Patience);
+
+    /// <param name="node">If it has no address, it gets the one from which this host reaches the node.</param>
+    /// <exception cref="ControlException">There is no answer.</exception>
+    public async Task<GuestAnswer> AskAsync(GuestStep step, NewNode node, CancellationToken cancellationToken)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(GuestWire.Patience);
+        using var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var (what, remedy) = ("cannot be reached", $"open TCP port {endPoint.Port} there for this host");
+        var isOther = false;
+        try
+        {
+            await socket.ConnectAsync(endPoint, patience.Token);
+            (what, remedy) = ("does not answer a join", "the token may be used or expired: run drcm node invite there");
+            await socket.SendAsync(new[] { GuestWire.Mark }, patience.Token);
+            await using var tls = new SslStream(new NetworkStream(socket));
+            await tls.AuthenticateAsClientAsync(Verifying(() => isOther = true), patience.Token);
+
+            (what, remedy) = ("has not finished its answer", "repeat the command");
+            patience.CancelAfter(AnswerPatience);
+            if (node.Address.Length == 0)
+                node = node with { Address = $"{((IPEndPoint)socket.LocalEndPoint!).Address}" };
+            var request = new GuestRequest(step, token.Secret.ToArray(), node, FeatureLevel.Newest);
+            await GuestWire.WriteAsync(tls, request, ControlJson.Default.GuestRequest, patience.Token);
+            return await GuestWire.ReadAsync(
+                tls, ControlJson.Default.GuestAnswer, GuestWire.AnswerBytesMax, patience.Token);
+        }
+        catch (Exception e) when (e is SocketException or IOException or AuthenticationException
+            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            throw isOther
+                ? new ControlException(
+                    $"{endPoint} is not the node that has made this token, so the token was not sent",
+                    "paste the whole line of drcm node invite; a restart of drcm there ends its invitations",
+                    ExitCodes.Failed)
+                : new ControlException($"{endPoint} {what}{Cause(e)}", remedy, ExitCodes.Unavailable);
+        }
+    }
+
+    private static string Cause(Exception e) => e switch
+    {
+        SocketException => $": {e.Message}",
+        OperationCanceledException => " in time",
+        _ => "",
+    };
+
+    /// <summary>Only the public key counts, so nothing is looked up or downloaded for the certificate.</summary>
+    private SslClientAuthenticationOptions Verifying(Action refused) => new()
+    {
+        TargetHost = "drcm",
+        EnabledSslProtocols = SslProtocols.Tls13,
+        AllowTlsResume = false,
+        CertificateChainPolicy = new X509ChainPolicy
+        {
+            DisableCertificateDownloads = true,
+            RevocationMode = X509RevocationMode.NoCheck,
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+        },
+        RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+        {
+            if (certificate is X509Certificate2 shown && token.IsOf(shown.PublicKey.ExportSubjectPublicKeyInfo()))
+                return true;
+            refused();
+            return false;
+        },
+    };
+}

@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using Drcm.Cli.Configuration;
+using Drcm.StateMachine.Configuration.Describing;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Views.Protocol.Joining;
+
+namespace Drcm.Cli.Changing.Joining;
+
+/// <summary>The steps of a join on the new host. The cluster changes last, when the new daemon runs. Until then, this
+/// host alone can undo everything.</summary>
+internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>The cluster may have added the node. Its daemon must then continue, because it may be a voter.
+    /// </summary>
+    private bool _mayBeAdded;
+
+    /// <exception cref="ControlException">The host has not joined, or that is unknown.</exception>
+    public async Task<int> RunAsync(CancellationToken cancellationToken)
+    {
+        await host.CheckAsync(cancellationToken);
+        var answer = await inviting.AskAsync(GuestStep.Fetch, node, cancellationToken);
+        var (offer, offeredAt) = (answer.Offer ?? throw Refused(answer), Stopwatch.GetTimestamp());
+        var file = CmConfigReader.Read(offer.File);
+        var here = file.Definition?.Nodes.FirstOrDefault(n => n.Id.Value == offer.Node) ?? throw new ControlException(
+            "this drcm cannot read the cluster's cm.cfg", "install the release of the cluster", ExitCodes.Failed);
+        host.Confirm("node join", file, ReplacedData.Of(file.Definition!, here, new LinuxHost()));
+        if (Stopwatch.GetElapsedTime(offeredAt).TotalMilliseconds > offer.RemainingMs)
+            throw new ControlException("the token has expired meanwhile", "run drcm node invite", ExitCodes.Failed);
+
+        var own = new OwnNode(offer.Node, file, offer.Applied);
+        var copies = await EnterAsync(offer, own, cancellationToken);
+        foreach (var line in copies.Written()) Console.Out.WriteLine(line);
+        foreach (var line in copies.LeftOut) Console.Error.WriteLine(line);
+        own.PrintFindings(host);
+        Console.Out.WriteLine($"{offer.Node} has joined the cluster{(here.IsWitness ? " as a witness" : "")}.");
+        if (here is { IsWitness: false, HomeResources: [], Backups: [] } && !file.Definition!.Resources.IsEmpty)
+            Console.Out.WriteLine($"No resource may run on {offer.Node} yet; drcm config edit changes that.");
+        if (!await own.UntilSettledAsync(cancellationToken))
+            throw new ControlException($"{offer.Node} does not vote yet", "see drcm status", ExitCodes.Unavailable);
+        await own.PrintSurvivalAsync(cancellationToken);
+        return ExitCodes.Success;
+    }
+
+    private static ControlException Refused(GuestAnswer answer) =>
+        new($"refused: {answer.Refusal}", "", ExitCodes.Failed);
+
+    private async Task<FileCopies> EnterAsync(JoinOffer offer, OwnNode own, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var copies = host.Start(offer.Node, offer.File, offer.FileMode, offer.Key, offer.Files);
+            await own.UntilRunsAsync(host.Service, cancellationToken);
+            await AddAsync(own, cancellationToken);
+            return new FileCopies([.. offer.LeftOut, .. copies]);
+        }
+        catch
+        {
+            if (!_mayBeAdded) host.Undo();
+            else Console.Error.WriteLine("drcm stays on this host; drcm status shows whether it has joined.");
+            throw;
+        }
+    }
+
+    /// <summary>If the answer is lost, this host's own daemon knows the result, or the node repeats it.</summary>
+    private async Task AddAsync(OwnNode own, CancellationToken cancellationToken)
+    {
+        _mayBeAdded = true;
+        var began = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            ControlException failure;
+            var isFinal = true;
+            try
+            {
+                var answer = await inviting.AskAsync(GuestStep.Add, node, cancellationToken);
+                if (answer.Refusal is null) return;
+                failure = Refused(answer);
+            }
+            catch (ControlException e)
+            {
+                (failure, isFinal) = (e, Stopwatch.GetElapsedTime(began) > InvitingNode.AnswerPatience);
+            }
+            var isUp = await own.IsUpAsync(cancellationToken);
+            if (isUp == true) return;
+            if (isFinal)
+            {
+                _mayBeAdded = isUp is null;
+                throw failure;
+            }
+            await Task.Delay(Pause, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+using Drcm.Cli.Changing.Auth;
+using Drcm.Cli.Configuration;
+using Drcm.Cli.Shell.Acting;
+using Drcm.Node.Host.Files;
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Views.Protocol.Joining;
+
+namespace Drcm.Cli.Changing.Joining;
+
+/// <summary>This host while it becomes a node: it gets key, files and a daemon, or is left as it was. Its methods throw
+/// <see cref="ControlException"/>.</summary>
+/// <param name="isSure">Nothing is asked.</param>
+internal sealed class NewHost(string config, bool isSure)
+{
+    public const UnixFileMode Readable = AuthKeyRules.FileMode | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    private const UnixFileMode Folder = AuthKeyRules.DirectoryMode | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
+
+    /// <summary>What an earlier daemon has stored is kept inside the spool, which may be a mount point.</summary>
+    private const string FormerSpool = "spool";
+
+    private readonly PlacedFiles _placed = new();
+
+    public string Config => config;
+
+    public DaemonService Service { get; } = new();
+
+    private string Home => Path.GetDirectoryName(config)!;
+
+    private string Keys => AuthKeyRules.DirectoryOf(config);
+
+    public static ControlClient DaemonOf(CmConfigFile file) =>
+        new(Path.Combine(file.Local.RunDir, ControlProtocol.SocketName));
+
+    /// <summary>Refuses what can be seen before anything is asked or written.</summary>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        if (!Environment.IsPrivilegedProcess) throw Failure("only root can make a node of this host", "use sudo");
+        if (!Directory.Exists(Home)) throw Failure($"{Home} does not exist", "install the package of drcm");
+        Service.CheckInstalled();
+        _ = ConfigFiles.TryRead(config, out var present, out _);
+        if (await OwnNode.TryStatusAsync(DaemonOf(present), cancellationToken) is { } status)
+        {
+            throw Failure(
+                $"drcm runs on this host already, as {status.Cluster.Node}",
+                "see drcm status; if this host is to leave that cluster, stop drcm first");
+        }
+    }
+
+    /// <summary>Asks if anything on this host would be replaced.</summary>
+    /// <param name="command">Its name, for people.</param>
+    /// <param name="data">What the resources would replace, one sentence each.</param>
+    public void Confirm(string command, CmConfigFile file, IEnumerable<string> data)
+    {
+        var spool = file.Local.SpoolDir;
+        string?[] own =
+        [
+            Path.Exists(config) ? $"{config}; kept as {PlacedFiles.FreeNameBeside(config)}" : null,
+            Entries(Keys).Length > 0 ? $"the auth key; kept in {PlacedFiles.FreeNameBeside(Keys)}" : null,
+            HasBeenUsed(spool) ? $"the cluster log and history; kept in {KeptSpool(spool)}" : null,
+        ];
+        string[] all = [.. own.OfType<string>(), .. data];
+        if (all.Length == 0) return;
+        var list = $"This replaces on this host:\n{string.Join('\n', all.Select(line => $"  {line}"))}";
+        if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(list);
+        if (!isSure) Confirmation.Ask(command, list, "yes", "that", "nothing was changed; to agree, add --yes");
+    }
+
+    /// <summary>Writes everything, and starts the daemon.</summary>
+    /// <param name="key">Null: a new one.</param>
+    /// <returns>What has happened to each of <paramref name="files"/>.</returns>
+    public ImmutableArray<FileCopy> Start(
+        string node, string text, UnixFileMode mode, byte[]? key, ImmutableArray<TravellingFile> files)
+    {
+        try
+        {
+            if (Path.Exists(config)) _placed.Move(config, PlacedFiles.FreeNameBeside(config));
+            WriteKey(key);
+            _placed.Write(config, Encoding.UTF8.GetBytes(text), mode);
+            if (!Path.Exists($"{config}.previous")) _placed.AtUndo(() => File.Delete($"{config}.previous"));
+            ImmutableArray<FileCopy> copies =
+                [.. files.Select(file => _placed.Receive(node, Home, new FileOrder(file, IsPreview: false)))];
+            PrepareSpool(CmConfigReader.Read(text).Local.SpoolDir);
+            _placed.AtUndo(Service.Stop);
+            Service.Start();
+            return copies;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Failure($"the files cannot be written: {e.Message}", "make room on the disk, or make it writable");
+        }
+    }
+
+    /// <summary>Stops the daemon, removes what <see cref="Start"/> has written, and brings back what was there.
+    /// </summary>
+    public void Undo()
+    {
+        try
+        {
+            _placed.Undo();
+            Console.Error.WriteLine("This host is as it was before.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ControlException)
+        {
+            Console.Error.WriteLine($"drcm: not everything was undone: {e.Message}");
+            Console.Error.WriteLine($"drcm: stop drcm, and look at {Home}, which may have the auth key");
+        }
+    }
+
+    private static ControlException Failure(string what, string remedy) => new(what, remedy, ExitCodes.Failed);
+
+    private static string[] Entries(string directory) =>
+        Directory.Exists(directory) ? Directory.GetFileSystemEntries(directory) : [];
+
+    private static bool HasBeenUsed(string spool) =>
+        File.Exists(Path.Combine(spool, "promises")) || Directory.Exists(Path.Combine(spool, "raft"));
+
+    private static string KeptSpool(string spool) => PlacedFiles.FreeNameBeside(Path.Combine(spool, FormerSpool));
+
+    private void WriteKey(byte[]? key)
+    {
+        // The whole directory: the daemon would also accept the keys of an unfinished rotation.
+        if (Entries(Keys).Length > 0) _placed.Move(Keys, PlacedFiles.FreeNameBeside(Keys));
+        _placed.MakeFolder(Keys, AuthKeyRules.DirectoryMode);
+        _placed.AtUndo(() => Array.ForEach(Entries(Keys), File.Delete));
+        AuthKeyFile.Create(config, key);
+    }
+
+    private void PrepareSpool(string spool)
+    {
+        _placed.MakeFolder(spool, Folder);
+        if (HasBeenUsed(spool))
+        {
+            var (entries, kept) = (Entries(spool).Select(e => Path.GetFileName(e)), KeptSpool(spool));
+            _placed.MakeFolder(kept, Folder);
+            foreach (var name in entries.Where(n => n != "lost+found" && !n.Contains(PlacedFiles.Kept)))
+                _placed.Move(Path.Combine(spool, name), Path.Combine(kept, name));
+        }
+        var before = Entries(spool);
+        _placed.AtUndo(() =>
+        {
+            foreach (var entry in Entries(spool).Except(before, StringComparer.Ordinal))
+            {
+#pragma warning disable RS0030 // The daemon that this command has started has made it.
+                if (Directory.Exists(entry)) Directory.Delete(entry, recursive: true);
+#pragma warning restore RS0030
+                else File.Delete(entry);
+            }
+        });
+    }
+}

@@ -1,0 +1,26 @@
+namespace Drcm.Cli.Changing.Joining;
+
+/// <summary>Finds the data on this host that the resources of a cluster would replace.</summary>
+internal static class ReplacedData
+{
+    /// <returns>One line for each place.</returns>
+    public static IEnumerable<string> Of(ClusterDefinition definition, NodeDefinition node, IHostFacts host)
+    {
+        // Only a running server could tell whether anybody has stored something, so this is always asked.
+        foreach (var database in definition.Resources.OfType<DatabaseDefinition>().Where(d => MayRun(d.Id)))
+            yield return $"any data in {database.Cluster}, by a copy of {database.Id}; kept for 7 days";
+        foreach (var row in definition.Replications.Where(r => MayRun(r.Follows) && !host.Names(r.Directory).IsEmpty))
+        {
+            var files = row.Mode == ReplicationMode.Mirror ? "all files" : "files of the same name";
+            yield return $"{files} in {row.Directory}, by those of the node with {row.Follows}; not kept";
+        }
+        // Every node removes the crontabs that it does not own.
+        foreach (var crontab in definition.Resources.OfType<CrontabDefinition>())
+        {
+            if (host.Stat(crontab.InstalledFile) is not null)
+                yield return $"{crontab.InstalledFile}, which belongs to {crontab.Id}; not kept";
+        }
+
+        bool MayRun(ResourceId resource) => ReleaseRules.MayRun(node, resource);
+    }
+}

@@ -1,0 +1,99 @@
+using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Views.Protocol.Joining;
+
+namespace Drcm.Node.Host.Files;
+
+/// <summary>Puts files on this host without losing what was there, and can undo that. Both programs compile this file.
+/// Its methods throw <see cref="IOException"/> and <see cref="UnauthorizedAccessException"/>.</summary>
+internal sealed class PlacedFiles
+{
+    /// <summary>Follows the name of what is kept. A number follows it if that name is taken.</summary>
+    public const string Kept = ".drcm-old";
+
+    private const UnixFileMode Permissions = (UnixFileMode)0b111_111_111;
+
+    private readonly Stack<Action> _undo = new();
+
+    /// <summary>A name for keeping what is at this path.</summary>
+    public static string FreeNameBeside(string path) => Enumerable.Range(1, int.MaxValue)
+        .Select(n => n == 1 ? path + Kept : $"{path}{Kept}.{n}")
+        .First(name => !Path.Exists(name));
+
+    /// <summary>Stores a file of another node, unless it may not travel or a link is in its way.</summary>
+    /// <param name="node">The name of this node.</param>
+    /// <param name="directory">That of this node's cm.cfg.</param>
+    public FileCopy Receive(string node, string directory, FileOrder order)
+    {
+        var (path, content, mode, folderModes) = order.File;
+        if (TravellingFiles.WhyNot(path, directory, mode) is { } why) return new(node, path, CopyOutcome.LeftOut, why);
+        var folders = TravellingFiles.FoldersOf(path, directory);
+        if (folders.Append(path).FirstOrDefault(p => new FileInfo(p).LinkTarget is not null) is { } link)
+            return new(node, path, CopyOutcome.LeftOut, $"{link} is a link on {node}");
+        if (Directory.Exists(path)) return new(node, path, CopyOutcome.LeftOut, $"it is a directory on {node}");
+        var present = new FileInfo(path);
+        // A pipe has no length, so it is never opened.
+        if (present.Exists && present.UnixFileMode == mode && present.Length == content.Length
+            && (content.Length == 0 || File.ReadAllBytes(path).AsSpan().SequenceEqual(content)))
+            return new(node, path, CopyOutcome.Same);
+        var kept = present.Exists ? FreeNameBeside(path) : null;
+        if (!order.IsPreview)
+        {
+            foreach (var (folder, folderMode) in folders.Zip(folderModes)) MakeFolder(folder, folderMode);
+            Write(path, content, mode, kept);
+        }
+        return new(node, path, kept is null ? CopyOutcome.Added : CopyOutcome.Replaced, kept ?? "");
+    }
+
+    /// <summary>The file appears complete and with its mode, or not at all.</summary>
+    /// <param name="kept">The new name of the file that is there; null: there is none.</param>
+    public void Write(string path, ReadOnlySpan<byte> content, UnixFileMode mode, string? kept = null)
+    {
+        var temporary = $"{path}.drcm-{Guid.NewGuid():N}";
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = AuthKeyRules.FileMode,
+        };
+        try
+        {
+            using (var file = new FileStream(temporary, options))
+            {
+                file.Write(content);
+                File.SetUnixFileMode(file.SafeFileHandle, mode & Permissions);
+                file.Flush(flushToDisk: true);
+            }
+            // A script that is replaced may be about to run, so its name never disappears.
+            if (kept is null) File.Move(temporary, path);
+            else File.Replace(temporary, path, kept);
+        }
+        finally
+        {
+            if (File.Exists(temporary)) File.Delete(temporary);
+        }
+        AtUndo(kept is null ? () => File.Delete(path) : () => File.Move(kept, path, overwrite: true));
+    }
+
+    /// <summary>A directory that exists stays as it is.</summary>
+    public void MakeFolder(string path, UnixFileMode mode)
+    {
+        if (Directory.Exists(path)) return;
+        Directory.CreateDirectory(path, AuthKeyRules.DirectoryMode);
+        AtUndo(() => Directory.Delete(path));
+        File.SetUnixFileMode(path, mode & Permissions);
+    }
+
+    /// <summary>Renames a file or a directory.</summary>
+    public void Move(string from, string to)
+    {
+        Directory.Move(from, to);
+        AtUndo(() => Directory.Move(to, from));
+    }
+
+    /// <summary>Adds a step to <see cref="Undo"/>, which takes the newest step first.</summary>
+    public void AtUndo(Action undo) => _undo.Push(undo);
+
+    /// <summary>Ends at the first step that fails.</summary>
+    public void Undo()
+    {
+        while (_undo.TryPop(out var undo)) undo();
+    }
+}
