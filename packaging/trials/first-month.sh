@@ -23,17 +23,8 @@ change() {
 version=$(on 1 ls /usr/lib/postgresql)
 
 job Install
-shown README.md "A first configuration" >"$work/cm.cfg"
-for k in 1 2 3; do
-    install_on $k
-    "$hosts" push $k "$work/cm.cfg" /etc/drcm/cm.cfg
-done
-typed 1 'drcm auth init'
-copy 1 2 .auth
-copy 1 3 .auth
-typed 1 'drcm config check' 'survives' 02
-for k in 1 2; do typed $k 'systemctl disable --now nginx'; done
-for k in 1 2 3; do typed $k 'systemctl enable --now drcm'; done
+for k in 1 2 3; do install_on $k; done
+first_cluster
 until_healthy
 until_served_by n1
 
@@ -123,7 +114,7 @@ until_healthy
 job A backup node that could not take over
 on 2 mv /etc/drcm/resources/service.sh /root
 typed 1 'drcm config check --cluster' 'n2 could not take over service:web' 012
-on 2 mv /root/service.sh /etc/drcm/resources
+typed 1 'drcm config apply /etc/drcm/cm.cfg --with-files' 'n2 has got /etc/drcm/resources/service.sh'
 typed 1 'drcm config check --cluster' '' 02
 until_healthy
 
@@ -144,10 +135,7 @@ typed 3 'drcm simulate --state drcm-report-*.tar.gz --each' 'if n1 is lost'
 
 job Add a node
 install_on 4
-copy 1 4 .auth
-change "\$a [CM_NODE]\nnodename = n4\nhostname = $(on 4 uname -n)\nkeep_alive_ip = $net.14"
-copy 1 4 cm.cfg
-typed 4 'systemctl enable --now drcm'
+join_with 4 "drcm node join $net.11 TOKEN"
 until_up n4
 until_healthy
 
@@ -155,9 +143,8 @@ job Replace a dead machine
 "$hosts" crash 2
 "$hosts" start 2 --wipe >&2
 install_on 2
-copy 1 2 .
 edit 2 "/etc/postgresql/$version/main/pg_hba.conf" "\$a host all shop $net.0/24 scram-sha-256"
-typed 2 'systemctl enable --now drcm'
+join_with 2 "drcm node join $net.11 TOKEN --yes"
 until_healthy
 typed 3 'drcm node standby n1 --wait'
 until_served_by n2

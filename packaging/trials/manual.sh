@@ -9,6 +9,8 @@ root=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../..")
 patience=90
 # The host that is asked for the status.
 asked=3
+# How many lines have been typed.
+commands=0
 net=$("$hosts" ip 1)
 net=${net%.*}
 
@@ -17,6 +19,7 @@ job() { printf '\n## %s\n' "$*"; }
 # typed K LINE [PATTERN] [CODES]: root types the line on host K. Its answer matches PATTERN, its exit code one of CODES.
 typed() {
     local answer code=0
+    commands=$((commands + 1))
     printf '\nn%s$ %s\n' "$1" "$2"
     answer=$(on "$1" bash -c "cd /root; $2" 2>&1 </dev/null) || code=$?
     [[ -z $answer ]] || printf '%s\n' "$answer"
@@ -39,6 +42,24 @@ install_on() {
     typed "$1" 'apt-get install ./drcm_*_amd64.deb >/dev/null'
     on "$1" sh -c "echo n$1 >/var/www/html/index.html"
 }
+
+# join_with K LINE: n1 invites host K, where root types the line with the token. The hosts have other names than nodes.
+join_with() {
+    typed 1 'drcm node invite >invitation'
+    typed "$1" "${2/TOKEN/$(on 1 cut -d ' ' -f 5 /root/invitation)} --name n$1" 'has joined.*survives'
+}
+
+# Makes the first cluster of README on the hosts 1 to 3.
+first_cluster() {
+    typed 1 'drcm cluster init --name n1' 'runs with one node'
+    join_with 2 "drcm node join $net.11 TOKEN"
+    join_with 3 "drcm node join $net.11 TOKEN --witness"
+    typed 1 'systemctl disable --now nginx'
+    typed 2 'systemctl disable --now nginx'
+    first_rows | on 1 install /dev/stdin /root/rows
+    typed 1 "EDITOR='sed -i \"\\\$r /root/rows\"' drcm config edit --yes" 'in force'
+}
+first_rows() { shown README.md "A first configuration" 2; }
 
 # shown PAGE HEADING [N]: the first or the Nth listing below that heading, with the names and addresses of these hosts.
 shown() {

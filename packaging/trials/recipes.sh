@@ -18,7 +18,13 @@ put() {
 }
 
 # The sections of n1, n2 and the witness.
-nodes() { shown README.md "A first configuration" | sed -n '/^\[CM_NODE\]/,$p'; }
+nodes() {
+    local k
+    for k in 1 2 3; do
+        printf '[CM_NODE]\nnodename = n%s\nhostname = %s\nkeep_alive_ip = %s\n' $k "$(on $k uname -n)" "$net.1$k"
+    done
+    echo 'witness = 1'
+}
 
 # begin K...: starts a cluster on these hosts, with the cm.cfg of the standard input.
 begin() {
@@ -127,7 +133,7 @@ $(nodes)"
 
 two_nodes() {
     asked=2
-    shown README.md "A first configuration" | head -n -5 | tail -n +2 >"$work/rows"
+    { first_rows; nodes | head -n -5; } >"$work/rows"
     begin 1 2 <<<"$(shown docs/two-nodes.md "With the router" | sed 's/\.1$/.2/')
 $(cat "$work/rows")"
     "$hosts" crash 1
@@ -163,7 +169,7 @@ $(cat "$work/rows")"
 
 recovery() {
     asked=2
-    begin 1 2 3 <<<"$(shown README.md "A first configuration")"
+    begin 1 2 3 <<<"$(echo '[CM_SERVER]'; first_rows; nodes)"
     typed 2 'sqlite3 /var/spool/drcm/audit.db ".backup /root/audit.db"'
     typed 2 'drcm audit --spool /root' 'service:web'
     "$hosts" crash 3

@@ -12,7 +12,7 @@ public sealed partial class FirstMonthTests
     [InlineData("docs/howto.md")]
     public void Commands_OfThePage_AreTypedInTheTrial(string page)
     {
-        var trial = Read("packaging/trials/first-month.sh")
+        var trial = (Read("packaging/trials/first-month.sh") + Read("packaging/trials/manual.sh"))
             .Replace("\\\"", "\"", StringComparison.Ordinal).Replace("$net.", "192.168.10.", StringComparison.Ordinal);
         var commands = Command().Matches(Read(page)).Select(m => m.Groups["command"].Value).ToArray();
 
