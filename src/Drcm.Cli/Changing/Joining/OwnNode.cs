@@ -61,8 +61,9 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
     {
         var definition = file.Definition!;
         var status = await NewHost.DaemonOf(file).StatusAsync(cancellationToken);
-        var (survival, arbitrator) =
-            (Survival.Of(ConfigSummary.Of(definition)), Arbitrators.Words(definition, new LinuxHost()));
+        var (host, summary) = (new LinuxHost(), ConfigSummary.Of(definition));
+        var survival =
+            Survival.Of(Arbitrators.AreMissing(definition, host) ? summary with { Arbitrator = "" } : summary);
         string[] absent =
         [
             .. status.Nodes.Where(n => Definition(n)?.IsVoter == true)
@@ -71,7 +72,7 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
         var condition = absent.Length > 0 ? $"With {string.Join(", ", absent)} up and voting, the" : "The";
         Print($"{condition} cluster survives:", survival.Survives);
         Print("It does not survive:", survival.StopsFor);
-        if (arbitrator.Length > 0) Print("The two nodes ask:", [arbitrator]);
+        if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrator) Print("Router:", [arbitrator]);
         if (survival.HelpsMost.Length > 0) Print("What helps most:", [survival.HelpsMost]);
 
         static void Print(string heading, ImmutableArray<string> clauses)

@@ -17,6 +17,11 @@ public static class Arbitrators
             : $"{string.Join(", ", outside)}, the default gateway of this host; write arbitration_ip unless both nodes have the same one";
     }
 
+    /// <summary>Whether a node on this host would have nobody to ask, and so never continue alone.</summary>
+    public static bool AreMissing(ClusterDefinition definition, IHostFacts host) =>
+        AreAsked(definition) && definition.ArbitrationAddresses.IsEmpty
+        && Gateways(host).All(g => definition.OwnAddresses.Contains(g.Address));
+
     /// <summary>Warns of settings that make arbitration less reliable than it looks.</summary>
     public static IEnumerable<Diagnostic> Check(ClusterDefinition definition, IHostFacts host) =>
         AreAsked(definition) ? [.. OwnGateways(definition, host), .. OffTheWay(definition, host)] : [];

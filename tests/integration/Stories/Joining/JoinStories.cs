@@ -59,7 +59,8 @@ public sealed class JoinStories
         var three = await site.MustAsync(3, $"echo {words[4]} | drcm node join {words[3]} - --witness --name w");
 
         Assert.Contains("node2 has joined the cluster.", two, StringComparison.Ordinal);
-        Assert.Contains("the loss of node1 or node2", two, StringComparison.Ordinal);
+        // These hosts have no router.
+        Assert.Contains("It does not survive:\n  - the loss of node1 or node2", two, StringComparison.Ordinal);
         Assert.Contains("The cluster survives:\n  - the loss of any one of its", three, StringComparison.Ordinal);
         var status = await site.UntilVotersAsync("node1", "node2", "w");
         Assert.Equal(tokens, ClusterOfHosts.Tokens(status));
