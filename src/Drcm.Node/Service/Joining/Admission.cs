@@ -95,7 +95,8 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
         var isRestored = plan.Former == plan.Next || (state.ConfigurationFile == plan.Next
             && (await ApplyAsync(actor, plan.Former, state, cancellationToken))?.Outcome == CommandOutcome.Committed);
         return new JoinRefusedException(
-            $"the keep-alives of {node} do not arrive; open UDP port {plan.Definition.UdpPort} between all nodes"
+            $"{node} does not come up; open UDP port {plan.Definition.UdpPort} and TCP port "
+            + $"{plan.Definition.TcpPort} between all nodes"
             + (isRestored ? "" : $". drcm status on a node shows whether cm.cfg still has {node}"));
     }
 

@@ -163,14 +163,16 @@ public sealed class JoinStories
 
     [Timed]
     [Fact]
-    public async Task Join_UdpPortIsClosed_TheClusterDropsTheNodeAgain()
+    public async Task Join_NewDaemonReachesNoNode_TheClusterDropsTheNodeAgain()
     {
         await using var site = await JoinSite.StartAsync(2, JoinSite.File);
         var tokens = ClusterOfHosts.Tokens((await site.StatusAsync(1))!);
-        await site.MustAsync(1, Firewall("udp dport 53897 ip saddr 10.88.0.12 drop"));
-        var line = await site.InviteAsync();
+        await site.MustAsync(1, Firewall("meta l4proto { tcp, udp } th dport 53897 ip saddr 10.88.0.12 drop"));
+        // Only the command gets through.
+        await using var link = new LossyLink(site[1], _ => Loss.Nothing);
+        var line = link.Line(await site.InviteAsync());
 
-        await site.RefusedAsync(2, line, "open UDP port 53897");
+        await site.RefusedAsync(2, line, "node2 does not come up; open UDP port 53897 and TCP port 53897");
 
         await site.UntilVotersAsync("node1");
         Assert.Equal(JoinSite.File, site.Read(1, "cm.cfg"));
