@@ -52,6 +52,13 @@ until_healthy
 typed 1 'drcm resource restart service:web'
 until_healthy
 
+job Stop and start everything
+typed 2 'drcm cluster stop'
+prints '^inactive' on 1 systemctl is-active nginx || fail "nginx still runs"
+typed 2 'drcm cluster start'
+until_served_by n1
+until_healthy
+
 job A service that is broken for good
 on 1 sh -c 'echo broken >/etc/nginx/conf.d/broken.conf; systemctl kill -s KILL nginx'
 until_served_by n2
