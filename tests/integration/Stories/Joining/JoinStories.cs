@@ -11,6 +11,10 @@ public sealed class JoinStories
 {
     private const string Second = "\n[CM_NODE]\nnodename = node2\nhostname = node2\nkeep_alive_ip = 10.88.0.12\n";
 
+    /// <summary>For stories that wait for D: until a node is down, or a daemon without a log has ended.</summary>
+    private static readonly string Quick =
+        JoinSite.File.Replace(ClusterTiming.Calm.Lines, ClusterTiming.Loopback.Lines, StringComparison.Ordinal);
+
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -165,7 +169,7 @@ public sealed class JoinStories
     [Fact]
     public async Task Join_NewDaemonReachesNoNode_TheClusterDropsTheNodeAgain()
     {
-        await using var site = await JoinSite.StartAsync(2, JoinSite.File);
+        await using var site = await JoinSite.StartAsync(2, Quick);
         var tokens = ClusterOfHosts.Tokens((await site.StatusAsync(1))!);
         await site.MustAsync(1, Firewall("meta l4proto { tcp, udp } th dport 53897 ip saddr 10.88.0.12 drop"));
         // Only the command gets through.
@@ -175,10 +179,11 @@ public sealed class JoinStories
         await site.RefusedAsync(2, line, "node2 does not come up; open UDP port 53897 and TCP port 53897");
 
         await site.UntilVotersAsync("node1");
-        Assert.Equal(JoinSite.File, site.Read(1, "cm.cfg"));
+        Assert.Equal(Quick, site.Read(1, "cm.cfg"));
         await site.MustAsync(1, "nft delete table inet site");
         await site.MustAsync(2, line);
-        Assert.Equal(tokens, ClusterOfHosts.Tokens(await site.UntilVotersAsync("node1", "node2")));
+        await site.UntilVotersAsync("node1", "node2");
+        await site.Cluster.NothingHasMovedAsync(tokens, site.Cluster.Daemons[0], Test);
     }
 
     [Timed]
@@ -199,8 +204,7 @@ public sealed class JoinStories
     [Fact]
     public async Task Join_InPlaceOfAStoppedHost_TakesItsSection()
     {
-        await using var site = await JoinSite.StartAsync(
-            3, JoinSite.File.Replace(ClusterTiming.Calm.Lines, ClusterTiming.Loopback.Lines, StringComparison.Ordinal));
+        await using var site = await JoinSite.StartAsync(3, Quick);
         await site.MustAsync(2, await site.InviteAsync());
         await site.MustAsync(3, await site.InviteAsync());
         await site.MustAsync(3, "/etc/init.d/drcm stop");
