@@ -105,7 +105,8 @@ internal static class StopCommands
                     select kind.NoteOnStop(plan.State, slot);
         foreach (var note in notes.OfType<string>()) plan.Note(note);
         var others = plan.State.Slots.Values.Where(s => s.Phase is SlotPhase.Assigned or SlotPhase.Started && !slots.Contains(s.Id) && Stops.By(plan.State, s.Id) is not null && Stops.By(before, s.Id) is null);
-        if (others.Select(s => s.Id.ToString()).ToArray() is { Length: > 0 } also) plan.Note($"{Words.List<string>([.. also])} {(also.Length == 1 ? "starts" : "start")} after it, and {(also.Length == 1 ? "stops" : "stop")} first");
+        if (others.Select(s => s.Id.ToString()).ToImmutableArray() is not [_, ..] also) return;
+        plan.Note($"{Words.List(also)} {(also.Length == 1 ? "needs it, and stops" : "need it, and stop")} too");
     }
 
     /// <summary>An operator's stop replaces that of the cluster, so that it lasts longer. A job's does not.</summary>

@@ -68,6 +68,11 @@ internal static class InitWarnings
         foreach (var question in (string[])[Overridden, Slots]) found.AddRange((await session.AskAsync(question, cancellationToken)).Select(row => row[0]!));
         var clauses = await SettingFaults.OfCommitsAsync(session, cancellationToken);
         found.AddRange(clauses.Concat(UnreadableFiles.Find(files)).Select(c => char.ToUpperInvariant(c[0]) + c[1..]));
+        if (await session.OneAsync("show data_directory", cancellationToken) is { } path && path != files.Data)
+        {
+            found.Add($"PostgreSQL will run with the path {files.Data} instead of {path}. "
+                + "If you use pgBackRest, change pg1-path to that, or each backup fails");
+        }
         found.AddRange(new ServerEnvironment(files).Ending(server));
         return found.ToImmutable();
     }

@@ -42,7 +42,13 @@ public sealed class SiteHabitsTests
         Directory.CreateSymbolicLink(database.Files.Data, real);
         await database.StartPlainAsync();
 
-        await ServeAsync(await new DatabaseSearch().FindAsync(link, Test), database.Beside("copy"));
+        var files = await new DatabaseSearch().FindAsync(link, Test);
+        await using (var session = await database.OpenAsync())
+        {
+            var warnings = await InitWarnings.FindAsync(database.Server.Running!, files, session, Test);
+            Assert.Contains(warnings, w => w.Contains($"with the path {real} ", StringComparison.Ordinal));
+        }
+        await ServeAsync(files, database.Beside("copy"));
 
         Assert.NotEmpty(await File.ReadAllTextAsync($"{link}.log", Test));
     }
