@@ -100,17 +100,18 @@ public partial class Reconciler
         && followers.Any(id => _resources.GetValueOrDefault(id) is { Started: not null } r && !Outlasts(r, resource)
             && (r.Before.Contains(resource.Id) || (r.Uses.Contains(resource.Id) && IsBoundTo(r, resource))));
 
-    /// <summary>The address of a database stops after its server. Otherwise clients would not learn that their sessions
-    /// have ended, and the server would wait for those that read its WAL. Not if a member between the two has to stop
-    /// after the address and before the server.</summary>
-    private bool Outlasts(LocalResource address, LocalResource database) =>
-        database.EndsServer && address.Id.Kind == ResourceKind.Ip && address.Before.Contains(database.Id)
-        && address.Before.All(id => id.Kind == ResourceKind.Ip
-            || _resources.GetValueOrDefault(id) is not { EndsServer: false } other
-            || !other.Before.Contains(database.Id));
+    /// <summary>The address of a database stops after its server, and so after the members between the two. Otherwise
+    /// clients would not learn that their sessions have ended, and the server would wait for those that read its WAL.
+    /// </summary>
+    private bool Outlasts(LocalResource address, LocalResource member) =>
+        address.Id.Kind == ResourceKind.Ip && member.Id.Kind != ResourceKind.Ip && address.Before.Contains(member.Id)
+        && (member.EndsServer || member.Before.Any(id => _resources.GetValueOrDefault(id)?.EndsServer == true));
 
-    private bool AwaitsServer(LocalResource address) => address.Before.Any(id =>
-        _resources.GetValueOrDefault(id) is { Started: not null, StopFailures: 0 } first && Outlasts(address, first));
+    /// <summary>A stop that fails may keep the server running for long, so the address does not wait then.</summary>
+    private bool AwaitsServer(LocalResource address) =>
+        address.Before.Select(_resources.GetValueOrDefault).OfType<LocalResource>()
+            .Where(member => member.Started is not null && Outlasts(address, member)).ToArray() is [_, ..] awaited
+        && awaited.All(member => member.StopFailures == 0);
 
     /// <summary>The longest stop timeout among those users of a resource that this node gives up.</summary>
     private readonly Dictionary<ResourceId, TimeSpan> _longestStops = [];

@@ -10,7 +10,8 @@ public sealed class DatabaseStopStories
 {
     [Theory]
     [InlineData("postgres:shop, ip:front, service:app", true, "service postgres ip")]
-    [InlineData("postgres:shop, service:app, ip:front", true, "ip service postgres")]
+    [InlineData("postgres:shop, service:app, ip:front", true, "service postgres ip")]
+    [InlineData("postgres:shop, service:app, ip:front", false, "ip service postgres")]
     [InlineData("postgres:shop, ip:front, service:app", false, "service ip postgres")]
     public void Stop_OfAGroupWithADatabase_TheAddressOutlastsAServerThatEnds(string members, bool ends, string order)
     {
@@ -30,6 +31,17 @@ public sealed class DatabaseStopStories
         node.Run();
 
         Assert.True(stops.IndexOf("ip") < stops.IndexOf("postgres"), string.Join(' ', stops));
+    }
+
+    [Fact]
+    public void Stop_OfAMemberBeforeTheAddressFails_TheAddressGoes()
+    {
+        var (node, _) = Revoked("postgres:shop, service:app, ip:front", ends: true);
+        node.Answer = asked => asked.Resource.Id.Kind == ResourceKind.Service ? ActionOutcome.Failed : null;
+
+        node.Run();
+
+        Assert.Contains("stop 192.0.2.9/24", node.Done);
     }
 
     private static (PretendedNode Node, List<string> Stops) Revoked(string members, bool ends)
