@@ -58,7 +58,7 @@ internal sealed class RestorePlan : IJobPlan
     {
         if (_request.Type == DatabaseJobs.DiscardRestored)
         {
-            var deletion = Folder == _restorer.OwnFolder ? ", and that folder is deleted" : "";
+            var deletion = Folder == _restorer.OwnFolder ? ", and that folder is deleted if drcm has made it" : "";
             yield return new($"The server on {Folder} ends{deletion}.", () => _restorer.DiscardAsync(Folder));
             yield break;
         }
@@ -103,7 +103,7 @@ internal sealed class RestorePlan : IJobPlan
                 : $"Done. {_self} is the primary of {_job.Database}, and the other nodes copy its data.",
             "Take a full backup now.",
         ],
-        _ => ["Done."],
+        _ => [Directory.Exists(Folder) ? $"Done. {Folder} stays, because drcm has not made it." : "Done."],
     });
 
     private string Quoted => ShellWords.Quoted(Folder);
