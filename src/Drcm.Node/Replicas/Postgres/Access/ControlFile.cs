@@ -23,6 +23,9 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
     /// <summary>The server was a primary, and has stopped in order.</summary>
     public bool IsStoppedPrimary => State == Stopped;
 
+    /// <summary>The last checkpoint of a stop is on the disk.</summary>
+    public bool IsStopped => State is Stopped or StoppedInRecovery;
+
     /// <summary>The server was a standby when it ran last.</summary>
     public bool IsStandby => State is StoppedInRecovery or InRecovery;
 

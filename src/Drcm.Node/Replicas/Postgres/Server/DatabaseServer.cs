@@ -34,6 +34,10 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <summary>Carries out each start, and may repeat it with other settings.</summary>
     public Func<Func<Task>, Task> AroundStart { get; init; } = start => start();
 
+    /// <summary>After its last checkpoint, a server would wait for its archive without a limit. WAL that is not
+    /// archived in this time waits for the next start.</summary>
+    public TimeSpan LingerPatience { get; init; } = TimeSpan.FromSeconds(10);
+
     public Postmaster? Running => Postmaster.Of(files);
 
     /// <summary>Starts the server as a standby, and waits until it accepts sessions or is a <see cref="ClosedStandby"/>.
@@ -111,7 +115,17 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         End();
-        while (Postmaster.Processes(files).Any()) await Task.Delay(LookInterval, cancellationToken);
+        var written = default(long?);
+        while (Postmaster.Processes(files).Any())
+        {
+            written = ControlFile.Of(files).IsStopped ? written ?? Environment.TickCount64 : null;
+            if (Environment.TickCount64 - written > LingerPatience.TotalMilliseconds)
+            {
+                notice?.Invoke("PostgreSQL has written its data, and is ended: its archive or a reader of WAL hangs");
+                await StopAtOnceAsync();
+            }
+            await Task.Delay(LookInterval, cancellationToken);
+        }
     }
 
     /// <summary>Ends <see cref="Halt"/>.</summary>

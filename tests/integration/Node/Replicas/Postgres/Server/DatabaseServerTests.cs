@@ -1,5 +1,7 @@
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
@@ -23,6 +25,26 @@ public sealed class DatabaseServerTests
         database.Kill();
         await database.StartAsync();
         Assert.Equal("t", await database.AskAsync("select pg_is_in_recovery()"));
+    }
+
+    [Fact]
+    public async Task StopAsync_ArchiveHangs_EndsWithDataThatAreStoppedInOrder()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var lines = "archive_mode = on\narchive_command = 'sleep 3600'\n";
+        await File.AppendAllTextAsync(database.Files.Settings, lines, None);
+        await database.StartPlainAsync();
+        await database.AskAsync("create table t (i int)");
+        var server = new DatabaseServer(database.Files) { LingerPatience = TimeSpan.Zero };
+
+        await Wait.UntilAsync("it has stopped", async end =>
+        {
+            await server.StopAsync(end);
+            return true;
+        }, TestContext.Current.CancellationToken);
+
+        Assert.Null(server.Running);
+        Assert.True(ControlFile.Of(database.Files).IsStoppedPrimary);
     }
 
     [Fact]
