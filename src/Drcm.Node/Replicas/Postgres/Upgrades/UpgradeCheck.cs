@@ -82,6 +82,7 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
         string?[] tasks =
         [
             archive is null ? null : $"Do this now: {archive}", "Take a full backup.",
+            site.Slots().Physical.IsEmpty ? null : "Let each consumer of a physical slot, such as Barman, begin anew.",
             $"Make the statistics on the primary: vacuumdb --all --analyze-in-stages{stages}",
         ];
         return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()]);
