@@ -25,8 +25,11 @@ public sealed class ConfigurationPageTests
         # Configuration
 
         Every key of `[CM_SERVER]` and `[CM_NODE]` in `/etc/drcm/cm.cfg`. [Resources and options](configuration-resources.md) has the other sections.
-        `drcm config template` prints a file to start from, and `drcm config check` reports problems in yours. cm.cfg(5) has the grammar. {Counts}
-        Ports and the first `keep_alive_ip` change by [an edit on every node](howto.md#edit-the-file-on-every-node).
+        `drcm cluster init` writes the first file, and `drcm config template` prints a sample with comments.
+        `drcm config check` reports problems in your file. cm.cfg(5) has the grammar.
+        {Counts}
+        `udpport`, `tcpport` and the first `keep_alive_ip` change only by
+        [an edit on every node](howto.md#edit-the-file-on-every-node).
 
         ## Examples
 
@@ -47,8 +50,9 @@ public sealed class ConfigurationPageTests
         ## Resources
 
         Each row begins with a nickname. {ShortRow.Remark} See [floating addresses](addresses.md).
+        `drcm config check` refuses more than 1,000 addresses with the same home node.
 
-        | section and columns | meaning | listed in |
+        | section and columns | meaning | node keys, instead of `nodes=` |
         | --- | --- | --- |
         {string.Join('\n', KindLayout.All.Select(Row))}
         {string.Join('\n', ServerSection.All.Select(s => $"| `[{s.Name}]` `{s.Form}` | {s.Remark} | |"))}
@@ -71,13 +75,14 @@ public sealed class ConfigurationPageTests
         web, ip:web, service:web, nodes=all
         ```
 
-        The [keys of a node](configuration.md#cm_node) under "listed in" say the same.
-        The home node lists the nickname in the first key, and each backup node `HOME:NICKNAME` in the second.
+        Instead of `nodes=`, you can use the two [node keys](configuration.md#cm_node) from the table above.
+        For example, the home node `n1` has `node_services = web`.
+        Each backup node then has `node_backup_services = n1:web`.
         Only these lists can give a service [several home nodes](checks.md#{Clone}).
         A resource that is written in both ways is an error.
 
-        `drcm config apply` accepts `nodes=` and shortened rows when every node runs a release that can read them.
-        `drcm config show` prints the lists and the scripts that they stand for.
+        `drcm config apply` accepts `nodes=` and shortened rows only if the cluster has feature level 4.
+        `drcm config show` prints the long form: node keys instead of `nodes=`, and rows with their scripts.
 
         """);
 
@@ -103,6 +108,7 @@ public sealed class ConfigurationPageTests
         page.Append($"\n## {table.Name}\n\nLines: `{table.Form}`\n");
         if (table.Remark.Length > 0) page.Append($"\n{table.Remark}\n");
         if (!OfNodes.Contains(table) && table != KeyTable.Options) page.Append($"\n```\n{string.Join('\n', ExampleRows(table.Name.Trim('[', ']')))}\n```\n");
+        if (table == KeyTable.Groups) page.Append("\nAdd `nodes=` to each row, or list the group in `node_groups`.\n");
         if (table.Rows.IsEmpty) return;
         page.Append("\n| key | values | default | meaning | example | a change counts |\n| --- | --- | --- | --- | --- | --- |\n");
         foreach (var key in table.Rows)
@@ -111,7 +117,7 @@ public sealed class ConfigurationPageTests
             page.Append($"| {string.Join(" | ", cells.Select(Cell))} |\n");
         }
         if (table.Spellings.Count > 0) page.Append($"\nOther spellings: {string.Join(", ", table.Spellings.Select(s => $"`{s.Key}` for `{s.Value}`"))}.\n");
-        if (table.Reserved.Count > 0) page.Append($"\nAccepted, without effect in this release: {Names(table.Reserved)}.\n");
+        if (table.Reserved.Count > 0) page.Append($"\nAccepted, but ignored: {Names(table.Reserved)}.\n");
         if (table.Rows.Any(k => k.IsOriginal)) page.Append($"\nNot in the DataReel Cluster Manager: {Names(table.Rows.Where(k => !k.IsOriginal).Select(k => k.Name))}.\n");
     }
 

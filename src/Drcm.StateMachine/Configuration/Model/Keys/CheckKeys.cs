@@ -15,11 +15,12 @@ internal static class CheckKeys
         Key("check_interval", Between, TimeSpan.FromSeconds(1), c => c.Interval, (c, value) => c with { Interval = value },
             "Time from one look to the next. A look that takes longer than this, and than a second, is bad."),
         Key("fall", KeyTypes.Number("looks", 1, CountMax), 2, c => c.Fall, (c, value) => c with { Fall = value },
-            "Bad looks in a row after which the check is bad. The end of a unit or process counts at once."),
+            "Consecutive bad looks after which the check is bad. The end of a unit or process counts at once."),
         Key("rise", KeyTypes.Number("looks", 1, CountMax), 2, c => c.Rise, (c, value) => c with { Rise = value },
-            "Good looks in a row after which it is good again."),
+            "Consecutive good looks after which the check is good again."),
         Key("weight", KeyTypes.Number("checks", 1, CountMax), 1, c => c.Weight, (c, value) => c with { Weight = value },
-            "How many other checks this one counts for. A resource prefers the node where the sum of its good checks is greatest."),
+            "Weight of this check in the choice of a node. A resource prefers the node where the weights of its "
+            + "good checks have the greatest sum."),
     ];
 
     private static KeyType<TimeSpan> Between => KeyTypes.Seconds with

@@ -14,12 +14,14 @@ internal static class ClusterKeys
     public static ImmutableArray<ConfigKey<ClusterDefinition>> All { get; } =
     [
         Key("udpport", KeyTypes.Port, ConfigDefaults.Port, d => d.UdpPort, (d, value) => d with { UdpPort = value },
-            "UDP port of the keep-alives, the same on all nodes.", "udpport = 53897", change: KeyChange.NotWhileRunning, isOriginal: true),
+            "UDP port of the keep-alives, the same on all nodes. To change it, edit the file on every node.",
+            "udpport = 53897", change: KeyChange.NotWhileRunning, isOriginal: true),
         Key("tcpport", KeyTypes.Port, ConfigDefaults.Port, d => d.TcpPort, (d, value) => d with { TcpPort = value },
-            "TCP port of the replicated log, the same on all nodes.", "tcpport = 53897", change: KeyChange.NotWhileRunning, isOriginal: true),
+            "TCP port of the cluster log, the same on all nodes. To change it, edit the file on every node.",
+            "tcpport = 53897", change: KeyChange.NotWhileRunning, isOriginal: true),
         Key("keep_alive_interval_ms", KeyTypes.Milliseconds, ConfigDefaults.KeepAliveInterval,
             d => d.Timing.KeepAliveInterval, (d, value) => d with { Timing = d.Timing with { KeepAliveInterval = value } },
-            "Time after which a keep-alive without an answer is followed by the next one.", "keep_alive_interval_ms = 100"),
+            "Delay before the next keep-alive if one is unanswered.", "keep_alive_interval_ms = 100"),
         Key("dead_node_count", KeyTypes.Number("keep-alives", 1, CountMax), ConfigDefaults.DeadNodeCount,
             d => TimingRules.DeadNodeCount(d.Timing), (d, value) => d with { Timing = d.Timing with { DeadAfter = DeadAfter(d, value) } },
             "A node is dead after this many intervals of silence: by default after 1.5 seconds. Use 3 or more.",
@@ -28,23 +30,31 @@ internal static class ClusterKeys
             d => d.Timing.Lease, (d, value) => d with { Timing = d.Timing with { Lease = value } },
             "How long an owner may act without a new acknowledgement from a majority (docs/timing.md). drcm config check prints the whole time budget.",
             "lease_ms = 1000"),
-        Key("stop_budget_ms", KeyTypes.Milliseconds, new(d => TimingRules.DefaultStopBudget(d.Timing.DeadAfter, d.Timing.Lease), "the rest of the time after which a node is dead, less a reserve"),
+        Key("stop_budget_ms", KeyTypes.Milliseconds,
+            new(d => TimingRules.DefaultStopBudget(d.Timing.DeadAfter, d.Timing.Lease),
+                "the time until a node is dead, minus lease_ms and a reserve"),
             d => d.Timing.StopBudget, (d, value) => d with { Timing = d.Timing with { StopBudget = value } },
             "Time that an owner has to release exclusive resources after its lease ends.", "stop_budget_ms = 477"),
         Key("election_timeout_ms", KeyTypes.Milliseconds, new(d => TimingRules.DefaultElectionTimeout(d.Timing.DeadAfter), "half of the time after which a node is dead"),
             d => d.Timing.ElectionTimeout, (d, value) => d with { Timing = d.Timing with { ElectionTimeout = value } },
-            "When the leader of the log fails, a new one is elected after one to two times this value.",
+            "If the leader fails, a new leader is elected after 0.8 to 1.6 times this value. The default follows "
+            + "keep_alive_interval_ms and dead_node_count, but only when drcmd is restarted.",
             "election_timeout_ms = 750", change: KeyChange.Restart),
         Key("initdead", KeyTypes.SecondsOrZero, new(_ => TimeSpan.FromSeconds(10), "10; 30 for two nodes without a witness"),
             d => d.Timing.InitDead, (d, value) => d with { Timing = d.Timing with { InitDead = value } },
-            "When a cluster starts: how long it waits for missing nodes before their resources start on backup nodes. Of two nodes without a witness, the first one to boot waits this long before it may continue alone.",
+            "How long a starting cluster waits for missing nodes before their resources start on backup nodes. With "
+            + "two nodes and no witness, a node that boots alone continues after this time only if it was already "
+            + "running alone before.",
             "initdead = 30"),
         Key("failback", KeyTypes.Failback, FailbackPolicy.Auto, d => d.Failback, (d, value) => d with { Failback = value },
             "When resources return to their home node: as soon as it is healthy, only when an operator moves them, or after the node has been up for that long.",
             "failback = auto"),
         Key("self_fence", KeyTypes.Word(("off", SelfFence.Off), ("watchdog", SelfFence.Watchdog), ("sysrq", SelfFence.Sysrq)), SelfFence.Off,
             d => d.SelfFence, (d, value) => d with { SelfFence = value },
-            "How a host is reset if an exclusive resource could not be stopped there in time. off: it is not reset, and no other node takes the resource over before the host was fenced or rebooted. Addresses and crontabs do not need this.",
+            "How a host is reset if an exclusive resource could not be stopped there in time. off: it is not reset, "
+            + "and no other node takes the resource over before the host was fenced or rebooted. Addresses and "
+            + "crontabs do not need this. The guard uses a change to watchdog or sysrq at once; a shorter wait before "
+            + "a takeover applies from the next start (docs/fencing.md).",
             "self_fence = watchdog", change: KeyChange.NextStart),
         new DescribedKey<ClusterDefinition>("arbitration_ip", FeatureLevel.First)
         {

@@ -49,7 +49,7 @@ public abstract class ConfigKey(string name)
         KeyChange.NextStart => "with the next start of the resource",
         KeyChange.Restart => "when drcmd is restarted",
         KeyChange.Reload => "when drcmd is reloaded or restarted",
-        KeyChange.NotWhileRunning => "not in a running cluster",
+        KeyChange.NotWhileRunning => "not with drcm config apply",
         KeyChange.WithoutEffect => "never: the key has no effect",
     };
 

@@ -12,17 +12,17 @@ internal static class DatabaseKeys
     public static ImmutableArray<ConfigKey<ResourceDefinition>> All { get; } =
     [
         Of("sync", SyncWords, SyncMode.Available, "available", d => d.Sync, (d, value) => d with { Sync = value },
-            "What commits of a PostgreSQL do when too few standbys are left. available: they continue with those, or "
-            + "on the primary alone. always: they wait.",
+            "What PostgreSQL commits do if too few replicas are left. available: they continue with the remaining "
+            + "replicas, or on the primary alone. always: they wait.",
             "always", level: FeatureLevel.Third),
-        Of("sync_copies", KeyTypes.Number("standbys", 1, SyncCopiesMax), 1, "1",
+        Of("sync_copies", KeyTypes.Number("replicas", 1, SyncCopiesMax), 1, "1",
             d => d.SyncCopies, (d, value) => d with { SyncCopies = value },
-            "How many standbys of a PostgreSQL have to store a commit before it is acknowledged.",
+            "How many PostgreSQL replicas have to store a commit before it is acknowledged.",
             "1", level: FeatureLevel.Third),
         Of("hang_timeout", KeyTypes.Seconds, DatabaseDefinition.HangDefault, "7",
             d => d.HangTimeout, (d, value) => d with { HangTimeout = value },
-            "A PostgreSQL primary that gives no answer for this long is replaced. Commits no longer wait for a standby "
-            + "that confirms nothing for this long.",
+            "A PostgreSQL primary that gives no answer for this long is replaced. Commits no longer wait for a "
+            + "replica that confirms nothing for this long.",
             "7"),
         Text("before_move", d => d.BeforeMove, (d, value) => d with { BeforeMove = value },
             "Command that runs before a planned move of a PostgreSQL ends the sessions, for example to pause a "
@@ -37,7 +37,7 @@ internal static class DatabaseKeys
             "Time limit of before_move. Then the command is killed, and the move continues.",
             "2"),
         Text("remote", d => d.Remote, (d, value) => d with { Remote = value },
-            "Nodes of a PostgreSQL at another site, separated by blanks; or none. They receive all rows, but no "
+            "PostgreSQL nodes at another site, separated by blanks; or none. They receive all commits, but no "
             + "commit waits for them, and they take over only by hand.",
             "none"),
         Of("remote_delay", KeyTypes.Seconds, DatabaseDefinition.RemoteDelayDefault, "60",
@@ -46,9 +46,9 @@ internal static class DatabaseKeys
             "60"),
         Of("replication_tls", TlsWords, ReplicationTls.Prefer, "prefer",
             d => d.Tls, (d, value) => d with { Tls = value },
-            "What the nodes of a PostgreSQL demand of its primary (docs/postgresql-daily.md). prefer: nothing. "
-            + "require: TLS. verify-ca: also a certificate that replication_ca has signed. verify-full: also that it "
-            + "is for the hostname of the node.",
+            "How replicas secure their connection to the PostgreSQL primary (docs/postgresql-daily.md). prefer: TLS "
+            + "is optional. require: TLS is required. verify-ca: the certificate must also be signed by "
+            + "replication_ca. verify-full: the certificate must also match the hostname of the primary.",
             "verify-full", HasTls),
         Text("replication_ca", d => d.TlsAuthorities, (d, value) => d with { TlsAuthorities = value },
             "PEM file on each node with the authorities for verify-ca and verify-full.",

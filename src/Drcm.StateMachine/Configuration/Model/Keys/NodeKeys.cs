@@ -14,7 +14,8 @@ internal static class NodeKeys
         Identity("hostname", "name", "", n => [n.Hostname], (stored, key, n) => n with { Hostname = stored.Text(key) },
             "What uname -n prints on the node.", "hostname = vm1.example.com", KeyChange.AtOnce),
         Identity("keep_alive_ip", "IP addresses", "", n => n.KeepAliveAddresses, (stored, key, n) => n with { KeepAliveAddresses = [.. stored.List(key)] },
-            "Where the other nodes reach this one. Several addresses may be listed. The first is the main one; the others can be added and removed while the cluster runs.",
+            "Where the other nodes reach this one. Several addresses may be listed. To change the first address, "
+            + "edit the file on every node. drcm config apply can add and remove the other addresses.",
             "keep_alive_ip = 192.168.122.111", KeyChange.NotWhileRunning),
         Flag("node_is_active", "1", n => n.IsActive, (n, value) => n with { IsActive = value },
             "0: the node stays in the file and takes no part; its backups own its resources.", "node_is_active = 1"),
@@ -74,7 +75,8 @@ internal static class NodeKeys
     {
         Type = KeyTypes.Seconds, Default = kind.CheckInterval,
         Get = n => n.CheckIntervals[kind.Kind], Set = (n, value) => n with { CheckIntervals = n.CheckIntervals.SetItem(kind.Kind, value) },
-        Meaning = $"Time between two checks of a resource of [{kind.Section}].", Example = $"{kind.CheckKey} = {DurationText.Seconds(kind.CheckInterval)}",
+        Meaning = $"Interval at which a resource of [{kind.Section}] is monitored.",
+        Example = $"{kind.CheckKey} = {DurationText.Seconds(kind.CheckInterval)}",
         Change = KeyChange.AtOnce, LeftOut = kind.IsOriginal ? null : DurationText.Seconds(kind.CheckInterval),
         IsOriginal = kind.IsOriginal, Spellings = kind.Kind == ResourceKind.Ip ? ["ipaddr_check", "ipapddrs_check"] : [],
         SpellingRemark = kind.Kind == ResourceKind.Ip ? "; the DataReel Cluster Manager reads only ipaddr_check, and takes 60 s without it" : "",

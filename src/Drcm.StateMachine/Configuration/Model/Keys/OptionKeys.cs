@@ -9,7 +9,8 @@ internal static class OptionKeys
     [
         Key("exclusive", KeyTypes.YesNo, new(r => r.Id.Kind.IsAlwaysExclusive(), "no; yes for addresses, crontabs, and disks that several nodes may mount"),
             r => r.IsExclusive, (r, value) => r with { IsExclusive = value },
-            "The resource never runs on two nodes at once. Addresses and crontabs are always exclusive.",
+            "The resource never runs on two nodes at once. Addresses and crontabs are always exclusive. If you "
+            + "apply a change to yes, drcm restarts the resource at once.",
             "application:ldm, exclusive=yes", change: KeyChange.NextStart, readFor: Exclusive),
         Limit("start_timeout", 60, open: 60, r => r.StartTimeout, (r, value) => r with { StartTimeout = value },
             "Time limit of a start. Then the script is killed, and the start has failed.", "service:web, start_timeout=60"),
@@ -17,7 +18,8 @@ internal static class OptionKeys
             "Time limit of an orderly stop. Then the script is killed, and the stop has failed. A longer limit counts at once.",
             "service:web, stop_timeout=30", change: KeyChange.NextStart),
         Limit("monitor_timeout", 20, open: 20, r => r.MonitorTimeout, (r, value) => r with { MonitorTimeout = value },
-            "Time limit of a check. Then the script is killed, and the check has failed.", "service:web, monitor_timeout=20"),
+            "Time limit of a monitor run. Then the script is killed, and the monitor has failed.",
+            "service:web, monitor_timeout=20"),
         Key("migration_threshold", KeyTypes.Number("failures", 1, ThresholdMax), 3, r => r.MigrationThreshold, (r, value) => r with { MigrationThreshold = value },
             "Failures on one node after which the resource moves to another node.", "service:web, migration_threshold=3"),
         Key("failback", KeyTypes.Failback, new(r => r.Failback, "failback of [CM_SERVER]; in [CM_POSTGRES]: manual"), r => r.Failback, (r, value) => r with { Failback = value },
@@ -25,14 +27,18 @@ internal static class OptionKeys
             "ip:web, failback=manual"),
         Key("probe", KeyTypes.Word(("built-in", ProbeKind.BuiltIn), ("script", ProbeKind.Script)), ProbeKind.BuiltIn,
             r => r.Probe, (r, value) => r with { Probe = value },
-            "How an address or a crontab is checked: by drcmd itself, or by its script with the argument status. Other resources are always checked by their scripts.",
+            "How an address or a crontab is monitored: by drcmd itself, or by its script with the argument status. "
+            + "Other resources are always monitored by their scripts.",
             "ip:web, probe=built-in", change: KeyChange.NextStart, hasKey: HasProbe),
         Key("catch_up", CatchUpWords, CatchUp.None,
             r => r is CrontabDefinition crontab ? crontab.CatchUp : CatchUp.None, (r, value) => r is CrontabDefinition crontab ? crontab with { CatchUp = value } : r,
             "Runs of a crontab that were due during a takeover. none: they are only reported. once: the new owner runs each line once that has missed a run.",
             "cron:apps, catch_up=once", leftOut: "none", hasKey: HasCatchUp),
-        Key("with", KeyTypes.Text, new(_ => "", "what the rows show"), r => r.Company, (r, value) => r.InCompany(value),
-            "What the resource needs on its node, separated by blanks; or none. It starts after resources, mostly file systems (docs/filesystems.md), stops before them, and moves with them. It prefers the node where its checks are good (docs/checks.md).",
+        Key("with", KeyTypes.Text, new(_ => "", "the file systems that drcm config check prints for it"),
+            r => r.Company, (r, value) => r.InCompany(value),
+            "Resources and checks that this resource needs on its node, separated by blanks; or none. This resource "
+            + "starts after the listed resources, stops before them, and moves with them (docs/filesystems.md). It "
+            + "prefers a node where the listed checks are good (docs/checks.md).",
             "application:ldm, with=filesystem:data", level: FeatureLevel.Second),
         Key("needs", KeyTypes.Text, new(_ => "", "nothing"), r => r.Needs, (r, value) => r with { Needs = value },
             "Resources or groups, separated by blanks, that have to run on some node before this one starts. It is stopped before they are stopped or moved. When their node dies, it keeps running.",

@@ -9,7 +9,8 @@ public sealed record PostgresDefinition : DatabaseDefinition
         Kind = ResourceKind.Postgres, Level = FeatureLevel.Third, Word = "postgres", LogFile = "postgres_resource.log", StartOrder = 3, Section = "CM_POSTGRES",
         HomeKey = "node_postgres", BackupKey = "node_backup_postgres", CheckKey = "postgres_check", CheckInterval = TimeSpan.FromSeconds(5),
         Fields = ["nickname", "cluster"],
-        Remark = "A PostgreSQL primary with standbys on the other nodes. cluster: VERSION/NAME on Debian, otherwise the data directory.",
+        Remark = "A PostgreSQL primary with replicas on the other nodes. cluster: the PostgreSQL instance, as "
+            + "VERSION/NAME on Debian, otherwise as its data directory.",
         Programs = 0,
         Server = "PostgreSQL",
         ServerSections = [PostgresSections.Settings, PostgresSections.Access],
