@@ -59,7 +59,7 @@ internal static class LocalKeys
         Key("otlp_endpoint", ServerTypes.OtlpEndpoint, new(_ => "", ""), l => l.OtlpEndpoint, (l, value) => l with { OtlpEndpoint = value },
             "OpenTelemetry collector that also receives the metrics, by OTLP over gRPC.", "otlp_endpoint = http://127.0.0.1:4317"),
         Unused("sudo_command", "sudo su root -c", "Ignored: drcm does not use sudo."),
-        Unused("bash_shell", "/bin/bash", "Ignored: an application runs in its user's login shell."),
+        Unused("bash_shell", "/bin/bash", "An application is run by the login shell of its user."),
         Unused("bash_rc_file", "~/.bashrc", "Ignored: the login shell reads the user's own profile."),
         Unused("service_name", "drcm_server", "Only drcm_server --check-config shows this name."),
         Queue("log_queue_size", 2048), Queue("log_queue_debug_size", 4096), Queue("log_queue_proc_size", 255),
