@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Drcm.Node.Host.Native;
 
-namespace Drcm.Node.Replicas.Postgres.Access;
+namespace Drcm.Node.Host.Files;
 
 /// <summary>What the kernel knows about a file, whatever its name is.</summary>
 /// <param name="Device">Number of its file system, until the next boot.</param>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;

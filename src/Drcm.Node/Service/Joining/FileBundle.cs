@@ -1,5 +1,4 @@
 using Drcm.Node.Host.Files;
-using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model;

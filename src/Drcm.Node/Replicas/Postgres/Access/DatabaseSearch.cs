@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Access;

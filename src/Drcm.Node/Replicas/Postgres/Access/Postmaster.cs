@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Replicas.Postgres.Access;

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Scripts.Native;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Resources.Mounts;

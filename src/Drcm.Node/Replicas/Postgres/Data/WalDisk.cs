@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;

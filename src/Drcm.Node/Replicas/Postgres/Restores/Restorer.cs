@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres.Access;
 

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;

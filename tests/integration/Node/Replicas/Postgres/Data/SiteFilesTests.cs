@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Replicas.Postgres.Access;
