@@ -33,22 +33,23 @@ internal sealed class RestoredExchange(CopySite site)
         if (offered != name || OwnFolder.Parse(line) is not { } restored) return;
         hold.RefuseChange();
         var settings = new LocalSettings(_files, site.Folders);
-        string[] left = [];
+        // After an interrupted exchange, it is not known whether files of the site were left in the former data.
+        var hasNoneOfSite = false;
         if (!(restored with { Path = _files.Data }).IsThere)
         {
             if (!restored.IsThere) throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
             await new DatabaseServer(_files).StopAsync(cancellationToken);
-            left = settings.Save();
+            hasNoneOfSite = settings.Save().Length == 0;
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
             await SiblingFolders.SwapAsync(_files.Data, restored.Path);
         }
-        if (Directory.Exists(restored.Path)) Keep(restored.Path, isRecorded: left.Length == 0);
+        if (Directory.Exists(restored.Path)) Keep(restored.Path, isRecorded: hasNoneOfSite);
         settings.Restore();
         site.Memory.Take(name);
         File.Delete(_path);
     }
 
-    /// <param name="isRecorded">False: they have files of the site, and are never deleted.</param>
+    /// <param name="isRecorded">False: they may have files of the site, and are never deleted.</param>
     private void Keep(string former, bool isRecorded)
     {
         var ending = KeptData.Replaced + SiblingFolders.Now;
