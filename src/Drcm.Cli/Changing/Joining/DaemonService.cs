@@ -23,6 +23,9 @@ internal sealed class DaemonService
     /// <summary>Where the reason is if the daemon does not run.</summary>
     public string Remedy => _hasSystemd ? "see journalctl -u drcm" : "see drcm.log in /var/log/drcm";
 
+    /// <summary>systemd runs the daemon, even if that does not answer.</summary>
+    public bool IsActive => _hasSystemd && Run("systemctl", "is-active", "--quiet", "drcm").Exit == 0;
+
     public void CheckInstalled()
     {
         if (_hasSystemd || File.Exists(InitScript)) return;

@@ -46,6 +46,8 @@ internal sealed class NewHost(string config, bool isSure)
                 $"drcm runs on this host already, as {status.Cluster.Node}",
                 "see drcm status; if this host is to leave that cluster, stop drcm first");
         }
+        if (Service.IsActive)
+            throw Failure("drcm runs on this host, and does not answer", $"{Service.Remedy}, and stop drcm first");
     }
 
     /// <summary>Asks if anything on this host would be replaced.</summary>
@@ -116,6 +118,8 @@ internal sealed class NewHost(string config, bool isSure)
     private static bool HasBeenUsed(string spool) =>
         File.Exists(Path.Combine(spool, "promises")) || Directory.Exists(Path.Combine(spool, "raft"));
 
+    private static bool IsApart(string name) => name == "lost+found" || name.Contains(PlacedFiles.Kept);
+
     private static string KeptSpool(string spool) => PlacedFiles.FreeNameBeside(Path.Combine(spool, FormerSpool));
 
     private void WriteKey(byte[]? key)
@@ -134,10 +138,12 @@ internal sealed class NewHost(string config, bool isSure)
         {
             var (entries, kept) = (Entries(spool).Select(e => Path.GetFileName(e)), KeptSpool(spool));
             _placed.MakeFolder(kept, Folder);
-            foreach (var name in entries.Where(n => n != "lost+found" && !n.Contains(PlacedFiles.Kept)))
+            foreach (var name in entries.Where(name => !IsApart(name)))
                 _placed.Move(Path.Combine(spool, name), Path.Combine(kept, name));
         }
         var before = Entries(spool);
+        // Others use this directory too, so what appears in it may be theirs.
+        if (before.Any(entry => !IsApart(Path.GetFileName(entry)))) return;
         _placed.AtUndo(() =>
         {
             foreach (var entry in Entries(spool).Except(before, StringComparer.Ordinal))

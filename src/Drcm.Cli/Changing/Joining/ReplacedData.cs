@@ -8,7 +8,16 @@ internal static class ReplacedData
     {
         // Only a running server could tell whether anybody has stored something, so this is always asked.
         foreach (var database in definition.Resources.OfType<DatabaseDefinition>().Where(d => MayRun(d.Id)))
-            yield return $"any data in {database.Cluster}, by a copy of {database.Id}; kept for 7 days";
+        {
+            yield return $"any data in {database.Cluster}, by a copy of {database.Id}; "
+                + "their server is stopped, and they are kept for 7 days";
+        }
+        foreach (var ip in definition.Resources.OfType<IpAddressDefinition>())
+        {
+            var here = host.Addresses.Where(a => a.Address == ip.Address);
+            foreach (var own in here.Where(a => ip.IsAuto || ip.Devices.Contains(a.Interface)))
+                yield return $"the address {ip.Address} on {own.Interface}, which belongs to {ip.Id}; it is removed";
+        }
         foreach (var row in definition.Replications.Where(r => MayRun(r.Follows) && !host.Names(r.Directory).IsEmpty))
         {
             var files = row.Mode == ReplicationMode.Mirror ? "all files" : "files of the same name";

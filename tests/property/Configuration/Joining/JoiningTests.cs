@@ -104,6 +104,26 @@ public sealed class JoiningTests
         Assert.Empty(ReplacedData.Of(definition, definition.Nodes[1], new FakeHost()));
     }
 
+    [Theory]
+    [InlineData("web, 10.0.0.50", "lo", true)]
+    [InlineData("web, 10.0.0.50, 24, eth0", "eth0", true)]
+    [InlineData("web, 10.0.0.50, 24, eth0", "lo", false)]
+    public void ReplacedData_HostHasAFloatingAddress_IsAskedIfTheNodeWouldRemoveIt(string row, string on, bool isAsked)
+    {
+        var definition = CmConfigReader.Read($"""
+            [CM_SERVER]
+            [CM_IPADDRS]
+            {row}, nodes=a
+            [CM_NODE]
+            nodename = a
+            hostname = a
+            keep_alive_ip = 10.0.0.1
+            """).Definition!;
+        var host = new FakeHost { Addresses = [new HostAddress(on, "10.0.0.50", 24)] };
+
+        Assert.Equal(isAsked, ReplacedData.Of(definition, definition.Nodes[0], host).Any());
+    }
+
     [Fact]
     public void OnlyAddress_LoopbackLinkLocalAndIpv6BesideOne_IsThatOne()
     {
