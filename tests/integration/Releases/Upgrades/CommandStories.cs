@@ -27,6 +27,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (4, 1, "postgres reload nothing"), (4, 1, "postgres restart nothing --all"),
         (4, 1, "postgres switchover nothing"), (4, 1, "postgres reinit nothing n1"),
         (4, 1, "postgres restore nothing --to 1h --yes"), (4, 1, "postgres upgrade nothing 18 --yes"),
+        (4, 0, "cluster stop --wait false"), (4, 0, "cluster start --wait false"), (4, 0, "node invite"),
         (1, 0, "maintenance on"), (1, 0, "maintenance off"), (1, 0, "node standby n3"), (1, 0, "node activate n3"), (1, 1, "node confirm-down n3 --yes --reason test"),
         (3, 0, "node standby n3 --dry-run"), (3, 0, "simulate --fail n3"),
         (1, 0, "resource move app1 n2"), (1, 0, "resource move app1"), (1, 1, "resource clear app1"),
@@ -38,7 +39,8 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     ];
 
     /// <summary>They have no request of their own: they read files and variables first, or what every daemon answers to <c>status</c>.</summary>
-    private static readonly string[] WithoutRequest = ["config rollback", "drbd fence-peer", "postgres status"];
+    private static readonly string[] WithoutRequest =
+        ["config edit", "config rollback", "drbd fence-peer", "node remove", "postgres status"];
 
     private readonly LoopbackCluster _cluster = new();
     private readonly TemporaryDirectory _files = new();
