@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# daily.sh drcm PACKAGE.deb | patroni: measures the daily jobs on a database of 0.9 GB on three hosts, under a writer.
+# daily.sh drcm PACKAGE.deb | patroni: measures the daily jobs on a database of 1 GB on three hosts, under a writer.
 # The hosts and this machine are those of packaging/trials/postgres.sh. For Patroni, the hosts have postgresql,
 # pgbouncer, patroni, python3-etcd and etcd-server. daily-MANAGER.sh has what the administrator of that manager types.
 # shellcheck disable=SC2317 # Functions are called by name.
@@ -14,7 +14,7 @@ esac
 # shellcheck source=packaging/trials/postgres-record.sh
 . "$root/packaging/trials/postgres-record.sh"
 
-orders=920000
+orders=1040000
 patience=300
 repeats=3
 figures=()
