@@ -98,6 +98,22 @@ public sealed class MajorUpgradeStories
     }
 
     [Fact]
+    public async Task Upgrade_TheArchiveHangs_Ends()
+    {
+        const string flag = "/var/copied/hang";
+        await using var shop = await BeginAsync(site: $"""
+            echo "archive_mode = on" >>$PGDATA/postgresql.conf
+            echo "archive_command = 'while test -e {flag}; do sleep 0.1; done'" >>$PGDATA/postgresql.conf
+            """);
+        Assert.Equal("on", await ShopCluster.RunAsync(shop[1], $"touch {flag}; sql 'show archive_mode'"));
+
+        await ShopCluster.RunAsync(shop[1], $"{Upgrade} --yes; rm {flag}");
+
+        await AllRunAsync(shop, Version);
+        await shop.NoRowIsLostAsync();
+    }
+
+    [Fact]
     public async Task Upgrade_ChecksFailAndThenPgUpgrade_TheFormerVersionContinues()
     {
         await using var shop = await BeginAsync();

@@ -24,6 +24,10 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
     private const string Alone = "-c synchronous_standby_names= -c max_slot_wal_keep_size=-1 -c logging_collector=off "
         + "-c log_destination=stderr";
 
+    /// <summary>The former server would wait for an archive that hangs. Unlike <c>archive_mode</c>, this keeps the WAL
+    /// that is not archived, for the case that the upgrade is undone.</summary>
+    private const string KeepsWal = "-c archive_command=";
+
     /// <summary>The time grows with the number of tables.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromHours(12);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
@@ -66,7 +70,7 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
         string[] words =
         [
             "-C", work, Path.Combine(next.Programs, Program), "--link", "-U", role, "-s", work, "-P", $"{port}",
-            "-b", former.Programs, "-d", former.Data, "-o", OptionsOf(former, "former"),
+            "-b", former.Programs, "-d", former.Data, "-o", $"{OptionsOf(former, "former")} {KeepsWal}",
             "-B", next.Programs, "-D", next.Data, "-O", $"{OptionsOf(next, "next")} -c archive_mode=off {ofNext}",
             "-j", $"{Math.Min(Environment.ProcessorCount, 4)}", .. options,
         ];
