@@ -3,7 +3,8 @@
 # command, under a writer, and switches the host on again. The database has to serve again by itself, with both replicas
 # and with every acknowledged row, except for exactly those that a completed restore gives up. PATTERN chooses among the
 # cases, which are named "MOMENT, HOST". The trial ends after the first case that fails. It needs the same as
-# postgres.sh.
+# postgres.sh. It takes down any lab that DRCM_HOSTS has up, and erases PostgreSQL and the spool on the hosts that it
+# then starts: DRCM_HOSTS has to make throwaway hosts.
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and functions are called by name.
 set -euo pipefail
 usage='postgres-power-cuts.sh restore|upgrade PACKAGE.deb [PATTERN]'
