@@ -10,7 +10,8 @@ namespace Drcm.Property.Tests.Configuration.Describing;
 /// <summary>docs/configuration.md and docs/configuration-resources.md are generated from the tables of keys. <c>DRCM_REWRITE=1</c> writes them.</summary>
 public sealed class ConfigurationPageTests
 {
-    private const string Counts = "The last column says when a changed value counts: *at once* and *with the next start of the resource* need `drcm config apply`.";
+    private const string Counts = "The last column of each table of keys says when a change takes effect. If it says "
+        + "*at once* or *with the next start of the resource*, make the change with `drcm config apply`.";
 
     private const string Clone = "a-service-on-every-node-clone-activeactive";
 
@@ -24,7 +25,8 @@ public sealed class ConfigurationPageTests
     public void Page_OfNodes_IsTheOneInDocs() => IsInDocs("configuration.md", OfNodes, $"""
         # Configuration
 
-        Every key of `[CM_SERVER]` and `[CM_NODE]` in `/etc/drcm/cm.cfg`. [Resources and options](configuration-resources.md) has the other sections.
+        This page lists every key of `[CM_SERVER]` and `[CM_NODE]` in `/etc/drcm/cm.cfg`.
+        [Resources and options](configuration-resources.md) has the other sections.
         `drcm cluster init` writes the first file, and `drcm config template` prints a sample with comments.
         `drcm config check` reports problems in your file. cm.cfg(5) has the grammar.
         {Counts}
@@ -45,7 +47,9 @@ public sealed class ConfigurationPageTests
     public void Page_OfResources_IsTheOneInDocs() => IsInDocs("configuration-resources.md", OfResources, $"""
         # Resources and options
 
-        The rows of `/etc/drcm/cm.cfg` that describe resources, and what belongs to them. [Configuration](configuration.md) has the settings of the cluster and its nodes. {Counts}
+        This page describes the sections of `/etc/drcm/cm.cfg` for resources, groups, options, checks,
+        replication and alerts.
+        [Configuration](configuration.md) has the settings of the cluster and its nodes. {Counts}
 
         ## Resources
 
@@ -63,7 +67,7 @@ public sealed class ConfigurationPageTests
 
         ## Where a resource runs
 
-        {NodesValue.Remark} A member of a group has the nodes of its group.
+        {NodesValue.Remark} The members of a group run on the nodes of the group.
 
         ```
         [CM_IPADDRS]
@@ -78,10 +82,11 @@ public sealed class ConfigurationPageTests
         Instead of `nodes=`, you can use the two [node keys](configuration.md#cm_node) from the table above.
         For example, the home node `n1` has `node_services = web`.
         Each backup node then has `node_backup_services = n1:web`.
-        Only these lists can give a service [several home nodes](checks.md#{Clone}).
-        A resource that is written in both ways is an error.
+        You need the node keys to give a service [several home nodes](checks.md#{Clone}).
+        It is an error to use both `nodes=` and the node keys for the same resource.
 
-        `drcm config apply` accepts `nodes=` and shortened rows only if the cluster has feature level 4.
+        `drcm config apply` accepts `nodes=` and shortened rows only if all nodes run a release with
+        [feature level](glossary.md#nodes) 4 or higher.
         `drcm config show` prints the long form: node keys instead of `nodes=`, and rows with their scripts.
 
         """);

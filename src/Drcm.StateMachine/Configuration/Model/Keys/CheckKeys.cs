@@ -13,9 +13,11 @@ internal static class CheckKeys
     public static ImmutableArray<ConfigKey<CheckDefinition>> All { get; } =
     [
         Key("check_interval", Between, TimeSpan.FromSeconds(1), c => c.Interval, (c, value) => c with { Interval = value },
-            "Time from one look to the next. A look that takes longer than this, and than a second, is bad."),
+            "Time from one run of the check (a look) to the next. It is also the time limit of a look, but the "
+            + "limit is never less than a second. A look that exceeds the limit is bad."),
         Key("fall", KeyTypes.Number("looks", 1, CountMax), 2, c => c.Fall, (c, value) => c with { Fall = value },
-            "Consecutive bad looks after which the check is bad. The end of a unit or process counts at once."),
+            "Consecutive bad looks after which the check is bad. If the checked unit or process ends, the check is bad "
+            + "at once."),
         Key("rise", KeyTypes.Number("looks", 1, CountMax), 2, c => c.Rise, (c, value) => c with { Rise = value },
             "Consecutive good looks after which the check is good again."),
         Key("weight", KeyTypes.Number("checks", 1, CountMax), 1, c => c.Weight, (c, value) => c with { Weight = value },

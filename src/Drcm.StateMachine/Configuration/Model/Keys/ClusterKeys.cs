@@ -37,24 +37,26 @@ internal static class ClusterKeys
             "Time that an owner has to release exclusive resources after its lease ends.", "stop_budget_ms = 477"),
         Key("election_timeout_ms", KeyTypes.Milliseconds, new(d => TimingRules.DefaultElectionTimeout(d.Timing.DeadAfter), "half of the time after which a node is dead"),
             d => d.Timing.ElectionTimeout, (d, value) => d with { Timing = d.Timing with { ElectionTimeout = value } },
-            "If the leader fails, a new leader is elected after 0.8 to 1.6 times this value. The default follows "
-            + "keep_alive_interval_ms and dead_node_count, but only when drcmd is restarted.",
+            "If the leader fails, a new leader is elected after 0.8 to 1.6 times this value. If you change "
+            + "keep_alive_interval_ms or dead_node_count, the default is recalculated at the next "
+            + "restart of drcmd.",
             "election_timeout_ms = 750", change: KeyChange.Restart),
         Key("initdead", KeyTypes.SecondsOrZero, new(_ => TimeSpan.FromSeconds(10), "10; 30 for two nodes without a witness"),
             d => d.Timing.InitDead, (d, value) => d with { Timing = d.Timing with { InitDead = value } },
             "How long a starting cluster waits for missing nodes before their resources start on backup nodes. With "
-            + "two nodes and no witness, a node that boots alone continues after this time only if it was already "
-            + "running alone before.",
+            + "two nodes and no witness, a node that boots while its partner is down keeps waiting beyond this "
+            + "time, unless it was already running the cluster without its partner before the boot.",
             "initdead = 30"),
         Key("failback", KeyTypes.Failback, FailbackPolicy.Auto, d => d.Failback, (d, value) => d with { Failback = value },
-            "When resources return to their home node: as soon as it is healthy, only when an operator moves them, or after the node has been up for that long.",
+            "When resources return to their home node. auto: as soon as the node is healthy. manual: only when "
+            + "you move them. delay: after the node has been up for SECONDS.",
             "failback = auto"),
         Key("self_fence", KeyTypes.Word(("off", SelfFence.Off), ("watchdog", SelfFence.Watchdog), ("sysrq", SelfFence.Sysrq)), SelfFence.Off,
             d => d.SelfFence, (d, value) => d with { SelfFence = value },
-            "How a host is reset if an exclusive resource could not be stopped there in time. off: it is not reset, "
-            + "and no other node takes the resource over before the host was fenced or rebooted. Addresses and "
-            + "crontabs do not need this. The guard uses a change to watchdog or sysrq at once; a shorter wait before "
-            + "a takeover applies from the next start (docs/fencing.md).",
+            "How a host resets itself if it cannot stop an exclusive resource in time. With off, the host is not "
+            + "reset, so the takeover waits until the host has been fenced or rebooted. Addresses and crontabs do "
+            + "not need self_fence. If you switch to watchdog or sysrq, the guard uses the new method at once, but "
+            + "takeovers become faster only after the next start of each resource (docs/fencing.md).",
             "self_fence = watchdog", change: KeyChange.NextStart),
         new DescribedKey<ClusterDefinition>("arbitration_ip", FeatureLevel.First)
         {
@@ -69,7 +71,9 @@ internal static class ClusterKeys
         {
             Type = $"up to {LinkCheckMax} IP addresses", Default = "the carrier alone counts", Written = d => d.LinkCheckAddresses,
             Stored = (stored, key, d) => d with { LinkCheckAddresses = [.. stored.List(key)] },
-            Meaning = "Machines outside of the cluster, such as routers, in the networks of the floating addresses. An interface counts as broken if no listed machine in its network answers, as if it had no carrier (docs/addresses.md).",
+            Meaning = "Machines outside of the cluster, such as routers, in the networks of the floating addresses. If "
+                + "none of the listed machines in the network of an interface answers, drcm treats the interface as "
+            + "if it had lost its carrier (docs/addresses.md).",
             Example = "link_check = 192.168.10.1", Change = KeyChange.AtOnce, IsList = true,
         },
     ];

@@ -21,12 +21,13 @@ internal static class DatabaseKeys
             "1", level: FeatureLevel.Third),
         Of("hang_timeout", KeyTypes.Seconds, DatabaseDefinition.HangDefault, "7",
             d => d.HangTimeout, (d, value) => d with { HangTimeout = value },
-            "A PostgreSQL primary that gives no answer for this long is replaced. Commits no longer wait for a "
-            + "replica that confirms nothing for this long.",
+            "A PostgreSQL primary that gives no answer for this long is replaced. If a replica confirms nothing for "
+            + "this long, commits stop waiting for it.",
             "7"),
         Text("before_move", d => d.BeforeMove, (d, value) => d with { BeforeMove = value },
-            "Command that runs before a planned move of a PostgreSQL ends the sessions, for example to pause a "
-            + "pooler (docs/postgresql-daily.md). It needs after_move. The move continues if it fails.",
+            "Command that runs in a planned move of a PostgreSQL primary, before the sessions are ended, for "
+            + "example to pause a pooler (docs/postgresql-daily.md). You must also set after_move. If the command "
+            + "fails, the move continues.",
             "/usr/local/bin/pause", HasBeforeMove),
         Text("after_move", d => d.AfterMove, (d, value) => d with { AfterMove = value },
             "Command that undoes before_move. It runs after each move, cancelled move and takeover, and must do no "
@@ -34,7 +35,7 @@ internal static class DatabaseKeys
             "/usr/local/bin/resume", (options, r) => IsMoveCommand(options, "after_move", r)),
         Of("before_move_timeout", KeyTypes.Seconds, DatabaseDefinition.BeforeMoveDefault, "2",
             d => d.BeforeMoveTimeout, (d, value) => d with { BeforeMoveTimeout = value },
-            "Time limit of before_move. Then the command is killed, and the move continues.",
+            "If before_move takes longer than this, drcm kills it and continues with the move.",
             "2"),
         Text("remote", d => d.Remote, (d, value) => d with { Remote = value },
             "PostgreSQL nodes at another site, separated by blanks; or none. They receive all commits, but no "

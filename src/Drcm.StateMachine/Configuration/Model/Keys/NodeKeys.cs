@@ -10,7 +10,8 @@ internal static class NodeKeys
     public static ImmutableArray<ConfigKey<NodeDefinition>> All { get; } =
     [
         Identity("nodename", "name", "", n => [n.Id.Value], (stored, key, n) => n with { Id = new NodeId(stored.Text(key)) },
-            "Name of the node in this file, in commands and in events. A node with another name is another node.", "nodename = cmnode1", KeyChange.NotWhileRunning),
+            "Name of the node in this file, in commands and in events. If you change the name, drcm treats the host as "
+            + "a different node.", "nodename = cmnode1", KeyChange.NotWhileRunning),
         Identity("hostname", "name", "", n => [n.Hostname], (stored, key, n) => n with { Hostname = stored.Text(key) },
             "What uname -n prints on the node.", "hostname = vm1.example.com", KeyChange.AtOnce),
         Identity("keep_alive_ip", "IP addresses", "", n => n.KeepAliveAddresses, (stored, key, n) => n with { KeepAliveAddresses = [.. stored.List(key)] },
@@ -18,10 +19,12 @@ internal static class NodeKeys
             + "edit the file on every node. drcm config apply can add and remove the other addresses.",
             "keep_alive_ip = 192.168.122.111", KeyChange.NotWhileRunning),
         Flag("node_is_active", "1", n => n.IsActive, (n, value) => n with { IsActive = value },
-            "0: the node stays in the file and takes no part; its backups own its resources.", "node_is_active = 1"),
+            "0: the node stays in the file but takes no part in the cluster, and its resources run on their "
+            + "backup nodes.", "node_is_active = 1"),
         Flag("witness", "0", n => n.IsWitness, (n, value) => n with { IsWitness = value },
             "1: the node votes, and runs no resources. With a small third machine as a witness, two nodes still have a majority when one of them is lost.", "witness = 0"),
-        Flag("voter", "1; of more than 7 nodes, only the first 5 vote", n => n.IsVoter, (n, value) => n with { IsVoter = value },
+        Flag("voter", "1; in a cluster of more than 7 nodes, 1 for the first 5 nodes and 0 for the rest",
+            n => n.IsVoter, (n, value) => n with { IsVoter = value },
             "1: the node counts for majorities.", "voter = 1", has: n => n.IsActive),
         Keep("services", "services continue", n => n.KeepServices, (n, value) => n with { KeepServices = value }),
         Keep("filesystems", "file systems stay mounted", n => n.KeepFilesystems, (n, value) => n with { KeepFilesystems = value }),
@@ -30,7 +33,11 @@ internal static class NodeKeys
         {
             Type = "agent, key=value, …", Written = n => n.Fence?.Values ?? [], IsList = true,
             Stored = (stored, key, n) => n with { Fence = Fence(stored, key) },
-            Meaning = "How the other nodes switch this one off when it is down and may still run something exclusive: an agent (fence_*) and its options. action=reboot: instead of off; delay=SECONDS: a head start (docs/fencing.md).",
+            Meaning = "The fence agent (fence_*) and its options. The other nodes use it to switch this node off if it "
+                + "is "
+            + "unreachable and may still run an exclusive resource. action=reboot reboots the node instead. "
+            + "delay=SECONDS delays the fencing of this node, so that it survives if two nodes try to fence each "
+            + "other (docs/fencing.md).",
             Example = "fence = fence_ipmilan, ip=192.168.122.211, username=admin, password=secret, lanplus=1", Change = KeyChange.AtOnce,
         },
         .. KindLayout.All.Select(Check),
@@ -66,8 +73,9 @@ internal static class NodeKeys
     {
         Type = KeyTypes.Flag, Default = false, Get = get, Set = set,
         Meaning = $"1: {kept} when drcmd is stopped in an orderly way, unless they are exclusive or in a group. "
-            + "No other node starts them until drcmd is back, or the host has rebooted or is confirmed as switched off."
-            + " When the host shuts down, they move to other nodes.",
+            + "Because they are still running, no other node starts them until drcmd is back, the host has "
+            + "rebooted, or the host is confirmed as switched off. The key does not apply to a shutdown of the "
+            + "whole host, which moves them to other nodes.",
         Example = $"keep_{kind} = 1", Change = KeyChange.AtOnce, IsOriginal = true,
     };
 

@@ -9,21 +9,24 @@ internal static class OptionKeys
     [
         Key("exclusive", KeyTypes.YesNo, new(r => r.Id.Kind.IsAlwaysExclusive(), "no; yes for addresses, crontabs, and disks that several nodes may mount"),
             r => r.IsExclusive, (r, value) => r with { IsExclusive = value },
-            "The resource never runs on two nodes at once. Addresses and crontabs are always exclusive. If you "
-            + "apply a change to yes, drcm restarts the resource at once.",
+            "The resource never runs on two nodes at once. Addresses and crontabs are always exclusive. If you change "
+            + "the value to yes and apply the file, drcm restarts the resource at once.",
             "application:ldm, exclusive=yes", change: KeyChange.NextStart, readFor: Exclusive),
         Limit("start_timeout", 60, open: 60, r => r.StartTimeout, (r, value) => r with { StartTimeout = value },
-            "Time limit of a start. Then the script is killed, and the start has failed.", "service:web, start_timeout=60"),
+            "If a start takes longer than this, drcm kills the script and treats the start as failed.",
+            "service:web, start_timeout=60"),
         Limit("stop_timeout", 30, open: 30, r => r.StopTimeout, (r, value) => r with { StopTimeout = value },
-            "Time limit of an orderly stop. Then the script is killed, and the stop has failed. A longer limit counts at once.",
+            "If an orderly stop takes longer than this, drcm kills the script and treats the stop as failed. "
+            + "Raising the limit takes effect at once.",
             "service:web, stop_timeout=30", change: KeyChange.NextStart),
         Limit("monitor_timeout", 20, open: 20, r => r.MonitorTimeout, (r, value) => r with { MonitorTimeout = value },
-            "Time limit of a monitor run. Then the script is killed, and the monitor has failed.",
+            "If a monitor run takes longer than this, drcm kills the script and treats the run as failed.",
             "service:web, monitor_timeout=20"),
         Key("migration_threshold", KeyTypes.Number("failures", 1, ThresholdMax), 3, r => r.MigrationThreshold, (r, value) => r with { MigrationThreshold = value },
             "Failures on one node after which the resource moves to another node.", "service:web, migration_threshold=3"),
         Key("failback", KeyTypes.Failback, new(r => r.Failback, "failback of [CM_SERVER]; in [CM_POSTGRES]: manual"), r => r.Failback, (r, value) => r with { Failback = value },
-            "When the resource returns to its home node: as soon as that is healthy, only when an operator moves it, or after the node has been up for that long.",
+            "When the resource returns to its home node. auto: as soon as the node is healthy. manual: only when "
+            + "you move the resource. delay: after the node has been up for SECONDS.",
             "ip:web, failback=manual"),
         Key("probe", KeyTypes.Word(("built-in", ProbeKind.BuiltIn), ("script", ProbeKind.Script)), ProbeKind.BuiltIn,
             r => r.Probe, (r, value) => r with { Probe = value },
@@ -32,26 +35,33 @@ internal static class OptionKeys
             "ip:web, probe=built-in", change: KeyChange.NextStart, hasKey: HasProbe),
         Key("catch_up", CatchUpWords, CatchUp.None,
             r => r is CrontabDefinition crontab ? crontab.CatchUp : CatchUp.None, (r, value) => r is CrontabDefinition crontab ? crontab with { CatchUp = value } : r,
-            "Runs of a crontab that were due during a takeover. none: they are only reported. once: the new owner runs each line once that has missed a run.",
+            "What happens to cron jobs that were due during a takeover. none: drcm only reports them. once: the "
+            + "new owner runs each missed job one time.",
             "cron:apps, catch_up=once", leftOut: "none", hasKey: HasCatchUp),
-        Key("with", KeyTypes.Text, new(_ => "", "the file systems that drcm config check prints for it"),
+        Key("with", KeyTypes.Text, new(_ => "",
+            "the file systems that the resource appears to use; drcm config check lists them"),
             r => r.Company, (r, value) => r.InCompany(value),
             "Resources and checks that this resource needs on its node, separated by blanks; or none. This resource "
             + "starts after the listed resources, stops before them, and moves with them (docs/filesystems.md). It "
             + "prefers a node where the listed checks are good (docs/checks.md).",
             "application:ldm, with=filesystem:data", level: FeatureLevel.Second),
         Key("needs", KeyTypes.Text, new(_ => "", "nothing"), r => r.Needs, (r, value) => r with { Needs = value },
-            "Resources or groups, separated by blanks, that have to run on some node before this one starts. It is stopped before they are stopped or moved. When their node dies, it keeps running.",
+            "Resources or groups, separated by blanks, that have to run on some node before this one starts. drcm "
+            + "stops this resource before it stops or moves a listed one. If the node of a listed resource "
+            + "dies, this resource keeps running.",
             "service:web, needs=ip:web", level: FeatureLevel.Second),
         Key("apart", KeyTypes.Text, new(_ => "", "nothing"), r => r.Apart, (r, value) => r with { Apart = value },
-            "Resources or groups, separated by blanks, whose node this one avoids. If no other node can run it, it runs beside them.",
+            "Resources or groups, separated by blanks, whose node this one avoids. If no other node is available, this "
+            + "resource shares a node with them.",
             "application:ldm, apart=ip:web", level: FeatureLevel.Second),
         Key("foreign", ForeignWords, ForeignPolicy.Report, r => r.Foreign, (r, value) => r with { Foreign = value },
             "What drcm does when somebody starts a second copy of an exclusive service or application on another node. report: reports it. stop: also stops the copy. ignore: does not look, because the copy is meant to run there.",
             "service:web, foreign=stop", level: FeatureLevel.Second, leftOut: "report", hasKey: HasForeign),
         Key("status_program", KeyTypes.Text, new(_ => "", "nothing"),
             r => r is ApplicationDefinition application ? application.StatusProgram : "", (r, value) => r is ApplicationDefinition application ? application with { StatusProgram = value } : r,
-            "Command that says whether an application runs, and starts nothing. Exit code 0: it runs; 3: it does not. With it, drcm finds copies that were started by hand, and knows that nothing is left after a failed stop.",
+            "Command that says whether an application runs, and starts nothing. Exit code 0: it runs; 3: it does not. "
+            + "drcm uses the command to find copies that were started by hand, and to verify after a failed stop "
+            + "that the application no longer runs.",
             "application:ldm, status_program=/usr/local/bin/ldm-status", level: FeatureLevel.Second, hasKey: HasStatusProgram),
         Key("restart", RestartWords, RestartPolicy.No,
             r => r is ApplicationDefinition application ? application.Restart : RestartPolicy.No,

@@ -10,12 +10,14 @@ internal static class ReplicationKeys
         Key("every", KeyTypes.Seconds, TimeSpan.FromMinutes(5), r => r.Every, (r, value) => r with { Every = value }, "Time from the start of one push to the start of the next."),
         Key("timeout", KeyTypes.Seconds, TimeSpan.FromHours(1), r => r.Timeout, (r, value) => r with { Timeout = value }, "Time limit of a push."),
         Key("handover", KeyTypes.SecondsOrZero, TimeSpan.FromMinutes(1), r => r.Handover, (r, value) => r with { Handover = value },
-            "How long an orderly move of the resource may wait for a last push. 0: there is none."),
+            "How long an orderly move of the resource may wait for a last push. 0: the resource moves without a last "
+            + "push."),
         Key("bandwidth", KeyTypes.Number("KiB/s", 0, BandwidthMax), 0, r => r.BandwidthKib, (r, value) => r with { BandwidthKib = value }, "Limit for a push. 0: none.", "bandwidth=20000"),
         Key("user", KeyTypes.Text, "root", r => r.User, (r, value) => r with { User = value }, "Account on the other node."),
         Key("key", KeyTypes.Text, new(_ => "", "what ssh finds itself"), r => r.KeyFile, (r, value) => r with { KeyFile = value }, "Absolute path of root's private key for ssh.", "key=/root/.ssh/id_drcm"),
         Key("port", KeyTypes.Port, 22, r => r.SshPort, (r, value) => r with { SshPort = value }, "Port of sshd on the other node."),
-        Key("mounted", KeyTypes.YesNo, false, r => r.MustBeMounted, (r, value) => r with { MustBeMounted = value }, "yes: nothing is pushed or received while nothing is mounted on the directory."),
+        Key("mounted", KeyTypes.YesNo, false, r => r.MustBeMounted, (r, value) => r with { MustBeMounted = value },
+            "yes: a node pushes or receives only while a file system is mounted on the directory."),
     ];
 
     private static ConfigKey<ReplicationDefinition, T> Key<T>(
