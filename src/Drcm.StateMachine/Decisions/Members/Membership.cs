@@ -25,6 +25,12 @@ internal static class Membership
         return (null, waiting.ToImmutable());
     }
 
+    /// <summary>The leader leaves the voters now. An election follows, during which nothing can start.</summary>
+    public static bool IsLeaderLeaving(ClusterState state, LeaderView view) =>
+        !Topology.Of(state.Definition!).WantedVoters.Contains(view.Self)
+        && Next(state, view).Step is { } step && step.Node == view.Self
+        && step.Kind is MembershipStepKind.RemoveVoter or MembershipStepKind.GiveUpLeadership;
+
     /// <summary>Nodes that are up and have applied the log up to an index. The event in the log names them as evidence.</summary>
     public static ImmutableArray<NodeId> ReportedBy(ClusterState state, LeaderView view, LogIndex index) =>
     [

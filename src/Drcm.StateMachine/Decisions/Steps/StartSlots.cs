@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Members;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Decisions.Requests;
 using Drcm.StateMachine.Events;
@@ -15,9 +16,15 @@ internal static class StartSlots
         if (plan.State.InMaintenance) plan.Refuse("the cluster is in maintenance: nothing is started, moved or stopped; leave it with 'drcm maintenance off'");
         if (!plan.State.NotAtRest.Any(s => s.Phase is SlotPhase.Free or SlotPhase.Unknown)) return;
         var retired = plan.State.NotAtRest.Where(s => s.IsRetired).Select(s => s.Id).ToArray();
+        var slots = plan.State.NotAtRest.AsEnumerable();
+        // The leader's own slots are stopped by its successor, so those of the new home nodes wait as well.
+        if (Membership.IsLeaderLeaving(plan.State, view))
+            slots = slots.Where(s => !retired.Any(r => r.Resource == s.Id.Resource && IsOnLeader(r)));
+        bool IsOnLeader(SlotId id) => plan.State.Slots[id].Owner == view.Self;
+
         // An address may use a file system that gets its node later in the same pass. The second pass puts the address on that node.
         List<SlotId> early = [];
-        Run(plan, new Pass(view, plan.BoardOf(view), retired, early), plan.State.NotAtRest);
+        Run(plan, new Pass(view, plan.BoardOf(view), retired, early), slots);
         if (early.Count > 0) Run(plan, new Pass(view, new Board(plan.State, view), retired, Early: null), early.Select(s => plan.State.Slots[s]));
     }
 

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Members;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
@@ -11,12 +12,18 @@ internal static class StopSlots
 {
     public static void Run(Plan plan, LeaderView view)
     {
+        var isLeaving = Membership.IsLeaderLeaving(plan.State, view);
+        // What the leader stopped now could start elsewhere only after the election, so its successor stops it.
+        bool IsForSuccessor(Cause cause) => isLeaving && cause.Owner == view.Self
+            && cause.Code is CauseCode.Retired or CauseCode.Unlisted or CauseCode.Inactive;
+
         // A slot that has left the configuration is stopped, and then removed (O14).
         foreach (var slot in plan.State.NotAtRest.Where(s => s is { IsRetired: true, IsPlaced: true }))
         {
             if (Maintenance.Covers(plan.State, slot.Id)) continue;
             if (plan.IsFull) return;
             var cause = new Cause(CauseCode.Retired, slot.Owner!.Value);
+            if (IsForSuccessor(cause)) continue;
             // The resource has another home node now.
             if (HeirOf(plan.State, slot) is { } heir && HandsOver(plan, view, plan.BoardOf(view), heir, slot, cause))
                 continue;
@@ -28,7 +35,7 @@ internal static class StopSlots
         {
             if (!before.TryGetValue(topology.Id, out var slot) || slot is { IsRetired: true } or { IsPlaced: false } || Maintenance.Covers(plan.State, slot.Id)) continue;
             if (plan.IsFull) return;
-            if (Why(plan.State, view, board, topology, slot, slot.Owner!.Value) is { } why
+            if (Why(plan.State, view, board, topology, slot, slot.Owner!.Value) is { } why && !IsForSuccessor(why)
                 && !HandsOver(plan, view, board, topology, slot, why)) plan.Revoke(slot, why);
         }
     }
