@@ -58,6 +58,13 @@ internal static class RemoveNodeCommand
                 $"{name} cannot remove itself",
                 status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm");
         }
+        if (status.Cluster.FeatureLevel < FeatureLevel.Fourth
+            && status.Slots.FirstOrDefault(s => s.Home == name && s.StoppedWith is not null) is { } stopped)
+        {
+            throw ControlException.NeedsUpgrade(
+                $"{stopped.Resource} is stopped, and nodes of the earlier release would start it when {name} is gone",
+                "upgrade all nodes first, or start it");
+        }
         var owners = new Dictionary<SlotId, NodeId>();
         foreach (var slot in status.Slots)
         {
