@@ -85,7 +85,10 @@ internal static class DaemonAssembly
         var groups = new StartedGroups(local.RunDir, isSameBoot);
         var interfaces = new InterfaceRecord(local.RunDir, isSameBoot);
         var guard = new GuardLink(local.RunDir, identity.BootId, identity.Id, groups, interfaces, adopted, identity.Definition, local.WatchdogDevice);
-        var holder = new AddressHolder(new NeighbourProbe()) { LinksOf = interfaces.Of };
+        var holder = new AddressHolder(new NeighbourProbe())
+        {
+            LinksOf = interfaces.Of, Found = (ip, link) => interfaces.Record([(ip, link)]),
+        };
         var floating = Floating(identity, holder, interfaces, loggers);
         var logs = new ResourceLogs(local, TimeProvider.System) { Writer = writer };
         var configuration = new ConfigurationWriter(identity.ConfigFile, local.SpoolDir, applied, edited, loggers.CreateLogger<ConfigurationWriter>());

@@ -1,4 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
@@ -51,6 +52,45 @@ public sealed class FoundInterfaceStories
 
         static bool IsExplained(ClusterStatus status) => status.Slots is [{ IsRunning: true, Owner: "node3" }]
             && status.Links.Any(l => l.Problem == "node1 has no address in the network of 10.99.0.50");
+    }
+
+    [Theory]
+    [InlineData("lo")]
+    [InlineData("own0")]
+    public async Task Address_HostsHaveItAsTheirOwnElsewhere_StaysThereThroughAMove(string device)
+    {
+        await using var cluster = await StartAsync($"web, {Web}, nodes=all");
+        await cluster.UntilAtHomeAsync(Test);
+        var (home, backup) = (cluster.Daemons[0], cluster.Daemons[1]);
+        foreach (var daemon in cluster.Daemons)
+        {
+            await ClusterOfHosts.RunSiteAsync(
+                daemon.Host, $"ip link add own0 up type bridge; ip address add {Web}/32 dev {device}", Test);
+        }
+
+        var standby = new ControlRequest(ControlProtocol.Version, ControlProtocol.NodeStandby, Node: home.Name);
+        await home.Control.CommandAsync(standby, Test);
+
+        await cluster.UntilAllAsync("node2 runs it", s => s.Slots is [{ IsRunning: true, Owner: "node2" }], Test);
+        Assert.DoesNotContain($" {Web}/", await AddressesAsync(home, "eth0"), StringComparison.Ordinal);
+        Assert.Contains($" {Web}/24 ", await AddressesAsync(backup, "eth0"), StringComparison.Ordinal);
+        foreach (var daemon in cluster.Daemons)
+            Assert.Contains($" {Web}/32 ", await AddressesAsync(daemon, device), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Address_OwnerLosesItsOwnAddressInThatNetwork_IsRemovedWhenItMoves()
+    {
+        await using var cluster = await StartAsync("web, 10.99.0.50, nodes=all");
+        var (home, backup) = (cluster.Daemons[0], cluster.Daemons[1]);
+        await ClusterOfHosts.RunSiteAsync(home.Host, "ip address add 10.99.0.1/24 dev eth0", Test);
+        await cluster.UntilAllAsync("node1 runs it", s => s.Slots is [{ IsRunning: true, Owner: "node1" }], Test);
+        await ClusterOfHosts.RunSiteAsync(backup.Host, "ip address add 10.99.0.2/24 dev eth0", Test);
+
+        await ClusterOfHosts.RunSiteAsync(home.Host, "ip address del 10.99.0.1/24 dev eth0", Test);
+
+        await cluster.UntilAllAsync("node2 runs it", s => s.Slots is [{ IsRunning: true, Owner: "node2" }], Test);
+        Assert.DoesNotContain(" 10.99.0.50/", await AddressesAsync(home, "eth0"), StringComparison.Ordinal);
     }
 
     private static async Task<string> AddressesAsync(HostDaemon on, string device) =>

@@ -14,8 +14,8 @@ internal static class ReplacedData
         }
         foreach (var ip in definition.Resources.OfType<IpAddressDefinition>())
         {
-            var here = host.Addresses.Where(a => a.Address == ip.Address);
-            foreach (var own in here.Where(a => ip.IsAuto || ip.Devices.Contains(a.Interface)))
+            var devices = ip.In(IpAddressDefinition.NetworksOf(host))?.Devices ?? [];
+            foreach (var own in host.Addresses.Where(a => a.Address == ip.Address && devices.Contains(a.Interface)))
                 yield return $"the address {ip.Address} on {own.Interface}, which belongs to {ip.Id}; it is removed";
         }
         foreach (var row in definition.Replications.Where(r => MayRun(r.Follows) && !host.Names(r.Directory).IsEmpty))

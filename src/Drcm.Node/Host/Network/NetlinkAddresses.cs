@@ -21,8 +21,7 @@ internal readonly record struct InterfaceAddress(string Interface, IPAddress Add
     {
         var link = Link;
         var devices = ip.Devices;
-        return ip.IsAuto || devices.Contains(Interface)
-            || devices.Any(d => NetlinkAddresses.IndexOf(d) == link && link != 0);
+        return devices.Contains(Interface) || devices.Any(d => NetlinkAddresses.IndexOf(d) == link && link != 0);
     }
 
     public HostNetwork Network => new(Interface, Address, PrefixLength);

@@ -13,11 +13,11 @@ internal readonly record struct ScopedAddress(IPAddress Address, string Zone)
         !IPAddress.TryParse(ip.Address, out var address) ? [] : address.IsIPv6LinkLocal ? OnEach(address, ip) : [address];
 
     /// <summary>The address, limited to each interface of a row.</summary>
-    public static ImmutableArray<ScopedAddress> OnEach(IPAddress address, IpAddressDefinition ip) => OnEach(address, ip, []);
+    public static ImmutableArray<ScopedAddress> OnEach(IPAddress address, IpAddressDefinition ip) =>
+        ip.IsAuto ? [address] : OnEach(address, ip, []);
 
     /// <param name="links">Numbers of further interfaces. They may have had a name of the row before.</param>
     public static ImmutableArray<ScopedAddress> OnEach(IPAddress address, IpAddressDefinition ip, ImmutableArray<uint> links) =>
-        ip.IsAuto ? [address] :
         [
             .. ip.Devices.Select(NetlinkAddresses.NameOf)
                 .Union(links.Select(NetlinkAddresses.FindName).OfType<string>())

@@ -163,7 +163,8 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
             if (_index == link) return true;
             name += length;
         }
-        return entry.InterfaceCount == 0;
+        const uint loopback = 1;
+        return entry.InterfaceCount == 0 && link != loopback;
     }
 
     /// <summary>The kernel removes each address before the call returns.</summary>

@@ -11,7 +11,8 @@ internal sealed record ReleaseEntry(ResourceId Resource, ImmutableArray<ProcessG
     /// <summary>The address to remove from <see cref="Interfaces"/>, 4 or 16 bytes; empty: none.</summary>
     public ImmutableArray<byte> Address { get; init; } = [];
 
-    /// <summary>Interfaces from which the address is removed. An equal address on another interface belongs to the host. Empty: all interfaces.</summary>
+    /// <summary>Interfaces from which the address is removed. An equal address on another interface belongs to the
+    /// host. Empty: all interfaces but lo.</summary>
     public ImmutableArray<string> Interfaces { get; init; } = [];
 
     /// <summary>The same interfaces by the kernel's numbers, because their names may have changed since the address was added.</summary>

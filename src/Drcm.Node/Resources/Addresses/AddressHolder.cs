@@ -35,6 +35,9 @@ internal sealed class AddressHolder
     /// <summary><see cref="InterfaceRecord.Of"/>.</summary>
     public Func<IpAddressDefinition, ImmutableArray<uint>> LinksOf { get; init; } = _ => [];
 
+    /// <summary>Receives the interface that was found for a row without one, before the address is added.</summary>
+    public Action<IpAddressDefinition, uint> Found { get; init; } = (_, _) => { };
+
     /// <summary>End of the lease by <see cref="MonotonicClock"/>; null: no address is added.</summary>
     public TimeSpan? LeaseEnd
     {
@@ -204,6 +207,7 @@ internal sealed class AddressHolder
     {
         if (cancellationToken.IsCancellationRequested) return () => EndedBefore;
         if (IsLeaseOver(out var rest)) return () => $"the lease ended before {place.Address} was put there";
+        if (ip.IsAuto) Found(ip, place.Link);
         var isHere = false;
         foreach (var held in turn.Of(ip))
         {

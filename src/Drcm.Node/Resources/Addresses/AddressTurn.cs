@@ -27,10 +27,10 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
     public IEnumerable<InterfaceAddress> Of(IpAddressDefinition ip) =>
         IPAddress.TryParse(ip.Address, out var address) ? Of(address).Where(a => IsNamed(ip, a) || linksOf(ip).Contains(a.Link)) : [];
 
-    /// <summary>Whether the interface has one of the row's names now.</summary>
+    /// <summary>Whether the interface has one of the row's names now, or the network of a row without any.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
     public bool IsNamed(IpAddressDefinition ip, InterfaceAddress address) =>
-        ip.IsAuto || ip.Devices.Any(d => Link(d)?.Index == address.Link);
+        (ip.IsAuto ? ip.In(All.Select(a => a.Network)) : ip)?.Devices.Any(d => Link(d)?.Index == address.Link) == true;
 
     /// <summary>Null: there is no interface of that name.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>

@@ -142,6 +142,12 @@ internal sealed class FloatingAddresses : IDisposable
     /// <summary>Applies a change of the held addresses, the listed ones, or the host's own. A node that can never have an address, such as a witness, needs no monitor.</summary>
     private void Arrange()
     {
+        // A running address stays where it is when its row loses the interface.
+        _interfaces.Record(
+            from ip in _listed.All.Concat(_held.All).Where(ip => ip.Row.IsAuto)
+            from named in _listed.Of(ip.Address).Concat(_held.Of(ip.Address)).Where(row => !row.IsAuto)
+            from link in _interfaces.Of(named)
+            select (ip.Row, link));
         _open = [.. _assigned.All.SelectMany(ip => PlacesOf(ip))];
         _gated = [.. _listed.All.SelectMany(ip => PlacesOf(ip)).Union(_open)];
         if (!_gated.IsEmpty) _monitor.Start();
@@ -218,7 +224,7 @@ internal sealed class FloatingAddresses : IDisposable
         lock (_lock)
         {
             if (_held.Of(added.Address).Any(ip => _holder.IsOf(ip, added))) return;
-            row = _listed.Of(added.Address).FirstOrDefault(added.IsOn);
+            row = _listed.Of(added.Address).FirstOrDefault(ip => _holder.IsOf(ip, added));
             if (row is null && _listed.Of(added.Address).Any()) _monitor.ListAgain();
         }
         // drcm may have removed the address since this report.
@@ -235,6 +241,10 @@ internal sealed class FloatingAddresses : IDisposable
         lock (_lock)
         {
             _interfaces.Record(_listed.All.Select(ip => ip.Row));
+            _interfaces.Record(
+                from ip in _listed.All.Where(ip => ip.Row.IsAuto)
+                from device in ip.Row.In(all.Select(a => a.Network))?.Devices ?? []
+                select (ip.Row, NetlinkAddresses.IndexOf(device)));
             var own = new Dictionary<IPAddress, string>();
             // If its row was changed, a held address may still be on its former interface.
             foreach (var address in all.Where(a => !a.Address.IsIPv6LinkLocal && !_held.Of(a.Address).Any(ip => _holder.IsOf(ip, a))))

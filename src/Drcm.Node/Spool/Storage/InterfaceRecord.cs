@@ -6,7 +6,8 @@ namespace Drcm.Node.Spool.Storage;
 
 /// <summary>The interfaces that have, or had since the boot, a name from <c>[CM_IPADDRS]</c>, by the kernel's numbers. An interface that is renamed keeps its
 /// number, so drcm, its guard and the next daemon still find a floating address there. Thread-safe.</summary>
-/// <remarks>Kept in the run directory, one line <c>number name</c> for each interface.</remarks>
+/// <remarks>Kept in the run directory, one line <c>number name</c> for each interface. For a row without an
+/// interface, the name is its <see cref="IpAddressDefinition.Link"/>.</remarks>
 internal sealed class InterfaceRecord
 {
     private readonly Lock _lock = new();
@@ -28,20 +29,28 @@ internal sealed class InterfaceRecord
     /// <summary>The interfaces of a row, also under other names.</summary>
     public ImmutableArray<uint> Of(IpAddressDefinition ip)
     {
-        lock (_lock) return [.. ip.Devices.SelectMany(name => _numbers.GetValueOrDefault(name, []))];
+        ImmutableArray<string> names = ip.IsAuto ? [ip.Link] : ip.Devices;
+        lock (_lock) return [.. names.SelectMany(name => _numbers.GetValueOrDefault(name, []))];
     }
 
     /// <summary>Records the interfaces that have a name of these rows now. Call before an address starts, and when interfaces have changed.</summary>
-    public void Record(IEnumerable<IpAddressDefinition> rows)
+    public void Record(IEnumerable<IpAddressDefinition> rows) => Add(
+        // Hundreds of rows name the same interface.
+        rows.DistinctBy(ip => ip.Interface).SelectMany(ip => ip.Devices).Distinct(StringComparer.Ordinal)
+            .Select(name => (name, NetlinkAddresses.IndexOf(name))));
+
+    /// <summary>Records interfaces on which rows without an interface may have their address.</summary>
+    public void Record(IEnumerable<(IpAddressDefinition Row, uint Link)> found) =>
+        Add(found.Select(f => (f.Row.Link, f.Link)));
+
+    private void Add(IEnumerable<(string Name, uint Number)> interfaces)
     {
         lock (_lock)
         {
             var isChanged = false;
-            // Hundreds of rows name the same interface.
-            foreach (var name in rows.DistinctBy(ip => ip.Interface).SelectMany(ip => ip.Devices).Distinct(StringComparer.Ordinal))
+            foreach (var (name, number) in interfaces)
             {
                 var known = _numbers.GetValueOrDefault(name, []);
-                var number = NetlinkAddresses.IndexOf(name);
                 if (number == 0 || known.Contains(number)) continue;
                 _numbers[name] = [.. known.Where(n => NetlinkAddresses.FindName(n) is not null), number];
                 isChanged = true;

@@ -105,7 +105,9 @@ public sealed class JoiningTests
     }
 
     [Theory]
-    [InlineData("web, 10.0.0.50", "lo", true)]
+    [InlineData("web, 10.0.0.50", "eth0", true)]
+    [InlineData("web, 10.0.0.50", "lo", false)]
+    [InlineData("web, 10.0.0.50", "eth1", false)]
     [InlineData("web, 10.0.0.50, 24, eth0", "eth0", true)]
     [InlineData("web, 10.0.0.50, 24, eth0", "lo", false)]
     public void ReplacedData_HostHasAFloatingAddress_IsAskedIfTheNodeWouldRemoveIt(string row, string on, bool isAsked)
@@ -119,7 +121,7 @@ public sealed class JoiningTests
             hostname = a
             keep_alive_ip = 10.0.0.1
             """).Definition!;
-        var host = new FakeHost { Addresses = [new HostAddress(on, "10.0.0.50", 24)] };
+        var host = new FakeHost { Addresses = [new("eth0", "10.0.0.1", 24), new(on, "10.0.0.50", 24)] };
 
         Assert.Equal(isAsked, ReplacedData.Of(definition, definition.Nodes[0], host).Any());
     }

@@ -31,8 +31,7 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     public required string Interface { get; init; }
 
     /// <summary>The row has no netmask and no interface. The address starts in the <see cref="HostNetwork"/> of its
-    /// owner. It is looked for and removed on all interfaces, so a release never depends on the host's own
-    /// addresses.</summary>
+    /// owner. The host records that interface, so a release never depends on the host's own addresses.</summary>
     public bool IsAuto => Netmask == Auto;
 
     /// <summary><see cref="Interface"/> without quotes.</summary>
@@ -102,27 +101,18 @@ public sealed record IpAddressDefinition : ScriptedDefinition
 
     public override bool IsAnotherThan(ResourceDefinition row) =>
         row is not IpAddressDefinition ip || FirstIdentity != ip.FirstIdentity
-        || !(ip.IsAuto || (Addresses.IsSameNetmask(Netmask, ip.Netmask) && StaysOnInterface(ip)));
+        || (ip.IsAuto
+            ? Devices.Contains(HostNetwork.Loopback)
+            : !(Addresses.IsSameNetmask(Netmask, ip.Netmask) && StaysOnInterface(ip)));
 
     /// <summary>Reports an address that the host has as its own: on another interface, or with another prefix length. Otherwise, drcm itself has added
     /// it.</summary>
     internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host) =>
-        (IsAuto ? CheckAuto(sources, host) : CheckNamed(sources, host)).Concat(base.Check(sources, host));
+        (In(NetworksOf(host)) ?? this).CheckNamed(sources, host).Concat(base.Check(sources, host));
 
     /// <summary>The networks that a host is in.</summary>
-    internal static IEnumerable<HostNetwork> NetworksOf(IHostFacts host) =>
+    public static IEnumerable<HostNetwork> NetworksOf(IHostFacts host) =>
         host.Addresses.Select(a => new HostNetwork(a.Interface, IPAddress.Parse(a.Address), a.PrefixLength));
-
-    private IEnumerable<Diagnostic> CheckAuto(SourceMap sources, IHostFacts host)
-    {
-        var normal = NormalAddress;
-        return from own in host.Addresses
-               where own.Address == normal && In(NetworksOf(host))?.Interface != own.Interface
-               select Diagnostic.Warning(
-                   sources.Of(Id, "address"),
-                   $"this host has {normal} on {own.Interface}, where drcm removes it, because {Id} names no interface",
-                   "if the host needs it there, correct the address, or add netmask and interface to the row");
-    }
 
     private IEnumerable<Diagnostic> CheckNamed(SourceMap sources, IHostFacts host)
     {
