@@ -28,12 +28,15 @@ internal sealed class ResourceRows(DiagnosticBag bag)
     /// <summary>True if a row has <c>nodes=</c>, or leaves out its script.</summary>
     public bool AreShort { get; private set; }
 
-    /// <param name="nodeNames">They tell <c>nodes=</c> from a command of an application that begins like that.</param>
-    public void Add(KindLayout kind, CmLine line, IReadOnlySet<string> nodeNames)
+    /// <param name="nodeNames">They tell <c>nodes=</c> from a command that begins like that.</param>
+    /// <param name="hasLists">A node has a list that may name the row, so it needs no <c>nodes=</c>.</param>
+    public void Add(KindLayout kind, CmLine line, IReadOnlySet<string> nodeNames, bool hasLists)
     {
         var nodes = NodesValue.Of(line);
-        if (kind.Kind == ResourceKind.Application && line.Values().Length <= kind.Fields.Length
-            && nodes?.Names(nodeNames) == false) nodes = null;
+        if (nodes is not null && line.Values().Length is var count && count >= kind.FieldsMin
+            && count <= kind.Fields.Length
+            && ((kind.Kind == ResourceKind.Application && !nodes.Names(nodeNames))
+                || (hasLists && nodes.MayBeCommand(nodeNames)))) nodes = null;
         line = nodes?.Before(line) ?? line;
         var written = line.Values();
         var values = ShortRow.Completed(kind, [.. written.Select(v => v.Text)]) is { } whole

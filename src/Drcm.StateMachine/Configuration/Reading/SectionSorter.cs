@@ -106,7 +106,8 @@ internal sealed class SectionSorter(DiagnosticBag bag)
         foreach (var section in _ofResources)
         {
             var kind = KindLayout.All.First(k => k.Section == section.Name.Text);
-            foreach (var line in section.Lines) Resources.Add(kind, line, names);
+            var hasLists = _nodes.Exists(n => n.Has(kind.HomeKey) || n.Has(NodeKeys.Groups));
+            foreach (var line in section.Lines) Resources.Add(kind, line, names, hasLists);
         }
         if (_server is null) bag.Fatal(default, $"there is no [{ServerName}]", "drcm config template prints a file to start from");
         if (_nodes.Count == 0) bag.Fatal(default, $"there is no [{NodeName}]", "drcm config template prints a file to start from");

@@ -124,6 +124,7 @@ public sealed class ShortFormTests
 
     [Theory]
     [InlineData("nodes=3 ensure", "nodes=3 ensure")]
+    [InlineData("nodes=all check", "nodes=all check")]
     [InlineData("nodes=n1 /opt/ensure", "nodes=n1 /opt/ensure")]
     [InlineData("\"nodes=n1\"", "nodes=n1")]
     public void Read_CommandThatSetsAVariable_KeepsItsMeaning(string written, string command)
@@ -131,6 +132,25 @@ public sealed class ShortFormTests
         var text = File($"[CM_APPLICATIONS]\napp, root:root, start, stop, {written}", n1: "node_applications = app");
 
         Assert.Equal(command, Assert.IsType<ApplicationDefinition>(Sample.Good(text).Resources.Single()).EnsureScript);
+    }
+
+    [Theory]
+    [InlineData("[CM_SERVICES]\nweb, nginx", "node_services")]
+    [InlineData("[CM_IPADDRS]\nweb, 10.0.0.50, 24, eth0", "node_floating_ip_addrs")]
+    [InlineData("[CM_CRONTABS]\nweb, /etc/drcm/crontabs/web, /etc/cron.d", "node_crontabs")]
+    public void Read_ScriptThatSetsAVariable_KeepsItsMeaning(string row, string list)
+    {
+        var resource = Sample.Good(File($"{row}, nodes=n1 /opt/own.sh", n1: $"{list} = web")).Resources.Single();
+
+        Assert.Equal("nodes=n1 /opt/own.sh", Assert.IsAssignableFrom<ScriptedDefinition>(resource).Script);
+    }
+
+    [Fact]
+    public void IsAnotherThan_RowOnLoopbackLosesItsInterface_AddressRestarts()
+    {
+        var named = Sample.Good(File("[CM_IPADDRS]\nweb, 10.0.0.50, 32, lo, nodes=all")).Resources.Single();
+
+        Assert.True(named.IsAnotherThan(Sample.Good(File("[CM_IPADDRS]\nweb, 10.0.0.50, nodes=all")).Resources[0]));
     }
 
     [Fact]

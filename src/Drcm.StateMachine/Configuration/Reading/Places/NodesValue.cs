@@ -11,9 +11,10 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
 
     /// <summary>For cm.cfg(5), the template and the configuration page.</summary>
     public const string Remark =
-        "The last value of a resource or a group says where it runs. nodes=n1 n2: n1 is its home node, and n2 a "
-        + "backup node. nodes=all: every node but the witnesses, also one that joins later; the first in the file is "
-        + "the home node. nodes=n2 all: the same with n2 as the home node. Backup nodes take over in the order of "
+        "To say where a resource or a group runs, end its row with nodes=. With nodes=n1 n2, the home node is "
+            + "n1 and the backup node is n2. With nodes=all, the first node in the file is the home node, and all "
+            + "others are backup nodes, including nodes that join later. Witnesses are left out. To choose another "
+            + "home node, write nodes=n2 all. Backup nodes take over in the order of "
         + "their [CM_NODE] sections.";
 
     internal const string Misplaced = $"write {Key}= as the last value, with blanks between the names: {Key}=n1 n2";
@@ -43,6 +44,10 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
     internal bool Names(IReadOnlySet<string> nodes) =>
         Words.Any(word => word.Text == All || nodes.Contains(word.Text))
         && !Words.Any(word => word.Text.Contains('/', StringComparison.Ordinal));
+
+    /// <summary>True if a word follows the first one, and not all words are nodes: <c>nodes=all check</c>.</summary>
+    internal bool MayBeCommand(IReadOnlySet<string> nodes) =>
+        Words.Length > 1 && !Words.All(word => word.Text == All || nodes.Contains(word.Text));
 
     /// <summary>A value in quotes is plain text.</summary>
     private static bool IsOne(CmLine row, CmToken value) =>
