@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using Drcm.Cli.Migration.Import;
+using Drcm.StateMachine.Views.Protocol.Joining;
 
 namespace Drcm.Cli;
 
@@ -23,6 +24,7 @@ internal static class UsageText
             var near = command.Subcommands.Where(c => OptionsOf(c).Contains(word)).Select(c => $"{PathOf(c)} {word}").FirstOrDefault();
             return ($"there is no option {word}", Suggestion(near ?? Nearest.To(word, OptionsOf(command).Where(o => o.StartsWith("--", StringComparison.Ordinal)))));
         }
+        if (InvitationToken.Read(word) is not null) return ("a word too many stands before the token", "");
         if (command.Subcommands.Count == 0) return ($"unexpected argument '{word}'", $"put a value with blanks in quotes, and see {path} --help");
         if (ForeignWords.Remedy(ParentOf(command) is null ? path : command.Name, word) is { } remedy)
             return ($"there is no command {path} {word}", remedy);

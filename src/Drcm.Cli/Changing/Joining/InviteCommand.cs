@@ -36,11 +36,11 @@ internal static class InviteCommand
     /// <summary>Standard output has only the line, for scripts.</summary>
     private static void Print(Invitation invitation)
     {
-        Console.Error.WriteLine("Run this as root on the new host. Add --witness if it shall only vote.\n");
+        Console.Error.WriteLine("Run this as root on the new host. Add --witness for a node that only votes.\n");
         Console.Out.WriteLine($"drcm node join {ShellWords.Quoted(invitation.Address)} {invitation.Token}");
         Console.Error.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"\nIt works once, until {invitation.Until.ToLocalTime():HH:mm:ss}. "
-            + $"Keep it secret: it is worth root on all nodes."));
+            + $"Keep it secret: it gives root access to all nodes."));
     }
 }

@@ -20,12 +20,12 @@ internal sealed class InvitingNode(IPEndPoint endPoint, InvitationToken token)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(GuestWire.Patience);
-        using var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         var (what, remedy) = ("cannot be reached", $"open TCP port {endPoint.Port} there for this host");
         var isOther = false;
         try
         {
-            await socket.ConnectAsync(endPoint, patience.Token);
+            using var socket = await GuestWire.ConnectAsync(
+                () => new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp), endPoint, patience.Token);
             (what, remedy) = ("does not answer a join", "the token may be used or expired: run drcm node invite there");
             await socket.SendAsync(new[] { GuestWire.Mark }, patience.Token);
             await using var tls = new SslStream(new NetworkStream(socket));

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -17,8 +18,40 @@ internal static class GuestWire
     /// <summary>The largest cm.cfg, key and travelling files, as JSON writes them.</summary>
     public const int AnswerBytesMax = 64 * 1024 * 1024;
 
+    /// <summary>Only root can send from a port up to this one. Other users may have read the token in <c>ps</c>.
+    /// </summary>
+    public const int RootPortMax = 1023;
+
+    /// <summary>Some network cards keep ports below this one for themselves.</summary>
+    private const int RootPortMin = 665;
+
     /// <summary>For the handshake and a request. They take milliseconds, unless a host is overloaded.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    /// <summary>Connects from a port of root.</summary>
+    /// <param name="open">Makes a socket for one attempt.</param>
+    /// <exception cref="SocketException">There is no connection.</exception>
+    public static async Task<Socket> ConnectAsync(Func<Socket> open, IPEndPoint to, CancellationToken cancellationToken)
+    {
+        var any = to.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+        for (var port = RootPortMax; ; port--)
+        {
+            var socket = open();
+            try
+            {
+                socket.Bind(new IPEndPoint(any, port));
+                await socket.ConnectAsync(to, cancellationToken);
+                return socket;
+            }
+            catch (Exception e)
+            {
+                socket.Dispose();
+                var error = (e as SocketException)?.SocketErrorCode;
+                var isTaken = error is SocketError.AddressAlreadyInUse or SocketError.AddressNotAvailable;
+                if (!isTaken || port == RootPortMin) throw;
+            }
+        }
+    }
 
     public static async Task WriteAsync<T>(
         Stream stream, T message, JsonTypeInfo<T> type, CancellationToken cancellationToken)

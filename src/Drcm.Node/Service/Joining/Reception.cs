@@ -65,7 +65,7 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
         }
         try
         {
-            var from = ((IPEndPoint)socket.RemoteEndPoint!).Address.ToString();
+            var from = (IPEndPoint)socket.RemoteEndPoint!;
             await using var tls = new SslStream(new NetworkStream(socket));
             var request = await ReadAsync(socket, tls, cancellationToken);
             if (await AnswerAsync(request, from, cancellationToken) is not { } answer) return false;
@@ -115,8 +115,10 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
 
     /// <summary>Judges the token, and does the step.</summary>
     /// <returns>Null: the last invitation has ended meanwhile.</returns>
-    private async Task<GuestAnswer?> AnswerAsync(GuestRequest request, string from, CancellationToken stop)
+    private async Task<GuestAnswer?> AnswerAsync(GuestRequest request, IPEndPoint sender, CancellationToken stop)
     {
+        var from = sender.Address.ToString();
+        var notRoot = sender.Port > GuestWire.RootPortMax ? "was not sent by root, or came through a proxy" : null;
         var host = $"{request.Node.Hostname} at {from}";
         Task<GuestAnswer> answer;
         lock (_lock)
@@ -126,7 +128,7 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
             if (request.Step == GuestStep.Add && ticket is { Adding: { } adding } && ticket.Host == host)
                 answer = adding;
             else if (_invitations.OpenCount == 0) return null;
-            else if (_invitations.WhyNot(ticket, host) is { } why)
+            else if ((notRoot ?? _invitations.WhyNot(ticket, host)) is { } why)
             {
                 var isLast = _invitations.CountWrong();
                 answer = Task.Run(() => RefuseAsync(from, why, isLast, stop), stop);

@@ -28,12 +28,13 @@ internal sealed class LossyLink : IAsyncDisposable
     private readonly Task _passing;
 
     /// <param name="lossOf">Receives the number of a connection, from 1.</param>
-    public LossyLink(TestHost host, Func<int, Loss> lossOf)
+    /// <param name="isRoot">It connects from ports that only root may use.</param>
+    public LossyLink(TestHost host, Func<int, Loss> lossOf, bool isRoot = true)
     {
         (_host, _listener) = (host, host.OpenSocket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
         _listener.Bind(new IPEndPoint(host.Address, 0));
         _listener.Listen();
-        _passing = PassAsync(lossOf);
+        _passing = PassAsync(lossOf, isRoot);
     }
 
     /// <summary>The line of an invitation, through this link.</summary>
@@ -48,7 +49,7 @@ internal sealed class LossyLink : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task PassAsync(Func<int, Loss> lossOf)
+    private async Task PassAsync(Func<int, Loss> lossOf, bool isRoot)
     {
         for (var number = 1; ; number++)
         {
@@ -56,6 +57,7 @@ internal sealed class LossyLink : IAsyncDisposable
             var loss = lossOf(number);
             if (loss == Loss.Handshake) continue;
             using var node = _host.OpenSocket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            node.Bind(new IPEndPoint(_host.Address, isRoot ? 1024 - number : 0));
             await node.ConnectAsync(new IPEndPoint(_host.Address, ConfigDefaults.Port), _stop.Token);
             // In TLS 1.3, the node sends once, and the next bytes of the new host end the handshake.
             var (hasNodeSent, isVerified) = (false, false);

@@ -49,6 +49,20 @@ public sealed class TokenStories
     }
 
     [Fact]
+    public async Task Join_GoodTokenFromAPortOfAnyUser_GetsNoKey()
+    {
+        await using var site = await JoinSite.StartAsync(2, JoinSite.File);
+        await using var link = new LossyLink(site[1], _ => Loss.Nothing, isRoot: false);
+        var line = await site.InviteAsync();
+
+        await site.RefusedAsync(2, link.Line(line), "the token was not sent by root");
+
+        Assert.Empty(await site.EventsAsync("join.admitted"));
+        Assert.Single(await site.EventsAsync("join.refused"));
+        await site.MustAsync(2, line);
+    }
+
+    [Fact]
     public async Task Join_LateToken_IsRefused()
     {
         await using var site = await JoinSite.StartAsync(2, JoinSite.File);
@@ -90,6 +104,7 @@ public sealed class TokenStories
         [
             await site.RefusedAsync(2, $"drcm node join {token} 10.88.0.11", "ADDRESS is not an IP address"),
             await site.RefusedAsync(2, $"drcm node join 10.88.0.11 {token[..^1]}", "TOKEN is not the 44 characters"),
+            await site.RefusedAsync(2, $"drcm node join n2 10.88.0.11 {token}", "a word too many"),
             await site.RefusedAsync(2, "drcm node join 10.88.0.11 - </dev/zero", "TOKEN is not the 44 characters"),
         ];
 
