@@ -20,6 +20,14 @@ internal sealed class NewHost(string config, bool isSure)
     /// <summary>What an earlier daemon has stored is kept inside the spool, which may be a mount point.</summary>
     private const string FormerSpool = "spool";
 
+    /// <summary>What a daemon stores: docs/internals/stored-formats.md.</summary>
+    private static readonly string[] SpoolNames =
+    [
+        "raft", "raft.removed", "lock", "promises", "identity", "incarnation", "configured", "applied", "copies",
+        "alerts.local", ConfigurationVersion.Folder,
+        .. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word()),
+    ];
+
     private readonly PlacedFiles _placed = new();
 
     public string Config => config;
@@ -80,7 +88,9 @@ internal sealed class NewHost(string config, bool isSure)
             if (Path.Exists(config)) _placed.Move(config, PlacedFiles.FreeNameBeside(config));
             WriteKey(key);
             _placed.Write(config, Encoding.UTF8.GetBytes(text), mode);
-            if (!Path.Exists($"{config}.previous")) _placed.AtUndo(() => File.Delete($"{config}.previous"));
+            var previous = $"{config}.previous";
+            if (Path.Exists(previous)) _placed.Move(previous, PlacedFiles.FreeNameBeside(previous));
+            _placed.AtUndo(() => File.Delete(previous));
             ImmutableArray<FileCopy> copies =
                 [.. files.Select(file => _placed.Receive(node, Home, new FileOrder(file, IsPreview: false)))];
             PrepareSpool(CmConfigReader.Read(text).Local.SpoolDir);
@@ -118,7 +128,16 @@ internal sealed class NewHost(string config, bool isSure)
     private static bool HasBeenUsed(string spool) =>
         File.Exists(Path.Combine(spool, "promises")) || Directory.Exists(Path.Combine(spool, "raft"));
 
-    private static bool IsApart(string name) => name == "lost+found" || name.Contains(PlacedFiles.Kept);
+    /// <summary>Others may use the spool's directory too.</summary>
+    private static string[] OwnEntries(string spool) =>
+    [
+        .. from entry in Entries(spool)
+           let name = Path.GetFileName(entry)
+           where SpoolNames.Any(own => name == own || name == $"{own}.new")
+               || name.StartsWith("raft-", StringComparison.Ordinal)
+               || name.StartsWith("audit.db", StringComparison.Ordinal)
+           select entry,
+    ];
 
     private static string KeptSpool(string spool) => PlacedFiles.FreeNameBeside(Path.Combine(spool, FormerSpool));
 
@@ -136,17 +155,14 @@ internal sealed class NewHost(string config, bool isSure)
         _placed.MakeFolder(spool, Folder);
         if (HasBeenUsed(spool))
         {
-            var (entries, kept) = (Entries(spool).Select(e => Path.GetFileName(e)), KeptSpool(spool));
+            var kept = KeptSpool(spool);
             _placed.MakeFolder(kept, Folder);
-            foreach (var name in entries.Where(name => !IsApart(name)))
-                _placed.Move(Path.Combine(spool, name), Path.Combine(kept, name));
+            foreach (var entry in OwnEntries(spool)) _placed.Move(entry, Path.Combine(kept, Path.GetFileName(entry)));
         }
-        var before = Entries(spool);
-        // Others use this directory too, so what appears in it may be theirs.
-        if (before.Any(entry => !IsApart(Path.GetFileName(entry)))) return;
+        var before = OwnEntries(spool);
         _placed.AtUndo(() =>
         {
-            foreach (var entry in Entries(spool).Except(before, StringComparer.Ordinal))
+            foreach (var entry in OwnEntries(spool).Except(before, StringComparer.Ordinal))
             {
 #pragma warning disable RS0030 // The daemon that this command has started has made it.
                 if (Directory.Exists(entry)) Directory.Delete(entry, recursive: true);

@@ -46,6 +46,23 @@ public sealed class JoinStories
     }
 
     [Fact]
+    public async Task Init_OthersWriteIntoTheSpoolWhileItFails_TheirFilesStay()
+    {
+        await using var site = await JoinSite.StartAsync(1, file: null);
+        await site.MustAsync(1, """
+            cat >/etc/init.d/drcm <<'END'
+            #!/bin/sh
+            [ $1 = stop ] || { cd /var/spool/drcm; mkdir raft dumps; touch promises dumps/shop; false; }
+            END
+            """);
+
+        var failed = await site.RunAsync(1, "drcm cluster init");
+
+        Assert.Contains("/etc/init.d/drcm start has failed", failed.Output, StringComparison.Ordinal);
+        Assert.Equal(".\n./dumps\n./dumps/shop\n", await site.MustAsync(1, "cd /var/spool/drcm; find ."));
+    }
+
+    [Fact]
     public async Task Join_FromOneNodeToThree_NothingMovesAndEachHostHasKeyAndFiles()
     {
         var file = JoinSite.File.Replace("node_floating_ip_addrs = web\n", "", StringComparison.Ordinal)
@@ -95,7 +112,7 @@ public sealed class JoinStories
         await site.MustAsync(1, $"cat >/run/next.cfg <<'END'\n{file}END\ndrcm config apply /run/next.cfg");
         await site.MustAsync(2, """
             mkdir /var/www-shop; touch /var/www-shop/mine /etc/cron.d/jobs1
-            echo old | tee /etc/drcm/cm.cfg /etc/drcm/.auth/authkey.next /var/spool/drcm/promises
+            echo old | tee /etc/drcm/cm.cfg /etc/drcm/.auth/authkey.next /var/spool/drcm/{promises,notes}
             """);
         var line = await site.InviteAsync();
 
@@ -108,7 +125,7 @@ public sealed class JoinStories
         await site.UntilVotersAsync("node1", "node2");
         Assert.Equal(file, site.Read(2, "cm.cfg"));
         Assert.Equal("old\nold\nold\n", await site.MustAsync(2, """
-            cd /etc/drcm; test ! -e .auth/authkey.next
+            cd /etc/drcm; test ! -e .auth/authkey.next; test -e /var/spool/drcm/notes
             cat cm.cfg.drcm-old .auth.drcm-old/authkey.next /var/spool/drcm/spool.drcm-old/promises
             """));
     }
