@@ -65,6 +65,7 @@ internal static class ApplyCommand
         if (basis is not null && !isSure)
         {
             if (plan is { Refused.IsEmpty: false }) return OperatorAction.Foretell(plan, isJson: false);
+            foreach (var line in files.Written(isPlan: true)) await Console.Error.WriteLineAsync(line);
             Confirmation.Ask("this command", choices.Warning, "yes", "this change", "add --yes");
             await basis.RequireAsync(client, cancellationToken);
         }

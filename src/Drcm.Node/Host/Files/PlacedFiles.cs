@@ -24,7 +24,8 @@ internal sealed class PlacedFiles
     /// <param name="directory">That of this node's cm.cfg.</param>
     public FileCopy Receive(string node, string directory, FileOrder order)
     {
-        var (path, content, mode, folderModes) = order.File;
+        var (path, content, rights, folderRights) = order.File;
+        var (mode, owner) = (rights.Mode, Ownership.Find(rights.Owner));
         if (TravellingFiles.WhyNot(path, directory, mode) is { } why) return new(node, path, CopyOutcome.LeftOut, why);
         var folders = TravellingFiles.FoldersOf(path, directory);
         if (folders.Append(path).FirstOrDefault(p => new FileInfo(p).LinkTarget is not null) is { } link)
@@ -33,20 +34,30 @@ internal sealed class PlacedFiles
         var present = new FileInfo(path);
         // A pipe has no length, so it is never opened.
         if (present.Exists && present.UnixFileMode == mode && present.Length == content.Length
+            && (owner is null || owner == Ownership.Of(path))
             && (content.Length == 0 || File.ReadAllBytes(path).AsSpan().SequenceEqual(content)))
             return new(node, path, CopyOutcome.Same);
+        var newFolders = folders.Zip(folderRights).Where(folder => !Directory.Exists(folder.First)).ToArray();
+        if (newFolders.Select(folder => folder.Second).Append(rights).FirstOrDefault(LacksOwner) is { } lacking)
+            return new(node, path, CopyOutcome.LeftOut, $"{node} lacks the user or the group of {lacking.Owner}");
         var kept = present.Exists ? FreeNameBeside(path) : null;
         if (!order.IsPreview)
         {
-            foreach (var (folder, folderMode) in folders.Zip(folderModes)) MakeFolder(folder, folderMode);
-            Write(path, content, mode, kept);
+            foreach (var (folder, its) in newFolders)
+            {
+                MakeFolder(folder, its.Mode);
+                Ownership.Find(its.Owner)?.GiveTo(folder);
+            }
+            Write(path, content, mode, kept, owner);
         }
         return new(node, path, kept is null ? CopyOutcome.Added : CopyOutcome.Replaced, kept ?? "");
     }
 
     /// <summary>The file appears complete and with its mode, or not at all.</summary>
     /// <param name="kept">The new name of the file that is there; null: there is none.</param>
-    public void Write(string path, ReadOnlySpan<byte> content, UnixFileMode mode, string? kept = null)
+    /// <param name="owner">Null: this process.</param>
+    public void Write(
+        string path, ReadOnlySpan<byte> content, UnixFileMode mode, string? kept = null, Ownership? owner = null)
     {
         var temporary = $"{path}.drcm-{Guid.NewGuid():N}";
         var options = new FileStreamOptions
@@ -58,6 +69,7 @@ internal sealed class PlacedFiles
             using (var file = new FileStream(temporary, options))
             {
                 file.Write(content);
+                owner?.GiveTo(temporary);
                 File.SetUnixFileMode(file.SafeFileHandle, mode & Permissions);
                 file.Flush(flushToDisk: true);
             }
@@ -96,4 +108,10 @@ internal sealed class PlacedFiles
     {
         while (_undo.TryPop(out var undo)) undo();
     }
+
+    /// <summary>Root can own a file in place of a missing account, if everybody may use the file as its owner does.
+    /// </summary>
+    private static bool LacksOwner(FileRights rights) => Ownership.Find(rights.Owner) is null
+        && !rights.Mode.HasFlag(UnixFileMode.OtherRead
+            | (rights.Mode.HasFlag(UnixFileMode.UserExecute) ? UnixFileMode.OtherExecute : UnixFileMode.None));
 }

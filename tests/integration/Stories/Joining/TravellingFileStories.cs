@@ -39,6 +39,27 @@ public sealed class TravellingFileStories
     }
 
     [Fact]
+    public async Task Apply_FilesOfOtherAccounts_KeepTheirOwnersOrAreNamed()
+    {
+        await using var site = await TwoNodesAsync();
+        await site.MustAsync(1, """
+            cd /etc/drcm; install -d -m 750 -g daemon own
+            install -m 750 -o bin -g daemon resources/init.sh own/known
+            install -m 755 -o 54321 resources/init.sh own/open
+            install -m 750 -g 54321 resources/init.sh own/closed
+            { cat cm.cfg; echo '[CM_APPLICATIONS]'; } >/run/next.cfg
+            for name in known open closed; do echo "$name, root:root, $PWD/own/$name, true"; done >>/run/next.cfg
+            """);
+
+        var said = await site.MustAsync(1, Apply);
+
+        Assert.Contains("closed is not copied: node2 lacks the user or the group of", said, StringComparison.Ordinal);
+        Assert.Equal(
+            ". root:daemon\nknown bin:daemon\nopen root:root\n",
+            await site.MustAsync(2, "cd /etc/drcm/own; stat -c '%n %U:%G' . *"));
+    }
+
+    [Fact]
     public async Task Apply_FilesThatMayNotTravel_AreNamedAndStayHere()
     {
         (string Path, string Why)[] files =

@@ -1,9 +1,11 @@
 namespace Drcm.StateMachine.Views.Protocol.Joining;
 
 /// <summary>A script or a template on its way to another host.</summary>
-/// <param name="FolderModes">Of the directories between that of cm.cfg and the file, the outermost first.</param>
-public sealed record TravellingFile(
-    string Path, byte[] Content, UnixFileMode Mode, ImmutableArray<UnixFileMode> FolderModes);
+/// <param name="Folders">Of the directories between that of cm.cfg and the file, the outermost first.</param>
+public sealed record TravellingFile(string Path, byte[] Content, FileRights Rights, ImmutableArray<FileRights> Folders);
+
+/// <param name="Owner"><c>user:group</c>.</param>
+public sealed record FileRights(UnixFileMode Mode, string Owner);
 
 /// <summary>Asks a node to store a file.</summary>
 /// <param name="IsPreview">It only reports what it would do.</param>
@@ -16,7 +18,7 @@ public sealed record FileCopy(string Node, string Path, CopyOutcome Outcome, str
 
 public enum CopyOutcome
 {
-    /// <summary>The node has the same content and mode already.</summary>
+    /// <summary>The node has the same content, mode and owner already.</summary>
     Same,
     Added,
     Replaced,
