@@ -78,6 +78,10 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
     /// knows.</summary>
     public bool? IsFault { get; init; }
 
+    /// <summary>For a monitor that has succeeded: somebody has edited the template, so a start has to install it
+    /// again.</summary>
+    public bool IsEdited { get; init; }
+
     /// <summary>For a start or monitor that has succeeded: why the resource is degraded, or empty if its agent gives no reason.
     /// Null: it is not degraded.</summary>
     public string? Degraded { get; init; }

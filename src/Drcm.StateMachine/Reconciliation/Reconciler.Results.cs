@@ -121,6 +121,9 @@ public partial class Reconciler
             resource.Ended = null;
             Degrade(resource, result, effects);
             ConfirmAfterEnd(resource, now);
+            if (!result.IsEdited || resource.IsMaintained) return;
+            (resource.Phase, resource.NextTry) = (LocalPhase.Starting, now);
+            effects.Note($"{result.Detail}, which has been edited: installing it again");
             return;
         }
         if (result.Outcome == ActionOutcome.Killed || resource.IsMaintained) return;

@@ -177,6 +177,7 @@ internal sealed partial class ActionExecutor(
             return await CallAsync(request, ScriptAction.Watch, cancellationToken);
         var seen = await SeeAsync(request, cancellationToken);
         if (_site.IsHere(request.Resource, seen, isStart: false) && seen.State != ProbeState.Active) return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
+        if (seen.IsEdited) return new ActionResult(request.Id, ActionOutcome.Succeeded, seen.Why) { IsEdited = true };
         if (workOf(request.Resource).WhyRemoved(seen) is { } why)
             return new ActionResult(request.Id, ActionOutcome.Removed, why);
         return seen.State == ProbeState.Active

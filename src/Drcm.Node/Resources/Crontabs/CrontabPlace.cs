@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Probes;
@@ -14,6 +15,10 @@ namespace Drcm.Node.Resources.Crontabs;
 internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider wallClock, CronRules? rules = null)
 {
     private readonly CronRules _rules = rules ?? CronRules.Debian;
+
+    /// <summary>What was last found installed and right, until the crontab stops. It tells an edited template from a
+    /// damaged copy.</summary>
+    private readonly ConcurrentDictionary<ResourceId, byte[]> _installed = new();
 
     private const UnixFileMode SystemMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
@@ -52,6 +57,7 @@ internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider w
 
     public WorkStep Stop(CrontabDefinition crontab)
     {
+        _installed.TryRemove(crontab.Id, out _);
         try
         {
             if (!BuiltInScript.Is(crontab))
@@ -75,8 +81,15 @@ internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider w
     }
 
     /// <summary>Checks whether the crontab is installed with the expected content.</summary>
-    public ProbeResult Probe(CrontabDefinition crontab) =>
-        CrontabProbe.Of(crontab, () => TryContent(crontab, out var content, out _) ? content : null);
+    public ProbeResult Probe(CrontabDefinition crontab)
+    {
+        byte[] content = [];
+        var seen = CrontabProbe.Of(
+            crontab, () => TryContent(crontab, out content, out _) ? content : null,
+            _installed.GetValueOrDefault(crontab.Id));
+        if (seen.State == ProbeState.Active) _installed[crontab.Id] = content;
+        return seen;
+    }
 
     private bool TryContent(CrontabDefinition crontab, out byte[] content, out string problem)
     {

@@ -10,7 +10,8 @@ internal static class CrontabProbe
     internal const long BytesMax = 1024 * 1024;
 
     /// <param name="content">Returns the expected content; null: the template cannot be installed.</param>
-    internal static ProbeResult Of(CrontabDefinition resource, Func<byte[]?> content)
+    /// <param name="former">The content that was last found installed and right; null: none.</param>
+    internal static ProbeResult Of(CrontabDefinition resource, Func<byte[]?> content, byte[]? former)
     {
         var target = resource.InstalledFile;
         try
@@ -18,9 +19,12 @@ internal static class CrontabProbe
             if (!File.Exists(target)) return new ProbeResult(ProbeState.Absent, $"{target} is not there");
             if (!File.Exists(resource.TemplateFile))
                 return new ProbeResult(ProbeState.Unknown, $"{target} is there, but its template {resource.TemplateFile} is not");
-            return content() is { } expected && IsSame(target, expected)
-                ? new ProbeResult(ProbeState.Active, $"{target} is installed")
-                : new ProbeResult(ProbeState.Unknown, $"{target} differs from its template {resource.TemplateFile}");
+            if (content() is { } expected && IsSame(target, expected))
+                return new ProbeResult(ProbeState.Active, $"{target} is installed");
+            return new ProbeResult(ProbeState.Unknown, $"{target} differs from its template {resource.TemplateFile}")
+            {
+                IsEdited = former is not null && IsSame(target, former),
+            };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

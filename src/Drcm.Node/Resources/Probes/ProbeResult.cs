@@ -15,4 +15,8 @@ internal enum ProbeState
 /// <summary>Result of checking a resource.</summary>
 /// <param name="State">What was found.</param>
 /// <param name="Why">The reason as one clause, for events, logs and people.</param>
-internal readonly record struct ProbeResult(ProbeState State, string Why);
+internal readonly record struct ProbeResult(ProbeState State, string Why)
+{
+    /// <summary>The resource is as it was started, and a file from which it is made has been edited since.</summary>
+    public bool IsEdited { get; init; }
+}
