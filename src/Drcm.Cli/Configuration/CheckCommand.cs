@@ -1,8 +1,10 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Forecasts;
+using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model.Fencing;
+using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Configuration;
 
@@ -68,16 +70,21 @@ internal static class CheckCommand
         if (Losses.Worst(definition) is { Length: > 0 } loss) lines = lines.Append(("worst loss", $"{loss} (drcm simulate --config {path} --each)"));
         if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrators) lines = lines.Append(("arbitrator", arbitrators));
         foreach (var (label, text) in lines)
-            Console.WriteLine($"  {Paint.Bold(label.PadRight(LabelWidth))}{text}");
+        {
+            // Escape sequences have no width, so they are added after the wrapping.
+            var first = $"  {label.PadRight(LabelWidth)}";
+            var wrapped = Wrapping.Fill(first, text, first.Length, Screen.Width);
+            Console.WriteLine($"  {Paint.Bold(first[2..])}{wrapped[first.Length..]}");
+        }
     }
 
     private static string Count(int number, string noun) => number == 1 ? $"1 {noun}" : $"{number} {noun}s";
 
     private static string Coloured(Diagnostic finding, string path)
     {
-        var line = finding.Render(path);
+        var line = Screen.Width > 0 ? Wrapping.Fill("", finding.Render(path), 2, Screen.Width) : finding.Render(path);
         return finding.Severity == Severity.Error
-            ? line.Replace(": error: ", $": {Paint.Red("error")}: ", StringComparison.Ordinal)
-            : line.Replace(": warning: ", $": {Paint.Yellow("warning")}: ", StringComparison.Ordinal);
+            ? line.Replace(" error:", $" {Paint.Red("error")}:", StringComparison.Ordinal)
+            : line.Replace(" warning:", $" {Paint.Yellow("warning")}:", StringComparison.Ordinal);
     }
 }

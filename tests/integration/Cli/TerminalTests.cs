@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Node.Startup;
 using Drcm.StateMachine.Nodes;
 using Xunit;
 
@@ -33,5 +34,23 @@ public sealed class TerminalTests
         Assert.All(
             result.Output.Split("\r\n").Where(line => !line.Contains('\e', StringComparison.Ordinal)),
             line => Assert.True(line.Length <= 60, line));
+    }
+
+    [Fact]
+    public async Task ConfigCheck_AtATerminal_FitsWithItsFindings()
+    {
+        Assert.SkipUnless(File.Exists(Script), $"{Script} is missing: install bsdutils");
+        using var directory = new StartupDirectory();
+        var folder = Path.GetDirectoryName(directory["cm.cfg"]);
+        directory.Write($"{directory.Nodes(3)}no_such_key = 1");
+
+        var result = await RunProgram.ToEndAsync(
+            Script,
+            ["-qec", $"stty cols 80; cd {folder}; {RunProgram.Drcm} config check --config cm.cfg", "/dev/null"],
+            TestContext.Current.CancellationToken, ("TERM", "xterm"), ("NO_COLOR", "1"));
+
+        Assert.Contains("no_such_key", result.Output, StringComparison.Ordinal);
+        Assert.Contains($"\r\n{new string(' ', 16)}", result.Output, StringComparison.Ordinal);
+        Assert.All(result.Output.Split("\r\n"), line => Assert.True(line.Length <= 80, line));
     }
 }
