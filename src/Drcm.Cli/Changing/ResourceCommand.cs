@@ -67,8 +67,11 @@ internal static class ResourceCommand
                 var name = parsed.GetRequiredValue(resource);
                 var (stopped, byRow, node) = (parsed.GetValue(isStopped), parsed.GetValue(withNewRow), parsed.GetValue(on));
                 if (stopped && byRow) throw new ControlException("--stopped and --with-new-row exclude each other", "a stopped resource needs no stop", ExitCodes.Usage);
-                if ((stopped || byRow) && parsed.GetValue<bool>("--dry-run"))
-                    throw new ControlException("no forecast can tell whether a failed stop ends", "leave out --dry-run", ExitCodes.Usage);
+                if ((stopped || byRow) && Array.Find(["--dry-run", "--wait"], parsed.GetValue<bool>) is { } option)
+                {
+                    throw new ControlException(
+                        "no forecast can tell whether a failed stop ends", $"leave out {option}", ExitCodes.Usage);
+                }
                 var isGroup = GroupDefinition.NicknameIn(name) is not null;
                 if (isGroup && (stopped || byRow)) throw new ControlException($"{name} is a group", "name the member whose stop failed; drcm status shows it", ExitCodes.Usage);
                 if (!stopped && !byRow) return new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceClear, Resource: await SlotOrGroupAsync(client, name, cancellationToken));

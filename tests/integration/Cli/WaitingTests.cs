@@ -150,6 +150,40 @@ public sealed class WaitingTests
         Assert.Empty(await waiting.MissedAsync(Index, Test));
     }
 
+    /// <summary>The forecast has it fail here and move. It starts where it is, under the token that it had.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Clear_SlotWasFailing_WaitsUntilItRunsAnywhere(bool isMended)
+    {
+        await using var served = await ServedSocket.StartAsync();
+        var failing = Running with { Phase = SlotPhase.Assigned, IsFailing = true, LastFailure = "no room" };
+        served.Source.Shown = Showing(failing);
+        served.Source.Forecast = served.Source.Forecast with
+        {
+            Steps = [Start with { Fails = true }, Stop, Start with { Node = "n3" }],
+        };
+        var clear = Asked() with { Command = ControlProtocol.ResourceClear, Resource = Web };
+        var waiting = await Waiting.BeginAsync(served.Client, clear, Test, new Hurry());
+        served.Source.Shown = Showing(isMended ? Running : failing);
+
+        Assert.Equal(
+            isMended ? [] : [$"{Web} does not run: no room; drcm why {Web} says more"],
+            await waiting.MissedAsync(Index, Test));
+    }
+
+    [Fact]
+    public async Task Clear_OfAFailedStop_NamesTheOptionThatCannotBeGiven()
+    {
+        await using var served = await ServedSocket.StartAsync();
+
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm, ["resource", "clear", Web, "--stopped", "--yes", "--wait", "--socket", served.Path], Test);
+
+        Assert.Equal(2, result.Exit);
+        Assert.Contains("leave out --wait", result.Errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Command_Refused_IsNotWaitedFor()
     {

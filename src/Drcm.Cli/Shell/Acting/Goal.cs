@@ -8,11 +8,17 @@ namespace Drcm.Cli.Shell.Acting;
 /// <param name="Former">Token of the start that has to be over; 0: the present one may go on.</param>
 internal sealed record Goal(string Slot, string? Node, long Former)
 {
+    /// <summary>It has to run, on whichever node.</summary>
+    public bool IsAnywhere { get; init; }
+
     /// <summary>The goals of all slots that the command stops, starts or moves, or that it names.</summary>
     public static ImmutableArray<Goal> Of(ControlRequest request, ForecastAnswer forecast, ClusterStatus before)
     {
         var tokens = before.Slots.ToDictionary(s => s.Slot, s => s.Token);
         var named = before.Slots.Where(s => IsNamed(request, s)).ToArray();
+        // The forecast expects that what fails goes on failing. Whoever clears the failures has mended their cause.
+        if (request.Command == ControlProtocol.ResourceClear && named.Where(s => s.IsFailing).ToArray() is [_, ..] bad)
+            return [.. bad.Select(slot => new Goal(slot.Slot, null, 0) { IsAnywhere = true })];
         // What ends by itself later is no part of the effect. What cannot start anywhere does not count either, unless
         // the command is about it.
         var goals = forecast.Steps.Where(s => !(s.AtMs >= forecast.EndsMs)).GroupBy(s => s.Slot)
@@ -31,8 +37,8 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         return [.. goals.Values];
     }
 
-    public bool IsReached(SlotLine? now) => Node is null
-        ? now is null or { Owner: null }
+    public bool IsReached(SlotLine? now) => IsAnywhere ? now is { IsRunning: true }
+        : Node is null ? now is null or { Owner: null }
         : now is { IsRunning: true } && now.Owner == Node && now.Token > Former;
 
     /// <summary>A node starts or stops the slot, or may still have to release it.</summary>
@@ -47,7 +53,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
     {
         if (now is { IsRunning: true } && now.Owner == Node)
             return $"{Slot} was not restarted and goes on running; drcm why {ShellWords.Quoted(Slot)} says why";
-        var wanted = Node is null ? "is not stopped" : $"does not run on {Node}";
+        var wanted = IsAnywhere ? "does not run" : Node is null ? "is not stopped" : $"does not run on {Node}";
         var why = now switch
         {
             null => "it has left the configuration",
