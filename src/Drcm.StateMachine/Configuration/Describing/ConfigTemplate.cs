@@ -3,12 +3,13 @@ using Drcm.StateMachine.Configuration.Reading.Places;
 
 namespace Drcm.StateMachine.Configuration.Describing;
 
-/// <summary>The file that <c>drcm config template</c> prints: two nodes, a witness that is commented out, and an explanation of every key.</summary>
+/// <summary>The file that <c>drcm config template</c> prints, in the short form: two nodes, a witness that is
+/// commented out, and an explanation of the keys.</summary>
 public static class ConfigTemplate
 {
     private const int LineLengthMax = 140;
 
-    /// <summary>Keys of the first node that are not at their default, and lists that <see cref="Lists"/> would fill otherwise.</summary>
+    /// <summary>Keys of the first node that are not at their default.</summary>
     private const string FirstNode = """
         nodename = cmnode1
         hostname = vm1.example.com
@@ -16,16 +17,13 @@ public static class ConfigTemplate
         keep_services = 0
         keep_filesystems = 1
         keep_applications = 0
-        node_filesystems =
-        node_backup_filesystems = cmnode2:data
-        ##node_groups = shop, db
-        node_backup_groups =
-        node_postgres =
-        node_backup_postgres =
         """;
 
     /// <summary>Clients of the replicated database follow its primary to this address.</summary>
-    private const string DatabaseAddress = "\n##db, 192.168.122.26, 255.255.255.0, eth0:2, /etc/drcm/resources/ipv4addr.sh";
+    private const string DatabaseAddress = "\n##db, 192.168.122.26";
+
+    /// <summary>The members of the two groups have these nicknames. They run where their group does.</summary>
+    private static readonly string[] Members = ["shop", "db"];
 
     /// <summary>In the order of the original's template; later kinds follow.</summary>
     private static readonly KindLayout[] Kinds =
@@ -42,15 +40,15 @@ public static class ConfigTemplate
         {Explained(KeyTable.Server)}
 
         {string.Join('\n', Wrapped(ShortRow.Remark).Concat(Wrapped(NodesValue.Remark)))}
-        # This file has the longer form, with lists in the [CM_NODE] sections.
+        # Lists in the [CM_NODE] sections, such as node_services, say the same in a longer form; see cm.cfg(5).
 
         {string.Join("\n\n", Kinds.Select(Rows))}
 
         [CM_GROUPS]
         # {KeyTable.Groups.Form}
         # {KeyTable.Groups.Remark}
-        ##shop, filesystem:shop, application:shop
-        ##db, postgres:shop, ip:db
+        ##shop, filesystem:shop, application:shop, nodes=all
+        ##db, postgres:shop, ip:db, nodes=all
 
         [CM_OPTIONS]
         # {KeyTable.Options.Form}
@@ -84,19 +82,13 @@ public static class ConfigTemplate
         ##exec, program=/etc/drcm/my_cluster_conf/alert.sh, events=node-down not-running, only=cmnode1 ip:web
 
         [CM_NODE]
-        {Explained(KeyTable.Node, $"{FirstNode}\n{string.Join('\n', Kinds.Select(Lists))}")}
+        {Explained(KeyTable.Node, FirstNode)}
 
         [CM_NODE]
         nodename = cmnode2
         hostname = vm2.example.com
         keep_alive_ip = 192.168.122.112
         keep_filesystems = 1
-        node_filesystems = data
-        node_backup_crontabs = cmnode1:apps
-        node_backup_floating_ip_addrs = cmnode1:web
-        node_backup_services = cmnode1:web
-        ##node_backup_applications = cmnode1:ldm
-        ##node_backup_groups = cmnode1:shop, cmnode1:db
 
         # A small third machine that runs no resources. With it, two nodes still have a majority when one of them is lost.
         ##[CM_NODE]
@@ -110,21 +102,28 @@ public static class ConfigTemplate
     private static string Rows(KindLayout kind)
     {
         var shortest = kind.IsLastOptional ? $"# {string.Join(", ", kind.Fields.SkipLast(1))}\n" : "";
-        return $"[{kind.Section}]\n{shortest}# {string.Join(", ", kind.Fields)}\n{kind.Example}{(kind.Kind == ResourceKind.Ip ? DatabaseAddress : "")}";
+        var rows = kind.Example + (kind.Kind == ResourceKind.Ip ? DatabaseAddress : "");
+        return $"[{kind.Section}]\n{shortest}# {string.Join(", ", kind.Fields)}\n"
+            + string.Join('\n', rows.Split('\n').Select(row => Short(kind, [.. row.Split(", ")])));
     }
 
-    /// <summary>The first example is at home on the first node, and that node backs up nothing.</summary>
-    private static string Lists(KindLayout kind)
+    private static string Short(KindLayout kind, ImmutableArray<string> values)
     {
-        var nickname = kind.Example[..kind.Example.IndexOf(',', StringComparison.Ordinal)];
-        return $"{(nickname.StartsWith("##", StringComparison.Ordinal) ? "##" : "")}{kind.HomeKey} = {nickname.TrimStart('#')}\n{kind.BackupKey} =";
+        var nodes = kind.Kind == ResourceKind.Filesystem ? "cmnode2 cmnode1" : NodesValue.All;
+        return string.Join(", ", ShortRow.Shortened(kind, values))
+            + (Members.Contains(values[0].TrimStart('#')) ? "" : $", {NodesValue.Key}={nodes}");
     }
+
+    /// <summary>A list of resources or groups in a <c>[CM_NODE]</c>, which <c>nodes=</c> replaces.</summary>
+    private static bool IsList(ConfigKey key) => key.Name is NodeKeys.Groups or NodeKeys.BackupGroups
+        || Kinds.Any(kind => key.Name == kind.HomeKey || key.Name == kind.BackupKey);
 
     /// <summary>Each key after its explanation: with the given value, with its default, or commented out with an example.</summary>
     private static string Explained(KeyTable table, string given = "")
     {
         var lines = given.Split('\n');
-        return string.Join('\n', table.Rows.Where(k => k.Change != KeyChange.WithoutEffect).SelectMany(key => Remark(key).Append(
+        var keys = table.Rows.Where(k => k.Change != KeyChange.WithoutEffect && !IsList(k));
+        return string.Join('\n', keys.SelectMany(key => Remark(key).Append(
             lines.FirstOrDefault(l => l.TrimStart('#').StartsWith($"{key.Name} =", StringComparison.Ordinal))
             ?? (key.Example == $"{key.Name} = {key.DefaultText}" ? key.Example : $"##{key.Example}"))));
     }

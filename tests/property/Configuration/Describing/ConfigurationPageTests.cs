@@ -62,7 +62,7 @@ public sealed class ConfigurationPageTests
         {string.Join('\n', ServerSection.All.Select(s => $"| `[{s.Name}]` `{s.Form}` | {s.Remark} | |"))}
 
         ```
-        {string.Join('\n', KindLayout.All.SelectMany(k => ShortRows(k).Prepend($"[{k.Section}]")))}
+        {string.Join('\n', KindLayout.All.SelectMany(k => ExampleRows(k.Section).Prepend($"[{k.Section}]")))}
         ```
 
         ## Where a resource runs
@@ -101,9 +101,6 @@ public sealed class ConfigurationPageTests
     private static string Row(KindLayout kind) =>
         $"| `[{kind.Section}]` {string.Join(", ", kind.Fields)} | {Cell(kind.Remark)} | `{kind.HomeKey}`, `{kind.BackupKey}` |";
 
-    private static IEnumerable<string> ShortRows(KindLayout kind) =>
-        ExampleRows(kind.Section).Select(row => string.Join(", ", ShortRow.Shortened(kind, [.. row.Split(", ")])));
-
     /// <summary>The rows that the template has in a section, also those that are commented out.</summary>
     private static IEnumerable<string> ExampleRows(string section) =>
         ConfigTemplate.Text.Split('\n').SkipWhile(l => l != $"[{section}]").Skip(1).TakeWhile(l => !l.StartsWith('[')).Select(l => l.Replace("##", "", StringComparison.Ordinal)).Where(l => l.Length > 0 && l[0] != '#');
@@ -113,7 +110,6 @@ public sealed class ConfigurationPageTests
         page.Append($"\n## {table.Name}\n\nLines: `{table.Form}`\n");
         if (table.Remark.Length > 0) page.Append($"\n{table.Remark}\n");
         if (!OfNodes.Contains(table) && table != KeyTable.Options) page.Append($"\n```\n{string.Join('\n', ExampleRows(table.Name.Trim('[', ']')))}\n```\n");
-        if (table == KeyTable.Groups) page.Append("\nAdd `nodes=` to each row, or list the group in `node_groups`.\n");
         if (table.Rows.IsEmpty) return;
         page.Append("\n| key | values | default | meaning | example | a change counts |\n| --- | --- | --- | --- | --- | --- |\n");
         foreach (var key in table.Rows)

@@ -19,6 +19,16 @@ public sealed class TemplateTests
     }
 
     [Fact]
+    public void Read_Template_IsShortAndGivesEachResourceABackup()
+    {
+        var file = CmConfigReader.Read(ConfigTemplate.Text);
+
+        Assert.DoesNotMatch(@"(?m)^#*node_(backup_|services)|^[^#].*/resources/", ConfigTemplate.Text);
+        Assert.Equal([3, 1], file.Definition!.Nodes.Select(n => n.HomeResources.Length));
+        Assert.Empty(ConfigSummary.Of(file.Definition).WithoutBackup);
+    }
+
+    [Fact]
     public void Read_Template_HasTheDefaults()
     {
         var template = CmConfigReader.Read(ConfigTemplate.Text);
