@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Model.Uses;
 using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Views.Forecasts;
@@ -33,7 +34,8 @@ public sealed class PastTimes(Topology topology)
         else if (name == EventTable.ResourceStopped.Name)
         {
             passage.Stopped = at;
-            Keep(_stops, slot.Resource, passage.Revoked, at, Users(slot).Select(u => u.Stopped));
+            var awaited = Users(slot).Concat(Outlasted(slot));
+            Keep(_stops, slot.Resource, passage.Revoked, at, awaited.Select(other => other.Stopped));
             passage.Revoked = null;
         }
         else if (name == EventTable.ResourceFailed.Name) passage.Assigned = null;
@@ -65,6 +67,11 @@ public sealed class PastTimes(Topology topology)
 
     private IEnumerable<Passage> Users(SlotId slot) =>
         Passages(topology.After.Where(a => a.Value.Contains(slot.Resource)).Select(a => a.Key), slot.Home);
+
+    /// <summary>When the server of a database ends, its address waits for it, against the usual order.</summary>
+    private IEnumerable<Passage> Outlasted(SlotId slot) => slot.Resource.Kind == ResourceKind.Ip
+        ? Passages(StartOrder.AllBefore(topology.After, slot.Resource).Where(r => r != slot.Resource), slot.Home)
+        : [];
 
     private IEnumerable<Passage> Passages(IEnumerable<ResourceId> resources, NodeId home) =>
         resources.Select(r => _passages.GetValueOrDefault(new SlotId(r, home))).OfType<Passage>();

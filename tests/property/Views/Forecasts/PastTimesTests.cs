@@ -37,6 +37,20 @@ public sealed class PastTimesTests
         Assert.Equal(TimeSpan.FromMilliseconds(200), times.Of(database.Resource, StepKind.Start));
     }
 
+    [Fact]
+    public void Result_AddressThatOutlastedItsDatabase_CountsFromThere()
+    {
+        var database = new SlotId(new ResourceId(ResourceKind.Postgres, "shop"), new NodeId("n1"));
+        var address = new SlotId(new ResourceId(ResourceKind.Ip, "shop"), new NodeId("n1"));
+
+        var times = After(
+            ("slot.revoked", database, 0), ("slot.revoked", address, 0),
+            ("resource.stopped", database, 10_300), ("resource.stopped", address, 10_320));
+
+        Assert.Equal(TimeSpan.FromMilliseconds(10_300), times.Of(database.Resource, StepKind.Stop));
+        Assert.Equal(TimeSpan.FromMilliseconds(20), times.Of(address.Resource, StepKind.Stop));
+    }
+
     /// <summary>A stop that hung until somebody killed the program says nothing about the next one.</summary>
     [Fact]
     public void Result_StepThatFailedFirst_DoesNotCount()
@@ -55,15 +69,20 @@ public sealed class PastTimesTests
             [CM_SERVER]
             [CM_IPADDRS]
             web, 192.0.2.50, 24, eth0, /x/ip.sh
+            shop, 192.0.2.51, 24, eth0, /x/ip.sh
             [CM_SERVICES]
             web, nginx, /x/service.sh
+            pool, pgbouncer, /x/service.sh
+            [CM_POSTGRES]
+            shop, 17/main
             [CM_GROUPS]
             web, ip:web, service:web
+            shop, postgres:shop, service:pool, ip:shop
             [CM_NODE]
             nodename = n1
             hostname = a
             keep_alive_ip = 192.0.2.1
-            node_groups = web
+            node_groups = web, shop
             """).Definition!));
         foreach (var (name, slot, at) in events) past.Add(name, slot, DateTimeOffset.UnixEpoch.AddMilliseconds(at));
         return past.Result();
