@@ -166,7 +166,7 @@ internal static class ApplyCommand
 
     private static void Print(string path, CommandAnswer answer, ImmutableArray<FoundOption> found, AssumedRows uses)
     {
-        Console.Out.WriteLine($"{path} is in force since index {answer.Index}.");
+        Console.Out.WriteLine($"{path} is in force as number {answer.Index}.");
         foreach (var line in answer.Lines) Console.Out.WriteLine($"  {line}");
         if (answer.Lines.IsEmpty) Console.Out.WriteLine("  it has the same effect as before; every node has the new text now");
         foreach (var use in found) Console.Out.WriteLine($"added to [CM_OPTIONS] on every node: {use.Row} ({use.Why})");

@@ -21,7 +21,7 @@ internal static class FailureCounts
     {
         if (command.Group.Length > 0) ClearGroup(plan, command.Group);
         else if (!plan.State.Slots.TryGetValue(command.Slot, out var slot))
-            plan.Refuse(RefusalCode.NotFound, $"{command.Slot} is not a slot of this cluster; 'drcm status' lists them");
+            plan.Refuse(RefusalCode.NotFound, Sentences.NoResource(command.Slot));
         else if (!Of(plan.State, slot).IsEmpty) Clear(plan, slot);
         else if (slot.Phase != SlotPhase.Unknown)
             plan.Refuse(RefusalCode.Unchanged, $"{slot.Id} has no failures to clear{OfGroup(plan.State, slot.Id)}");

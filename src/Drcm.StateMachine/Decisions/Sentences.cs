@@ -31,4 +31,8 @@ internal static class Sentences
     /// <param name="word">The slot as a word of a command.</param>
     public static string Forgotten(NodeId node, string word) =>
         $"the failures of {node} are forgotten: ten minutes after the last one, or drcm resource clear {word}";
+
+    public static string NoResource(SlotId id) => $"{id} is not a resource of this cluster; 'drcm status' lists them";
+
+    public static string GoesHome(SlotId slot) => $"{slot} goes to its home node {slot.Home}, which is up";
 }

@@ -49,7 +49,7 @@ public sealed class ConfigHistoryTests : IDisposable
         Assert.DoesNotContain("hidden", difference.Output, StringComparison.Ordinal);
 
         var back = await AskAsync("rollback", "--yes");
-        Assert.Contains($"configuration {versions[1].Index} is in force since", back.Output, StringComparison.Ordinal);
+        Assert.Contains($"configuration {versions[1].Index} is in force as", back.Output, StringComparison.Ordinal);
         var last = (await HistoryAsync(3))[0];
         Assert.Contains("- service:mail: stopped, then gone", last.Changes);
         await daemon.UntilSaidAsync($"is now the configuration of index {last.Index}", Test);

@@ -20,7 +20,8 @@ internal static class EntryText
         switch (entry.Kind)
         {
             case InspectedKind.Payload when TryDecode(entry.Payload, out var batch, out _):
-                foreach (var line in EventsOf(entry, batch!)) yield return EventSentence.Of(line, Time(line.At)) + mark;
+                foreach (var line in EventsOf(entry, batch!))
+                    yield return EventSentence.Of(line, Time(line.At), isVerbose: true) + mark;
                 break;
             case InspectedKind.Barrier:
                 yield return Other(entry, "barrier", $"a leader proves its term {entry.Term}") + mark;

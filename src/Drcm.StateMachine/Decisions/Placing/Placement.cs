@@ -115,7 +115,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
 
     private string Reason(SlotTopology topology, SlotState slot, NodeId chosen)
     {
-        if (chosen == slot.Id.Home) return $"{slot.Id} goes to its home node {chosen}, which is up";
+        if (chosen == slot.Id.Home) return Sentences.GoesHome(slot.Id);
         var (state, board) = (State, Board);
         var passed = topology.Candidates.TakeWhile(c => board.Id(c) != chosen).Select(c =>
             board.WhyAny(c, topology, slot)?.Clause(slot.Id)

@@ -35,7 +35,8 @@ internal static class ConfigureCommand
                 On = state.Level < FeatureLevel.Third ? "" : command.On, Upgraded = command.Upgraded,
             },
             $"{(state.Definition is null ? "first" : "new")} configuration{(editedOn.IsDefaultOrEmpty ? "" : $" from the edited cm.cfg of {Words.List(editedOn)}")}: "
-            + $"{definition.Nodes.Length} nodes, {Topology.Of(definition).Slots.Count} slots{VotersToChange(state, Topology.Of(definition))}"
+            + $"{definition.Nodes.Length} nodes, {Topology.Of(definition).Slots.Count} resources"
+            + VotersToChange(state, Topology.Of(definition))
             + string.Concat(changes.Select(c => $"; {c}")));
         if (state.Definition is { } former) FailureCounts.BeginAnew(plan, former);
     }

@@ -23,7 +23,8 @@ internal static class MaintenanceCommands
 
     public static void Leave(Plan plan)
     {
-        if (plan.State.InMaintenance) plan.EmitTold(new MaintenanceLeft(), "an operator ended maintenance: the cluster places slots again");
+        if (plan.State.InMaintenance)
+            plan.EmitTold(new MaintenanceLeft(), "an operator ended maintenance: drcm manages the resources again");
         else if (plan.State.Maintained.IsEmpty) plan.Refuse(RefusalCode.Unchanged, "the cluster is not in maintenance");
         else plan.Refuse(RefusalCode.Invalid, $"only parts of the cluster are in maintenance; name what ends: drcm maintenance off {string.Join(' ', plan.State.Maintained.Keys.Select(ShellWords.Quoted))}");
     }

@@ -14,7 +14,7 @@ internal static class MoveCommand
     {
         var state = plan.State;
         if (state.Definition is null || !state.Slots.TryGetValue(command.Slot, out var slot))
-            plan.Refuse(RefusalCode.NotFound, $"{command.Slot} is not a slot of this cluster; 'drcm status' lists them");
+            plan.Refuse(RefusalCode.NotFound, Sentences.NoResource(command.Slot));
         else if (slot.IsRetired)
             plan.Refuse(RefusalCode.NotFound, $"{slot.Id} has left the configuration and is being stopped");
         else Run(plan, command, slot);

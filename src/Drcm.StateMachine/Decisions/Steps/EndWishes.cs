@@ -58,7 +58,7 @@ internal static class EndWishes
                     $"maintenance of {wish.Subject} was wanted {until}: the cluster places it again");
                 break;
             case WishKind.Maintenance:
-                plan.Emit(new MaintenanceLeft(), $"maintenance was wanted {until}: the cluster places slots again");
+                plan.Emit(new MaintenanceLeft(), $"maintenance was wanted {until}: drcm manages the resources again");
                 break;
             case WishKind.Silence when plan.State.Level >= FeatureLevel.Third:
                 plan.Emit(new AlertSilenced(wish.Subject, DateTimeOffset.MinValue, wish.By),

@@ -27,7 +27,7 @@ internal static class Introduce
                 : $"after a reboot; {Sentences.Unless(plan.State, id, "its resources are free")}";
             plan.Emit(
                 new NodeStarted(id, heard.Report.Incarnation, heard.Report.BootId, heard.Report.Identity),
-                $"{id} reports incarnation {heard.Report.Incarnation}: its daemon started {what}{OtherSpool(node, heard.Report)}{KilledAtDeadline(heard.Report)}");
+                $"drcmd on {id} started {what}{OtherSpool(node, heard.Report)}{KilledAtDeadline(heard.Report)}");
         }
     }
 

@@ -28,9 +28,9 @@ internal static class Readmit
             if (node.DelaysFailback) result += $"; it {Deaths.Often}, so failback waits until it {Deaths.Quiet}";
             plan.Emit(
                 new NodeUp(node.Id, node.Incarnation),
-                node.Status == NodeStatus.Pending
-                    ? $"{node.Id} is reachable and has read the log up to its start at {node.StartedAt}: {result}"
-                    : $"{node.Id} is reachable again, has read of its death at {node.DownAt} and holds nothing exclusive: {result}");
+                node.Epoch == LogIndex.None
+                    ? $"{node.Id} is reachable and up to date: {result}"
+                    : $"{node.Id} is reachable again, and holds nothing exclusive: {result}");
         }
     }
 }

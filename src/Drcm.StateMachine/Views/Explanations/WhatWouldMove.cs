@@ -115,7 +115,7 @@ internal sealed class WhatWouldMove(
         // In maintenance, this is about the time after it.
         var placed = state with { InMaintenance = false, Maintained = state.Maintained.Clear() };
         var result = new Forecast(placed, view, RunTimes.None).After(new WhatIf.NodeLost(slot.Owner!.Value));
-        if (!result.HasQuorum) return (null, "there is no majority of the voters then");
+        if (!result.HasQuorum) return (null, "the cluster would have no quorum");
         // A node that runs another copy already has nothing to start.
         var heir = result.Steps.FirstOrDefault(s => s.Slot == slot.Id && s.Kind == StepKind.Start)?.Node
             ?? result.Owners.First(o => o.Slot == slot.Id).After;

@@ -56,7 +56,9 @@ internal static class WhySlot
             SlotPhase.Releasing => $"{slot.Owner} went down with {slot.Id} and still has time to release it",
         };
         if (slot.IsRetired) yield return "it has left the configuration";
-        if (slot.Reason.Length > 0) yield return slot.Reason;
+        if (slot.Phase == SlotPhase.Started && slot.Reason == Sentences.GoesHome(slot.Id))
+            yield return $"{slot.Id.Home} is its home node";
+        else if (slot.Reason.Length > 0) yield return slot.Reason;
         if (slot.OpenFailure.Length > 0 && !slot.Reason.Contains(slot.OpenFailure, StringComparison.Ordinal)) yield return $"last failure: {slot.OpenFailure}";
         if (Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is { } topology && Companions.Wanted(state, topology.Unit) is { } target) yield return $"an operator wants it on {target}; drcm resource move {ShellWords.Quoted(slot.Id)} cancels that";
     }

@@ -51,13 +51,18 @@ public static class EventSentence
     private const int NameWidth = 20;
 
     /// <param name="time">Time stamp of the event, formatted for the reader.</param>
-    public static string Of(EventLine line, string time)
+    /// <param name="isVerbose">With incarnations and rounds, for those who inspect the log.</param>
+    public static string Of(EventLine line, string time, bool isVerbose = false)
     {
         var subject = string.Join(" ", new[] { line.Slot ?? line.Resource, line.Node }.Where(part => part is not null));
         var name = line.Event.PadRight(NameWidth);
         var stale = line.IsEffective ? "" : "[no effect] ";
+        var isInner = !isVerbose
+            && (line.Event == EventTable.NodeStarted.Name || line.Event == EventTable.NodeDown.Name);
         // Many reasons already quote the detail.
-        var detail = line.Detail is null || line.Reason.Contains(line.Detail, StringComparison.Ordinal) ? "" : $" ({line.Detail})";
+        var detail = isInner || line.Detail is null || line.Reason.Contains(line.Detail, StringComparison.Ordinal)
+            ? ""
+            : $" ({line.Detail})";
         return $"{line.Index,6}  {time}  {name} {subject}: {stale}{line.Reason}{detail}";
     }
 }

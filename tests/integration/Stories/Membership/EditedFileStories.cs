@@ -37,7 +37,9 @@ public sealed class EditedFileStories : IDisposable
 
         await _cluster.UntilAsync(1, "job2 in place of app2", s => s.Slots.Any(l => l is { Slot: "application:job2@n2", Phase: SlotPhase.Started }) && s.Slots.All(l => l.Slot != "application:app2@n2"), Test);
         var events = await _cluster.RunAsync(1, ["events", "tail", "-n", "1000"], Test);
-        Assert.Contains("new configuration from the edited cm.cfg of n1, n2: 3 nodes, 3 slots; + application:job2;", events.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "new configuration from the edited cm.cfg of n1, n2: 3 nodes, 3 resources; + application:job2 on ",
+            events.Output, StringComparison.Ordinal);
         _cluster.Start(3, "");
         await _cluster.UntilAsync(3, "it has the file", s => s.Cluster.ConfigMatches == true && s.Slots.Any(l => l.Slot == "application:job2@n2"), Test);
         Assert.Contains(await File.ReadAllTextAsync(_cluster.ConfigOf(3), Test), (string[])[OfNode(1), OfNode(2)]);

@@ -31,7 +31,7 @@ public sealed class MembershipStories : IDisposable
         var applied = await _cluster.ApplyAsync(through: 2, text, Test);
 
         Assert.True(applied.Exit == 0, applied.Errors);
-        Assert.Contains("is in force since index ", applied.Output, StringComparison.Ordinal);
+        Assert.Contains("is in force as number ", applied.Output, StringComparison.Ordinal);
         Assert.Contains("+ node n4 (voter)", applied.Output, StringComparison.Ordinal);
         _cluster.Start(4, text);
         await _cluster.UntilAtHomeAsync(4, [1, 2, 3, 4], Test);

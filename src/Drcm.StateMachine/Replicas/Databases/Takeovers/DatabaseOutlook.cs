@@ -72,7 +72,7 @@ public sealed record DatabaseOutlook(
         if (report.IsUnable) return report.Inability;
         if (report.IgnoresSettings) return "has an error in its settings";
         if (IsRemote(node)) return report.Receipt == WalReceipt.Lost ? WhyLost : "is remote";
-        if (!IsDecidable) return "has no majority of the voters then";
+        if (!IsDecidable) return "would have no quorum";
         var answering = Others.Where(c => View.IsUp(c) && !c.Report.CannotAnswer);
         if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, answering)) return null;
         return report.Receipt == WalReceipt.Lost ? WhyLost : "may lack the newest rows";
