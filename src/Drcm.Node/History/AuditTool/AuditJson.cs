@@ -23,7 +23,12 @@ internal sealed record AuditJsonOutages(DateTimeOffset Since, DateTimeOffset Unt
 }
 
 /// <param name="Applied">Newest entry of the log that the history has.</param>
-internal sealed record AuditJsonOwners(DateTimeOffset Since, DateTimeOffset Until, long Applied, ImmutableArray<OwnershipRow> Owners);
+internal sealed record AuditJsonOwners(
+    DateTimeOffset Since, DateTimeOffset Until, long Applied, ImmutableArray<OwnershipRow> Owners)
+{
+    /// <summary>When clients got no answer, also from a resource that had an owner. The newest come first.</summary>
+    public ImmutableArray<OutageLine> Outages { get; init; } = [];
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(AuditJsonReport))]

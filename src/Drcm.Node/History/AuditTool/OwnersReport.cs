@@ -12,8 +12,13 @@ internal static class OwnersReport
     {
         var owners = history.Slots().SelectMany(s => history.Owners(s, question.Since, question.Until)).Where(question.IsAbout).OrderByDescending(o => o.Token).ThenBy(o => o.Slot, StringComparer.Ordinal)
             .Take(RowsMax).ToArray();
+        var report = new AuditJsonOwners(question.Since, question.Until, history.Applied, [.. owners])
+        {
+            Outages = arguments.Format == AuditFormat.Json ? Outages(history, question, arguments.Now) : [],
+        };
         if (MachineText.TryWriteReport(
-            arguments.Format, output, new AuditJsonOwners(question.Since, question.Until, history.Applied, [.. owners]), AuditJson.Default.AuditJsonOwners, ["slot", "token", "owner", "kind", "cause", "why", "from", "started", "until", "until_cause"],
+            arguments.Format, output, report, AuditJson.Default.AuditJsonOwners,
+            ["slot", "token", "owner", "kind", "cause", "why", "from", "started", "until", "until_cause"],
             owners.Select(o => new object?[] { o.Slot, o.Token, o.Owner, o.Kind, o.Cause, o.Why, o.From, o.Started, o.Until, o.UntilCause })))
             return;
         output.Write($"Owners from {TimelineReport.Stamp(question.Since)} to {TimelineReport.Stamp(question.Until)}\n\n");
@@ -30,5 +35,15 @@ internal static class OwnersReport
             ], alignsNumbers: true));
         }
         foreach (var hole in TimelineReport.Holes(history, question)) output.Write($"\n{hole}\n");
+    }
+
+    private static ImmutableArray<OutageLine> Outages(AuditQueries history, AuditQuestion question, DateTimeOffset now)
+    {
+        var felt = new ClientOutages(history, question, history.Span(question.Since, question.Until));
+        return
+        [
+            .. history.Slots().Where(question.IsAbout).SelectMany(felt.Of).OrderByDescending(o => o.FromIndex)
+                .Take(RowsMax).Select(o => OutageLine.Of(o, question.EndAt(now))),
+        ];
     }
 }

@@ -170,6 +170,8 @@ public sealed class ClientOutageTests : IDisposable
 
         Assert.Equal([$"{Proxy} 100-232 check"], Outages());
         Assert.Equal([132], Sums(Proxy));
+        var forThePage = Assert.Single(JsonNode.Parse(Print("--owners", "--json"))!["outages"]!.AsArray())!;
+        Assert.Equal((Proxy, 132), ((string?)forThePage["slot"], (double)forThePage["seconds"]!));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Integration.Tests.Cli;
+using Drcm.Node.History.AuditTool;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
@@ -99,6 +100,31 @@ public sealed class LargeClusterPageTests
             await page.EvaluateAsync("[...$('health').children].map(p => p.textContent).join('|')", Ended),
             StringComparison.Ordinal);
         Assert.Equal("", await page.EvaluateAsync("$('resources').lastChild.lastChild.textContent", Ended));
+    }
+
+    [Fact]
+    public async Task StatusPage_CheckOfAnAddressWasBad_TimelineHasTheOutage()
+    {
+        Assert.SkipUnless(Chromium.IsInstalled, "needs chromium");
+        await using var served = await ServedHttp.StartAsync();
+        served.Source.Shown = FakeDaemon.Status with { Slots = [Slot("ip", "www", 1), Slot("ip", "mail", 1)] };
+        var now = DateTimeOffset.UtcNow;
+        var outage = new OutageLine("ip:www@n1", now.AddHours(-2), now.AddHours(-1), 3600, 0, "check", "n1", 9, "503");
+        var history = JsonSerializer.Serialize(
+            new AuditJsonOwners(now, now, long.MaxValue, []) { Outages = [outage] }, AuditJson.Default.AuditJsonOwners);
+        await using var page = await Chromium.StartAsync(Ended);
+        await page.ResizeAsync(1200, 1100, Ended);
+        await page.GoAsync(served.Client.BaseAddress!, Ended);
+        await page.UntilShownAsync("ip:www", Ended);
+
+        await page.EvaluateAsync($"(owned = {history}, drawTimeline())", Ended);
+
+        await page.UntilShownAsync("no answer for clients", Ended);
+        await page.PictureAsync("outage", Ended);
+        Assert.Matches(
+            "^No answer for clients, [^|]*: 503$",
+            await page.EvaluateAsync(
+                "[...document.querySelectorAll('svg .outage')].map(o => o.textContent).join('|')", Ended));
     }
 
     /// <summary>100 groups and 300 single services, in turns on n1 and n2. One has failed, one runs on its
