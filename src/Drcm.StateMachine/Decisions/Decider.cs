@@ -21,6 +21,7 @@ public static class Decider
         ClusterStop.Follow,
         EndFailbackWaits.Run,
         Standbys.AtShutdown,
+        Standbys.AfterShutdowns,
         CountCrontabReports.Run,
         Standbys.InTrouble,
         CountResourceReports.Run,

@@ -53,6 +53,9 @@ public sealed record NodeStandby(NodeId Node, StandbyKind Kind) : ClusterEvent(E
     public DateTimeOffset? Until { get; init; }
 }
 
+/// <summary>The node has kept running while the shutdown of others left it without a majority.</summary>
+public sealed record NodeRemained(NodeId Node) : ClusterEvent(EventTable.NodeRemained);
+
 public sealed record NodeActivated(NodeId Node) : ClusterEvent(EventTable.NodeActivated);
 
 /// <summary>A node whose spool was replaced has left the voters and the log with its former identity. It may join both again with the new one (O12).</summary>

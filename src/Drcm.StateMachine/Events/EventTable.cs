@@ -344,6 +344,9 @@ internal static class EventTable
         "join.refused", (ref f, e) => new(f.Node(e?.Node), f.Text(e?.From)),
         (e, _) => new(e.Node, Detail: e.From), FeatureLevel.Fourth);
 
+    public static readonly EventType NodeRemained = Add<NodeRemained>(
+        "node.remained", (ref f, e) => new(f.Node(e?.Node)), (e, _) => new(e.Node), FeatureLevel.Fourth);
+
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 
     /// <summary>All events, in the order in which they were introduced.</summary>

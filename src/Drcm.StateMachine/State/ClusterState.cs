@@ -192,6 +192,10 @@ public sealed record NodeState
     /// <summary>What this node cannot serve at present, such as <c>check:haproxy</c>.</summary>
     public ImmutableSortedDictionary<string, Unfitness> Unfit { get; init; } = Unfitness.None;
 
+    /// <summary>Orderly shutdowns of other nodes have left it without a majority, and it has not been heard since.
+    /// The log cannot have its own shutdown then, so its absence counts as one.</summary>
+    public bool IsStranded { get; init; }
+
     /// <summary>Null if the node never died unplanned.</summary>
     public Deaths? Deaths { get; init; }
 

@@ -45,6 +45,7 @@ internal static class EventRules
         NodeFit e => Unfitness.End(state, e),
         LinkRestored e => LostLinks.Restored(state, e),
         NodeStandby e => NodeLife.Standby(state, context, e),
+        NodeRemained e => Stranding.Remained(state, e),
         NodeActivated e => NodeLife.Activated(state, context, e),
         NodeJoined e => VoterChanges.Joined(state, e),
         NodeLeft => "a node leaves with the configuration (O14)",

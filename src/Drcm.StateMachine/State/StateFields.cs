@@ -78,6 +78,7 @@ internal static class StateFields
                 ? f.Map(n.Unfit, static (ref f, u) => new(f.Name(u.Key), f.Part(u.Value, Unfitness)))
                 : n.Unfit,
             Deaths = f.HasValue(n.Deaths is not null) ? f.Part(n.Deaths, Died) : null,
+            IsStranded = f.HasMore(n.IsStranded) && f.Flag(n.IsStranded),
         };
     }
 

@@ -164,6 +164,7 @@ internal static class StatusReport
             RunsOriginal = state?.OriginalSince is not null || (state?.Status != NodeStatus.Up && seen.Originals.Contains(node.Id)),
             IsTooOld = heard?.Report.Level < seen.State.Level,
             ShallVote = node.IsVoter,
+            IsStranded = state?.IsStranded == true,
             DelaysFailback = state?.DelaysFailback == true,
             FailbackWaitsUntil = state?.FailbackWaitsUntil,
         };

@@ -63,6 +63,7 @@ public static class FeatureTable
         new(FeatureLevel.Fourth, "the stop of the whole cluster in the state"),
         new(FeatureLevel.Fourth, "a database that begins with tablespaces, and copies that report a missing one"),
         new(FeatureLevel.Fourth, "slots that continue under a new home when their home node is removed"),
+        new(FeatureLevel.Fourth, "nodes in the state that the shutdown of others has left without a majority"),
         ShortForm,
         new(FeatureLevel.Fourth, "an address without netmask and interface",
             d => d.Resources.Any(r => r is IpAddressDefinition { IsAuto: true })),

@@ -82,6 +82,16 @@ internal static class Standbys
         }
     }
 
+    /// <summary>The majority is back, and a node that had lost it is still there.</summary>
+    public static void AfterShutdowns(Plan plan, LeaderView view)
+    {
+        foreach (var node in plan.State.Nodes.Values.Where(n => n is { IsStranded: true, Status: NodeStatus.Up }))
+        {
+            if (!CurrentReports.IsFresh(view, node) || !Stranding.KeepsMajority(plan.State)) continue;
+            plan.Emit(new NodeRemained(node.Id), $"{node.Id} has kept running while the majority was shut down");
+        }
+    }
+
     /// <summary>A node that reports trouble of its own (a full or read-only disk) hands its slots over in order, as long as it is reachable. It takes slots
     /// again when it reports no more trouble.</summary>
     public static void InTrouble(Plan plan, LeaderView view)

@@ -18,6 +18,7 @@ internal static class NodeLife
             Incarnation = e.Incarnation,
             BootId = e.BootId,
             StartedAt = context.Index,
+            IsStranded = false,
             Identity = e.Identity.Length > 0 ? e.Identity : node.Identity,
             IsReplaced = node.IsReplaced || isReplaced,
             // An inactive node never comes up, so the start of its daemon is the only sign that the host was upgraded.
@@ -40,6 +41,7 @@ internal static class NodeLife
         {
             Status = NodeStatus.Up,
             OriginalSince = null,
+            IsStranded = false,
             Epoch = context.Index,
             Round = context.Index,
             Since = context.At,
@@ -121,12 +123,13 @@ internal static class NodeLife
         // An operator's standby replaces that of a shutdown, but a shutdown does not replace an operator's standby.
         var isSame = node.Standby == e.Kind && node.StandbyNote?.Until == e.Until;
         if (isSame || (node.Standby == StandbyKind.Operator && e.Kind != StandbyKind.Operator)) return $"{e.Node} stands by already";
-        return state.With(node with
+        var next = state.With(node with
         {
             Standby = e.Kind,
             StandbyNote = e.Kind == StandbyKind.Operator ? WishNote.Of(state, context, e.Until, node.StandbyNote) : null,
             Reason = context.Reason,
         });
+        return e.Kind == StandbyKind.Shutdown ? Stranding.AfterShutdown(next) : next;
     }
 
     /// <summary>Ends a standby. For a node without one, it ends the wait for failback.</summary>

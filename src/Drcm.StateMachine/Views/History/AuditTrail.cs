@@ -81,7 +81,7 @@ public sealed class AuditTrail
         var isOut = !neededOwner && needsOwner;
         if (isLost || isOut)
         {
-            var cause = CauseOf(former, entry);
+            var cause = CauseOf(before, former, entry);
             if (isLost) rows.OwnershipEnded(id, former!.Token, moment, EndOf(id, cause, former));
             if (isOut) BeginOutage(id, moment, cause, entry.Reason, rows);
         }
@@ -126,13 +126,15 @@ public sealed class AuditTrail
     }
 
     /// <summary>Why a slot lost its owner.</summary>
-    private static AuditCause CauseOf(SlotState? former, ReasonedEvent happened) => happened.Event switch
+    private static AuditCause CauseOf(ClusterState before, SlotState? former, ReasonedEvent entry) => entry.Event switch
     {
+        NodeDown or NodeStarted when former?.Owner is { } owner && before.Nodes[owner].IsStranded =>
+            AuditCause.Shutdown,
         ClusterConfigured => former is null ? AuditCause.FirstStart : AuditCause.Configuration,
         NodeDown => AuditCause.Death,
         NodeFenced or SlotCutOff => AuditCause.Fenced,
         NodeStarted => AuditCause.Reboot,
-        SlotRevoked => AuditCauses.OfRevoked(happened),
+        SlotRevoked => AuditCauses.OfRevoked(entry),
         SlotReleased => AuditCause.Death,
         ResourceUnknown => AuditCause.FailedStop,
         _ => AuditCause.Stopped,

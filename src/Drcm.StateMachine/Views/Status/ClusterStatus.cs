@@ -258,6 +258,9 @@ public sealed record NodeLine(
     /// <summary>True if the configuration makes the node a voter. <see cref="IsVoter"/> follows, one voter at a time.</summary>
     public bool ShallVote { get; init; } = IsVoter;
 
+    /// <inheritdoc cref="NodeState.IsStranded"/>
+    public bool IsStranded { get; init; }
+
     /// <summary>True if the node died again and again, so that nothing fails back to it.</summary>
     public bool DelaysFailback { get; init; }
 

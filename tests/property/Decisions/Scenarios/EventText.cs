@@ -14,6 +14,7 @@ internal static class EventText
         SuspicionClosed e => $" {e.Node}",
         NodeDown e => $" {e.Node} round={e.Round} by={string.Join(',', e.ExpiredBy)}",
         NodeStandby e => $" {e.Node} {e.Kind.ToString().ToLowerInvariant()}",
+        NodeRemained e => $" {e.Node}",
         NodeActivated e => $" {e.Node}",
         NodeFenced e => $" {e.Node}",
         ClusterRecovered e => $" {e.Node} without={string.Join(',', e.Lost)}",

@@ -43,6 +43,23 @@ public sealed class PlannedWorkTests
         Assert.Empty(_world.Told);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Due_LastNodeIsMissingAfterTheOthersWereShutDown_ToldOnlyIfItWasHeardSince(bool wasHeard)
+    {
+        _world.Append(new FeaturesEnabled(FeatureLevel.Fourth));
+        _world.Append(new NodeStandby(N1, StandbyKind.Shutdown), new NodeStandby(AlertWorld.N3, StandbyKind.Shutdown));
+        _world.Restart(N1);
+        _world.Restart(AlertWorld.N3);
+        if (wasHeard) _world.Append(new NodeRemained(N2));
+        _world.Die(N2);
+        _world.Seconds(60);
+
+        Assert.Equal(wasHeard, _world.Told.Count > 0);
+        Assert.Equal(wasHeard, _world.State.Nodes[N2].Deaths is not null);
+    }
+
     [Fact]
     public void Due_AnotherNodeDiesMeanwhile_ToldAsUsual()
     {
@@ -53,6 +70,10 @@ public sealed class PlannedWorkTests
 
         Assert.Equal(["no-backup:n3", "no-spare-voter:voters", "node-down:n2"], _world.Told.Select(t => t.Key));
     }
+
+    [Fact]
+    public void Flaps_AllHostsAreShutDownAgainAndAgain_None() => Assert.Empty(Flaps(
+        "three", "leader n2", "leave n3", "leave n2", "die n1", "boot n2 n3", "expire n1 by n2 n3", "boot n1"));
 
     [Fact]
     public void Flaps_StandbyAndRebootAgainAndAgain_None() => Assert.Empty(Flaps(

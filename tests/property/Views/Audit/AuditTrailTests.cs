@@ -44,6 +44,34 @@ public sealed class AuditTrailTests
         Assert.NotEqual("n1", outage.Owner!.Value.Value);
     }
 
+    /// <summary>n1 has no majority that could record its shutdown, unless it outlasts that time.</summary>
+    [Theory]
+    [InlineData("die n1|boot n2 n3|run|expire n1 by n2 n3|run", AuditCause.Shutdown)]
+    [InlineData("boot n1 n2 n3|run", AuditCause.Shutdown)]
+    [InlineData("boot n2 n3|run|die n1|expire n1 by n2 n3|run", AuditCause.Death)]
+    public void Outage_AfterTheMajorityWasShutDown_HasItsCause(string story, AuditCause expected)
+    {
+        var tables = Play($"upgrade n1 n2 n3|leader n2|run|leave n3|run|leave n2|run|{story}");
+
+        Assert.Equal(expected, tables.Lost.Values.Last(o => o.Slot.ToString() == "ip:web1@n1").Cause);
+    }
+
+    [Fact]
+    public void Sentences_OfADeathAndAReturn_HaveNoInnerWords()
+    {
+        Play("die n1|expire n1 by n2 n3|run|boot n1|run");
+
+        var text = string.Join(
+            '\n',
+            from entry in _run.Cluster.Log
+            from happened in entry.Item2.Events
+            let line = EventLines.Of(entry.Item1, 0, new Term(1), entry.Item2, happened, isEffective: true)
+            select EventSentence.Of(line, "12:00"));
+
+        Assert.Contains("drcmd on n1 started after a reboot", text, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"incarnation|round|death at|\bslots?\b[^.]", text);
+    }
+
     [Fact]
     public void Causes_AllHaveWordsThatReadBack() => Assert.All(
         Enum.GetValues<AuditCause>(), c => Assert.True(AuditCauses.TryParse(c.Word(), out var read) && read == c));

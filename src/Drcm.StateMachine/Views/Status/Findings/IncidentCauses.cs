@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
@@ -10,7 +11,9 @@ internal static class IncidentCauses
     public static IEnumerable<Incident> Of(ClusterStatus status, ImmutableArray<Finding> findings)
     {
         var stopped = new Stoppages(status);
-        var meant = FindingWords.NodesWith(status, node => node.Standby is StandbyKind.Operator or StandbyKind.Shutdown)
+        var meant = FindingWords.NodesWith(status, node => node
+                is { Standby: StandbyKind.Operator or StandbyKind.Shutdown }
+                or { IsStranded: true, Status: NodeStatus.Down })
             .ToHashSet(StringComparer.Ordinal);
         return findings.SelectMany(finding => finding.Incidents, (finding, incident) => incident with
         {
