@@ -16,7 +16,7 @@ set_up_repository() {
     for k in $(seq 2 "$repository"); do on 1 tar -cP $folder | on "$k" tar -xP; done
     for k in $(seq "$repository"); do on "$k" systemctl start ssh; done
     on "$repository" install -d -o postgres -g postgres /mnt/backups
-    shown "$daily" Backups | sed "s|/15/|/$version/|" >"$work/pgbackrest.conf"
+    shown "$daily" Backups | sed "s|/17/|/$version/|" >"$work/pgbackrest.conf"
     sed "1a start-fast=y\ncompress-type=lz4\nrepo1-bundle=y
         \$a pg1-host=$address" "$work/pgbackrest.conf" | put /etc/repository.conf "$repository"
     sed "/^repo1-retention/c repo1-host=$net.1$repository\nrepo1-host-user=postgres

@@ -48,7 +48,7 @@ public sealed partial class RoutedAddressesPageTests
         }
     }
 
-    /// <summary>The example, with two nodes that list everything in it.</summary>
+    /// <summary>The example, with two nodes. Its rows say where they run.</summary>
     private static CmConfigFile Read(string example) => CmConfigReader.Read($"""
         {(example.Contains("[CM_SERVER]", StringComparison.Ordinal) ? "" : "[CM_SERVER]")}
         {example}
@@ -56,18 +56,11 @@ public sealed partial class RoutedAddressesPageTests
         nodename = n1
         hostname = n1
         keep_alive_ip = 10.0.0.11
-        node_floating_ip_addrs = web
-        {Services(example, "node_services = ", "")}
         [CM_NODE]
         nodename = n2
         hostname = n2
         keep_alive_ip = 10.0.0.12
-        node_backup_floating_ip_addrs = n1:web
-        {Services(example, "node_backup_services = ", "n1:")}
         """);
-
-    private static string Services(string example, string key, string home) =>
-        Service().Match(example) is { Success: true } row ? $"{key}{home}{row.Value}" : "";
 
     private static string Here([CallerFilePath] string here = "") => Path.GetDirectoryName(here)!;
 
@@ -75,7 +68,4 @@ public sealed partial class RoutedAddressesPageTests
         RegexOptions.ExplicitCapture | RegexOptions.Multiline | RegexOptions.Singleline,
         matchTimeoutMilliseconds: 1000)]
     private static partial Regex Block();
-
-    [GeneratedRegex(@"(?<=^\[CM_SERVICES\]\n)[\w-]+", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex Service();
 }
