@@ -9,6 +9,8 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <summary>Runs PostgreSQL's programs as the owner of the data, because they refuse to run as root.</summary>
 internal sealed class DatabasePrograms(DatabaseFiles files)
 {
+    private const string NoData = "/nonexistent/drcm";
+
     private static readonly ScriptRunner Runner = new();
 
     /// <summary>Reading a setting takes milliseconds.</summary>
@@ -41,18 +43,28 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
 
     /// <summary>Reads a setting as a start by drcm would, and so checks the names and values in all files.</summary>
     /// <exception cref="DatabaseException">A file has an error. The message is PostgreSQL's first one.</exception>
-    public async Task<string> ReadOwnSettingAsync(string name, CancellationToken cancellationToken)
+    public Task<string> ReadOwnSettingAsync(string name, CancellationToken cancellationToken) =>
+        ReadAsync(name, ["-c", $"config_file={files.OwnSettings}"], cancellationToken);
+
+    /// <summary>Checks the lines of cm.cfg without <c>postgresql.auto.conf</c>. PostgreSQL judges only the last value
+    /// of a name, so a wrong one would pass until somebody resets the other.</summary>
+    /// <exception cref="DatabaseException">A line has an error.</exception>
+    public Task CheckSharedAsync(CancellationToken cancellationToken) => ReadAsync(
+        "port", ["-c", $"config_file={files.SharedSettings}", "-c", $"data_directory={NoData}"], cancellationToken);
+
+    private async Task<string> ReadAsync(string name, string[] options, CancellationToken cancellationToken)
     {
         ImmutableArray<string> words =
         [
             .. As(files.Owner), Path.Combine(files.Programs, "postgres"), "-C", name,
-            "-D", Path.GetDirectoryName(files.Settings)!, "-c", $"config_file={files.OwnSettings}",
+            "-D", Path.GetDirectoryName(files.Settings)!, .. options,
         ];
         var result = await Runner.RunAsync(Call(words, ReadPatience), cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         var lines = result.Output.TrimEnd().Split('\n');
         if (result.Succeeded) return lines[^1];
-        var said = lines.Select(line => line.Split(["LOG:  ", "HINT:  ", "DETAIL:  "], 2, StringSplitOptions.None))
+        var said = lines.Where(line => !line.Contains($"{NoData}/", StringComparison.Ordinal))
+            .Select(line => line.Split(["LOG:  ", "HINT:  ", "DETAIL:  "], 2, StringSplitOptions.None))
             .Where(parts => parts.Length == 2).Select(parts => parts[1].TrimEnd('.')).Take(2).ToArray();
         throw new DatabaseException(said.Length > 0 ? string.Join("; ", said) : result.Summary);
     }

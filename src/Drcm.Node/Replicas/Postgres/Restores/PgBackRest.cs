@@ -68,7 +68,8 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         if (usable.Where(b => b.Stop < time).MaxBy(b => b.Stop) is { } chosen)
             return new ChosenBackup(chosen.Label, chosen.Bytes, time, timeline);
         throw usable.MinBy(b => b.Stop) is { } first
-            ? new DatabaseException($"the first backup has ended at {TimeText.Exact(first.Stop)}; name a later time")
+            ? new DatabaseException($"{TimeText.Exact(time)} is too early: for this major version and history, "
+                + $"the first backup has ended at {TimeText.Exact(first.Stop)}; name a later time")
             : NoBackup();
     }
 

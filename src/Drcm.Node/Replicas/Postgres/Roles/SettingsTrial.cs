@@ -109,7 +109,9 @@ internal sealed class SettingsTrial(CopySite site)
     {
         try
         {
-            _ = await new DatabasePrograms(site.Files).ReadOwnSettingAsync("port", cancellationToken);
+            var programs = new DatabasePrograms(site.Files);
+            _ = await programs.ReadOwnSettingAsync("port", cancellationToken);
+            await programs.CheckSharedAsync(cancellationToken);
         }
         catch (DatabaseException e)
         {

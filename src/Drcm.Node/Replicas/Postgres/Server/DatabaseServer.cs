@@ -176,8 +176,24 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
         catch (DatabaseException e)
         {
-            return log.Reason() is { } reason ? $"PostgreSQL does not start: {reason}"
+            var reason = log.Reason() ?? (settings is null ? await WhyNotReadAsync(cancellationToken) : null);
+            return reason is not null ? $"PostgreSQL does not start: {reason}"
                 : new ServerFolders(files).WhyNoLog() ?? e.Message;
+        }
+    }
+
+    /// <summary>If the settings are outside the data directory, pg_ctl reads them before any server writes a log.
+    /// </summary>
+    private async Task<string?> WhyNotReadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await _programs.ReadOwnSettingAsync("port", cancellationToken);
+            return null;
+        }
+        catch (DatabaseException e)
+        {
+            return e.Message;
         }
     }
 

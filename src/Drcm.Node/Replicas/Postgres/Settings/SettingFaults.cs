@@ -32,7 +32,9 @@ internal static class SettingFaults
           when name in ('fsync', 'full_page_writes') then 'set ' || name || ' = on' || place || ', or a power cut destroys the data'
           else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no standby connects' end
         from (select name, setting, case name when 'wal_level' then 'replica' else $1 end as needed, sourcefile, sourceline,
-            coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line') as place from pg_settings) s
+            case when sourcefile like '%/drcm_cluster.conf' then ' in cm.cfg'
+              else coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line') end as place
+          from pg_settings) s
         where ({OverridingSettings.Condition} and current_setting('config_file') like '%/drcm.conf')
           or (name in ('fsync', 'full_page_writes') and setting = 'off')
           or (name = 'wal_level' and setting = 'minimal') or (name in ('max_wal_senders', 'max_replication_slots') and setting::int < $1::int)

@@ -5,6 +5,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 
@@ -157,6 +158,11 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
         }
         var updates = prepared.Program.ExtensionUpdates.Take(UpdatesMax).Select(line => $"  {line}").ToArray();
         string[] tasks = updates.Length == 0 ? [] : ["To update the extensions, run in psql:", .. updates];
+        if (BestEffort.Read(() => new ArchiveQueue(_files).Waiting().Length, 0) is > 0 and var left)
+        {
+            tasks = [.. tasks, $"warning: {left} WAL files in {_files.Wal} were not archived, so the former backups "
+                + "do not reach up to the upgrade."];
+        }
         return new UpgradeFacts(note.Cluster, [], tasks, note.Copy, ControlFile.Of(files).Checkpoint);
     }
 

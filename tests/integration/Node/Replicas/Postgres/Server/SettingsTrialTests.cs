@@ -39,6 +39,25 @@ public sealed class SettingsTrialTests
         Assert.Equal(site.Settings.Kept, new SettingsMemory($"{memory.Path}@settings").Kept);
     }
 
+    [Theory]
+    [InlineData("work_mem = 11MB", null)]
+    [InlineData("work_mem = 11 MByte", "invalid value for parameter \"work_mem\": \"11 MByte\"")]
+    public async Task Run_AlterSystemOverridesTheLine_JudgesItAllTheSame(string line, string? why)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var memory = new CopyFile(database.Beside("copy"), new NodeId("a"));
+        var site = new CopySite("shop", database.Files, memory, _ => database.Address, TimeSpan.Zero, _ => { });
+        var test = TestContext.Current.CancellationToken;
+        await File.AppendAllTextAsync($"{database.Files.Data}/postgresql.auto.conf", "work_mem = '5MB'\n", test);
+        new DatabaseSettings(site.Files, shared: site.Settings).Write("", SyncList.Closed);
+        await new DatabaseServer(site.Files).StartAsync(test);
+        await using var session = await database.OpenAsync();
+
+        var refused = await new SettingsTrial(site).RunAsync(Of(line), session, test);
+
+        Assert.Equal(why, refused?.Why.Split(';')[0]);
+    }
+
     [Fact]
     public void WhyNoTls_ReloadHasKeptTheFormerCiphers_IsTheLineBefore() => Assert.Equal(
         "TLS: could not set the cipher list (no valid ciphers available)",
