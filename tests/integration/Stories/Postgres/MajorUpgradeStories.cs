@@ -107,8 +107,9 @@ public sealed class MajorUpgradeStories
             """);
         Assert.Equal("on", await ShopCluster.RunAsync(shop[1], $"touch {flag}; sql 'show archive_mode'"));
 
-        await ShopCluster.RunAsync(shop[1], $"{Upgrade} --yes; rm {flag}");
+        var said = await ShopCluster.RunAsync(shop[1], $"sql 'select pg_switch_wal()'; {Upgrade} --yes; rm {flag}");
 
+        Assert.Contains("were not archived", said, StringComparison.Ordinal);
         await AllRunAsync(shop, Version);
         await shop.NoRowIsLostAsync();
     }

@@ -172,7 +172,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         {
             Task LaunchAsync(CancellationToken token) => _programs.RunAsync("pg_ctl", words, StartPatience, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: site.Variables);
             await (settings is null ? new ClosedStandby(files).StartAsync(LaunchAsync, cancellationToken) : LaunchAsync(cancellationToken));
-            return null;
+            // pg_ctl 18 reports success if a standby that was stopped cleanly dies in its start.
+            return Running is null ? throw new DatabaseException("PostgreSQL has ended in its start") : null;
         }
         catch (DatabaseException e)
         {

@@ -27,6 +27,10 @@ public sealed class SettingsTrialTests
         {
             WantedSettings = () => Of(wanted),
         };
+        // After the clean stop of a standby, pg_ctl 18 reports success for a start that fails.
+        new DatabaseSettings(site.Files).Write("", SyncList.Closed);
+        await new DatabaseServer(site.Files).StartAsync(TestContext.Current.CancellationToken);
+        await new DatabaseServer(site.Files).StopAsync(TestContext.Current.CancellationToken);
         site.Settings.Kept = new KeptSettings(Of(Bad), Of(loaded), Of("work_mem = 3MB"));
         new DatabaseSettings(site.Files, shared: site.Settings).Write("", SyncList.Closed);
         var server = new DatabaseServer(site.Files) { AroundStart = new SettingsTrial(site).StartAsync };
