@@ -25,11 +25,10 @@ internal static class Membership
         return (null, waiting.ToImmutable());
     }
 
-    /// <summary>The leader leaves the voters now. An election follows, during which nothing can start.</summary>
+    /// <summary>The leader resigns now. An election follows, during which nothing can start.</summary>
     public static bool IsLeaderLeaving(ClusterState state, LeaderView view) =>
         !Topology.Of(state.Definition!).WantedVoters.Contains(view.Self)
-        && Next(state, view).Step is { } step && step.Node == view.Self
-        && step.Kind is MembershipStepKind.RemoveVoter or MembershipStepKind.GiveUpLeadership;
+        && Next(state, view).Step is { Kind: MembershipStepKind.GiveUpLeadership };
 
     /// <summary>Nodes that are up and have applied the log up to an index. The event in the log names them as evidence.</summary>
     public static ImmutableArray<NodeId> ReportedBy(ClusterState state, LeaderView view, LogIndex index) =>
@@ -52,8 +51,11 @@ internal static class Membership
             yield return new(MembershipStepKind.AddToLog, node, $"{node} is to vote", " and has caught up: it becomes a member of the log");
         foreach (var node in known.Where(n => members.Contains(n) && !state.Voters.Contains(n)))
             yield return new(MembershipStepKind.AddVoter, node, $"{node} is to vote", " and is a member of the log: it counts for leases from here on");
-        foreach (var node in state.Voters.Except(wanted))
+        foreach (var node in state.Voters.Except(wanted).Remove(view.Self))
             yield return new(MembershipStepKind.RemoveVoter, node, $"{node} is no longer to vote", ": it does not count for leases from here on");
+        // Its successor removes it. A leader that did so itself would stop to acknowledge before the others have read
+        // of that, and the other node of two would lose its lease during the election.
+        if (state.Voters.Contains(view.Self) && !wanted.Contains(view.Self)) yield return Removal(view, view.Self);
         foreach (var node in members.Except(wanted).Except(state.Voters)) yield return Removal(view, node);
     }
 

@@ -47,7 +47,10 @@ internal static class MembershipRules
     /// <summary>A leader that has left the configuration receives no keep-alives any more. It cannot know which nodes are alive, so it must not stay
     /// leader. Handing the leadership over removes no member.</summary>
     private static string? WhyKeepLeading(ClusterState state, LeaderView view, NodeId leader) =>
-        Topology.Of(state.Definition!).Nodes.ContainsKey(leader) ? WhyNoMajority(state, view, view.LogMembers!.Remove(leader)) : null;
+        state.Voters.Contains(leader) ? WhyNoMajority(state, view, state.Voters.Remove(leader))
+        : Topology.Of(state.Definition!).Nodes.ContainsKey(leader)
+            ? WhyNoMajority(state, view, view.LogMembers!.Remove(leader))
+        : null;
 
     /// <summary>A step must leave a living majority, because without one it could not be undone.</summary>
     private static string? WhyNoMajority(ClusterState state, LeaderView view, ImmutableSortedSet<NodeId> after)
