@@ -46,7 +46,6 @@ public partial class Reconciler
     private UnitNames _units = UnitNames.None;
     private RunTable _saved;
     private LogIndex _configuredAt = LogIndex.None;
-    private bool _isFirstConfiguration = true;
     private bool _isInForce;
     private TimeSpan _nextStep = TimeSpan.MaxValue;
     private TimeSpan _leaseEnd = TimeSpan.MaxValue;
@@ -148,7 +147,8 @@ public partial class Reconciler
         if (input.State.Definition is null) AdoptByOwnFile(input);
         var isInForce = !IsBarred(input);
         if (input.State.Definition is not { } definition || (input.State.ConfiguredAt == _configuredAt && isInForce == _isInForce)) return;
-        var formerAt = _configuredAt;
+        // The host may have anything that was configured before this daemon came up, not only the first file's rows.
+        var (formerAt, isComingUp) = (_configuredAt, !_isInForce);
         (_configuredAt, _isInForce) = (input.State.ConfiguredAt, isInForce);
         var topology = Topology.Of(definition);
         foreach (var resource in definition.Resources)
@@ -158,13 +158,13 @@ public partial class Reconciler
                 local = Add(resource.Id, resource);
                 if (_adopted.Remove(resource.Id, out var entry)) Adopt(local, entry, input);
                 else if (TakeRenamed(resource, input.State) is { } renamed) Adopt(local, renamed, input);
-                else if (_isFirstConfiguration && resource.IsExclusive && resource.Id.Kind != ResourceKind.Service) local.NeedsLook = true;
+                else if (isComingUp && resource.IsExclusive && resource.Id.Kind != ResourceKind.Service)
+                    local.NeedsLook = true;
             }
             Wake(local);
             local.Follow(resource, _configuredAt, formerAt, isInForce);
             Relate(local, topology);
         }
-        _isFirstConfiguration = false;
         AdoptWhatLeft(input);
         FollowNewHomes(input.State);
     }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Network;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
@@ -44,7 +45,10 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
         {
             DurableFile.Replace(path, Encoding.UTF8.GetBytes(file));
             var read = CmConfigReader.Read(file);
-            return (await RunAsync(path, f => Text(f, "prevents"), cancellationToken))?.InsertRange(0, OfHostname(read.Definition).Concat(OfDirectories(read.Local)));
+            var now = CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(configFile), ""));
+            return (await RunAsync(path, f => Text(f, "prevents"), cancellationToken))
+                ?.InsertRange(0, OfHostname(read.Definition).Concat(OfDirectories(now.Local, read.Local)))
+                .AddRange(OfNewAddresses(now.Definition, read.Definition));
         }
         finally
         {
@@ -52,10 +56,25 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
         }
     }
 
-    /// <summary>Only those that change, because options of the daemon may override the others.</summary>
-    private IEnumerable<UnfitReport> OfDirectories(LocalSettings next)
+    /// <summary>A new row with a mistyped address would take it from a host that uses it.</summary>
+    private static IEnumerable<UnfitReport> OfNewAddresses(ClusterDefinition? now, ClusterDefinition? next)
     {
-        var now = CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(configFile), "")).Local;
+        var known = AddressesIn(now).Select(ip => IPAddress.Parse(ip.Address)).ToHashSet();
+        var present = BestEffort.Read(NetlinkAddresses.List, []);
+        return from ip in AddressesIn(next)
+               join own in present on IPAddress.Parse(ip.Address) equals own.Address
+               where !known.Contains(own.Address) && ip.In(present.Select(a => a.Network)) is { } row && own.IsOn(row)
+               select new UnfitReport(
+                   ip.Id.ToString(),
+                   $"it has {own.Address} on {own.Interface} already, and will answer for it only as its owner");
+
+        static IEnumerable<IpAddressDefinition> AddressesIn(ClusterDefinition? definition) =>
+            definition?.Resources.OfType<IpAddressDefinition>() ?? [];
+    }
+
+    /// <summary>Only those that change, because options of the daemon may override the others.</summary>
+    private static IEnumerable<UnfitReport> OfDirectories(LocalSettings now, LocalSettings next)
+    {
         (string Key, string Now, string Next)[] all = [("run_dir", now.RunDir, next.RunDir), ("log_dir", now.LogDir, next.LogDir), ("spool_dir", now.SpoolDir, next.SpoolDir)];
         return from directory in all
                where directory.Next != directory.Now

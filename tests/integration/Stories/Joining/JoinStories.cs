@@ -131,6 +131,40 @@ public sealed class JoinStories
     }
 
     [Fact]
+    public async Task Join_HostHasWhatALaterFileHasAdded_LosesIt()
+    {
+        const string late = "ip address add 10.88.0.151/24 dev eth0";
+        await using var site = await JoinSite.StartAsync(2, JoinSite.File);
+        // The new daemon is to read the first file by itself, so many entries come between the two.
+        await site.MustAsync(1, """
+            for turn in 1 2 3; do drcm maintenance on; drcm maintenance off; done
+            sed '/^web, 10/a late, 10.88.0.151, nodes=all' /etc/drcm/cm.cfg >/run/next.cfg
+            drcm config apply /run/next.cfg --wait
+            """);
+
+        await site.MustAsync(2, $"{late}; {await site.InviteAsync()} --witness --yes");
+
+        await site.Cluster.UntilAsync(
+            "node2 has lost the address",
+            async _ => !(await site.MustAsync(2, "ip address")).Contains("10.88.0.151", StringComparison.Ordinal),
+            Test);
+    }
+
+    [Fact]
+    public async Task Apply_ANodeHasTheAddressOfANewRow_SaysSoFirst()
+    {
+        await using var site = await JoinSite.StartAsync(2, JoinSite.File);
+        await site.MustAsync(2, $"{await site.InviteAsync()}; ip address add 10.88.0.151/24 dev eth0");
+
+        var said = await site.MustAsync(1, """
+            sed '/^web, 10/a typo, 10.88.0.151, nodes=all' /etc/drcm/cm.cfg >/run/next.cfg
+            drcm config apply /run/next.cfg --dry-run
+            """);
+
+        Assert.Matches("node2 .*ip:typo: it has 10.88.0.151 on eth0 already", said);
+    }
+
+    [Fact]
     public async Task Join_NameOrHostOfARunningNode_IsRefusedAndTheTokenStaysGood()
     {
         await using var site = await JoinSite.StartAsync(2, JoinSite.File);
