@@ -61,9 +61,8 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
     {
         var definition = file.Definition!;
         var status = await NewHost.DaemonOf(file).StatusAsync(cancellationToken);
-        var (host, summary) = (new LinuxHost(), ConfigSummary.Of(definition));
-        var survival =
-            Survival.Of(Arbitrators.AreMissing(definition, host) ? summary with { Arbitrator = "" } : summary);
+        var host = new LinuxHost();
+        var survival = Survival.On(host, definition);
         string[] absent =
         [
             .. status.Nodes.Where(n => Definition(n)?.IsVoter == true)

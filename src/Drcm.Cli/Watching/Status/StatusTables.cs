@@ -68,6 +68,8 @@ internal static class StatusTables
         (true, _) when pair.Arbitrators.Length == 0 => $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the other node is back",
         (_, true) when pair.Arbitrators.Length == 0 => "one node may fail: the surviving node switches it off with its fence agent and continues alone",
         (true, _) => $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; it must not fail before the other node is back",
+        (_, true) when pair.LacksRouter =>
+            "no host may fail: this one has no default gateway to ask; set arbitration_ip, or add a witness",
         (_, true) => $"one host may fail: the surviving node continues alone while it reaches {pair.Arbitrators}",
         _ => "",
     };

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Consensus;
+using Drcm.Node.Host.Network;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
@@ -179,6 +180,8 @@ internal static class StatusReport
             definition.ArbitratorWords, pair.Lost.IsFirst ? null : pair.Lost.Owner.Value)
         {
             WhyNotAlone = seen.WhyNotAlone,
+            LacksRouter = Arbitrators.AreAsked(definition) && definition.ArbitrationAddresses.IsEmpty
+                && DefaultGateways.Read().IsEmpty,
         };
     }
 

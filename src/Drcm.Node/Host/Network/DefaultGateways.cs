@@ -60,7 +60,7 @@ internal sealed class DefaultGateways : IDisposable
         return false;
     }
 
-    private static ImmutableArray<IPAddress> Read()
+    public static ImmutableArray<IPAddress> Read()
     {
         var found = ImmutableArray.CreateBuilder<IPAddress>();
         foreach (var gateway in DefaultGateway.Of(Text(DefaultGateway.RoutesV4Path), Text(DefaultGateway.RoutesV6Path)))

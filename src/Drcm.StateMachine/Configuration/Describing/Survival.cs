@@ -8,6 +8,13 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
 {
     private const string AddWitness = "a small third machine, whose [CM_NODE] says witness = 1 (docs/two-nodes.md)";
 
+    /// <summary>Two nodes do not continue alone if their hosts have no router to ask.</summary>
+    public static Survival On(IHostFacts host, ClusterDefinition definition)
+    {
+        var summary = ConfigSummary.Of(definition);
+        return Of(Arbitrators.AreMissing(definition, host) ? summary with { Arbitrator = "" } : summary);
+    }
+
     public static Survival Of(ConfigSummary summary)
     {
         var held = summary.Exclusive.IsEmpty ? "resources" : "what is exclusive";

@@ -215,6 +215,9 @@ public sealed record PairLine(long Generation, string? Owner, bool IsAlone, bool
     /// <summary>Why the answering node may start nothing now, with the remedy; null if it may.</summary>
     public string? WhyNotAlone { get; init; }
 
+    /// <summary>True if the answering node would ask its default gateway, and has none.</summary>
+    public bool LacksRouter { get; init; }
+
     /// <summary>When the nodes found that both had continued alone; null if that was not within an hour.</summary>
     public DateTimeOffset? ConflictAt { get; init; }
 }
