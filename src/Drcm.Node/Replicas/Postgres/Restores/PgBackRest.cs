@@ -136,6 +136,10 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
             using var info = JsonDocument.Parse(text[Math.Max(0, text.IndexOf("[{", StringComparison.Ordinal))..]);
             if (info.RootElement.GetArrayLength() != 1) throw new DatabaseException($"{Setting} names no stanza");
             var (stanza, system) = (info.RootElement[0], RestoredCheck.SystemOf(files));
+            // info exits with 0 also if it cannot read the repository.
+            const int otherError = 99;
+            if (stanza.TryGetProperty("status", out var status) && status.GetProperty("code").GetInt32() == otherError)
+                throw new DatabaseException($"{Program} cannot read its repository; {Program} info shows why");
             // After a major upgrade, the repository also has the backups of the former version.
             var id = stanza.GetProperty("db").EnumerateArray()
                 .Where(db => db.GetProperty("version").GetString() == $"{files.Version}")
