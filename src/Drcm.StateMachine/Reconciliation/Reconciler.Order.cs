@@ -85,9 +85,12 @@ public partial class Reconciler
     }
 
     /// <summary>Whether a needed resource is lost, so that its users restart. An address or crontab that is repaired, or taken again under a new lease,
-    /// restarts nothing. Only a new or changed one does.</summary>
+    /// restarts nothing. Only a new or changed one does, and one that this node gives up, which waits for its users.
+    /// </summary>
     private bool IsLost(LocalResource needed, Dictionary<ResourceId, SlotState> wanted) => needed.Id.Kind.IsAlwaysExclusive()
-        ? needed.IsOutdated || (needed.Token == LogIndex.None && wanted.ContainsKey(needed.Id))
+        ? needed.IsOutdated || (wanted.ContainsKey(needed.Id)
+            ? needed.Token == LogIndex.None
+            : needed is { Started: not null, Phase: LocalPhase.Starting or LocalPhase.Running })
         : !IsSettled(needed.Id, wanted);
 
     /// <summary>An exclusive resource that it needs is here, and can be released only after this one has stopped. Addresses and crontabs never

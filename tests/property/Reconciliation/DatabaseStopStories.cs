@@ -22,6 +22,20 @@ public sealed class DatabaseStopStories
         Assert.Equal(order, string.Join(' ', stops));
     }
 
+    /// <summary>After a change of the home node, a service may have its new slot before the others.</summary>
+    [Theory]
+    [InlineData("postgres:shop, service:app, ip:front")]
+    [InlineData("ip:front, service:app, postgres:shop")]
+    public void Stop_ALaterMemberIsStillAssignedHere_ItStopsAndTheOthersFollow(string members)
+    {
+        var (node, stops) = Revoked(members, ends: false);
+        node.Assign(new ResourceId(ResourceKind.Service, "app"));
+
+        node.Run();
+
+        Assert.Equal(["ip", "postgres", "service"], stops.Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public void Stop_TheLeaseEndsWhileTheServerEnds_TheAddressGoesAtOnce()
     {

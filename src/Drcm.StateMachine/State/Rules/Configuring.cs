@@ -110,19 +110,22 @@ internal static class Configuring
     }
 
     /// <summary>A slot whose home node is removed continues under its new home. What runs on another node is not
-    /// restarted, and what an operator has stopped stays stopped.</summary>
+    /// restarted, and what an operator has stopped stays stopped. A running slot also continues if its new home is its
+    /// owner, or is not up: it would only be restarted where it is.</summary>
     private static ClusterState WithNewHomes(ClusterState state, Topology topology)
     {
         if (state.Level < FeatureLevel.Fourth) return state;
         foreach (var slot in state.Slots.Values)
         {
-            if (slot.IsRetired || topology.Nodes.ContainsKey(slot.Id.Home)) continue;
+            if (slot.IsRetired || topology.Slots.ContainsKey(slot.Id)) continue;
             var heir = topology.SlotsOf(slot.Id.Resource).Where(id => !state.Slots.ContainsKey(id))
                 .Select(topology.SlotOf).FirstOrDefault();
             if (heir is null) continue;
+            var (isHomeGone, home) = (!topology.Nodes.ContainsKey(slot.Id.Home), heir.Id.Home);
             var continues = slot.Owner is { } owner
                 ? slot.IsPlaced && heir.Lists(topology.Definition, owner)
-                : slot.Stop?.RestartOn is null;
+                    && (isHomeGone || owner == home || state.Nodes.GetValueOrDefault(home)?.Status != NodeStatus.Up)
+                : isHomeGone && slot.Stop?.RestartOn is null;
             if (!continues) continue;
             state = SlotChanges.Rename(state, slot, heir.Id);
             if (state.Crontabs.TryGetValue(slot.Id, out var runs))
