@@ -1,4 +1,3 @@
-using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.History.AuditTool;
 
@@ -22,7 +21,7 @@ internal static class AtReport
         if (owners.Length == 0) output.Write(index == 0 ? "The history does not go back that far.\n" : "There was no such resource.\n");
         else
         {
-            output.Write(TextColumns.Render(
+            output.Write(question.Table(
             [
                 ["RESOURCE", "OWNER", "RUNNING", "SINCE", "CAUSE", "WHY"],
                 .. owners.Select(o => new[]

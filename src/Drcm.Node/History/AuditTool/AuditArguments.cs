@@ -51,6 +51,11 @@ internal sealed record AuditArguments
     /// <summary>Columns at which text for people is wrapped; 0: it is not.</summary>
     public int Width { get; private init; }
 
+    /// <summary>A person reads it at a terminal, and has not asked for all details.</summary>
+    public bool IsBrief => Width > 0 && !IsVerbose && Format == AuditFormat.Table;
+
+    private bool IsVerbose { get; init; }
+
     public string? Spool { get; private init; }
 
     /// <summary>An audit.db, or an archive of <c>drcm report</c>; null: the history of this node.</summary>
@@ -73,6 +78,7 @@ internal sealed record AuditArguments
         .. Owners ? (string[])["--owners"] : [],
         .. Resource is { } resource ? (string[])["--resource", resource] : [],
         .. Node is { } node ? (string[])["--node", node] : [],
+        .. IsBrief ? (string[])[$"--width={Width}"] : [],
         $"--format={Format.ToString().ToLowerInvariant()}",
     ];
 
@@ -100,6 +106,7 @@ internal sealed record AuditArguments
                 "--node" => arguments with { Node = options.Value() },
                 "--format" => arguments with { Format = FormatOf(options.Value()) },
                 "--width" => arguments with { Width = WidthOf(options.Value()) },
+                "--verbose" => arguments with { IsVerbose = true },
                 "--json" => arguments with { Format = AuditFormat.Json },
                 "--spool" or "--spool-dir" => arguments with { Spool = Path.GetFullPath(options.Value()) },
                 "--db" => arguments with { Db = options.Value() },

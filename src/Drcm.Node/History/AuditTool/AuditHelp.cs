@@ -22,7 +22,7 @@ internal static class AuditHelp
           nothing. docs/internals/audit-tables.md describes the tables for your own SQL.
 
           Without --at, --outages and --owners it prints the availability of each resource, those that moved too
-          often, a row for each incident, and then every event of that time.
+          often, a row for each incident, and then the events of that time; at a terminal, the newest main ones.
           An outage is the time in which clients got no answer: a resource did not run, or one that it needs. An address
           needs the services of its group. A repair on the same node counts too, and so does an address
           whose checks are bad on all nodes. The first start does not. After a death the outage starts

@@ -123,8 +123,35 @@ internal sealed class AuditQueries : IDisposable
     {
         var former = NewestOutage(slot, span.After) is { } open && open.Holds(span.After) ? [open] : Enumerable.Empty<OutageRow>();
         var rows = _connection.Rows($"{OutageRow.Columns} where slot = $1 and from_idx > $2 and from_idx <= $3 order by from_idx", OutageRow.Of, slot, span.After, span.Before);
-        return former.Concat(rows).Select(SinceStop).OfType<OutageRow>().Where(o => o.FromIndex <= span.Before);
+        // An outage that is recorded when the hosts are back may have begun in that time.
+        var next = _connection.Rows(
+            $"{OutageRow.Columns} where slot = $1 and from_idx > $2 order by from_idx limit 1",
+            OutageRow.Of, slot, span.Before);
+        return former.Concat(rows).Concat(next).Select(row => HostsOff.Of(this, row) ?? SinceStop(row))
+            .OfType<OutageRow>().Where(o => o.FromIndex <= span.Before);
     }
+
+    /// <summary>The events that took effect in these entries, including both ends.</summary>
+    public IEnumerable<EventLine> Effective(long from, long upTo) =>
+        Events(new AuditSpan(from - 1, upTo, upTo, default, default)).Where(e => e.IsEffective);
+
+    /// <summary>The times of these entries, including both ends.</summary>
+    public IEnumerable<(long Index, DateTimeOffset At)> Stamps(long from, long upTo) => _connection.Rows(
+        "select id / 2048, at_ms from event_rows where id between $1 * 2048 and $2 * 2048 and id % 2048 = 0 "
+        + "order by id",
+        r => (r.GetInt64(0), Time(r.GetInt64(1))), from, upTo);
+
+    /// <summary>How many events of this name took effect in one entry.</summary>
+    /// <param name="slot">Empty: about any.</param>
+    public long CountIn(long index, string name, string slot = "") => Number(
+        "select count(*) from events where id >= $1 * 2048 and id < ($1 + 1) * 2048 and is_effective "
+        + "and event = $2 and ($3 = '' or slot = $3)",
+        index, name, slot);
+
+    /// <summary>The newest entry before that one in which a node began to shut down; 0: none.</summary>
+    public long ShutdownBefore(long index) => Number(
+        "select max(from_idx) from node_intervals where status = 'up' and standby = 'shutdown' and from_idx < $1",
+        index);
 
     /// <summary>The history stores a planned outage from the entry that told the owner to stop the slot. This returns
     /// it from the moment when the stop began. The node that ran the stop script knows that. Others assume that a

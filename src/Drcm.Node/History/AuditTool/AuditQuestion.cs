@@ -2,6 +2,8 @@ using Drcm.Node.History.LogTool;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.History.AuditTool;
 
@@ -24,8 +26,19 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
         }
         if (arguments.Node is { } node && history.Nodes() is var nodes && !nodes.Contains(node))
             throw new UsageException($"the history knows no node {node}; {Nearest.Remedy(node, nodes)}");
-        return new AuditQuestion(arguments.Since, arguments.Until ?? arguments.Now, arguments.Resource, arguments.Node) { Members = arguments.Members };
+        return new AuditQuestion(arguments.Since, arguments.Until ?? arguments.Now, arguments.Resource, arguments.Node)
+        {
+            Members = arguments.Members,
+            Names = arguments.IsBrief ? NamesIn(history) : ShortNames.None,
+        };
     }
+
+    /// <summary>How the report calls slots.</summary>
+    public ShortNames Names { get; private init; } = ShortNames.None;
+
+    /// <summary>A table for people, with <see cref="Names"/>.</summary>
+    public string Table(IReadOnlyList<IReadOnlyList<string>> rows, bool alignsNumbers) =>
+        TextColumns.Render([.. rows.Select(row => row.Select(Names.In).ToArray())], alignsNumbers);
 
     /// <summary>Members of the requested group, as in <see cref="AuditArguments"/>.</summary>
     public ImmutableArray<string> Members { get; init; } = [];
@@ -46,12 +59,19 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
     /// <summary>For a group that this host's cm.cfg does not have: a former one, or one of another cluster.</summary>
     private static ImmutableArray<string> MembersOf(string group, AuditQueries history)
     {
-        var all = new AuditSpan(0, long.MaxValue, long.MaxValue, DateTimeOffset.MinValue, DateTimeOffset.MaxValue);
-        var groups = history.Needs(all).Where(n => ClientNeeds.IsGroup(n.Subject))
+        var groups = GroupsIn(history)
             .ToLookup(n => n.Subject.Split('@')[0], n => ResourceOf(n.Slot), StringComparer.Ordinal);
         return groups.Contains(group) ? [.. groups[group].Distinct(StringComparer.Ordinal)] : throw new UsageException(
             $"neither cm.cfg nor the history has {group}; {Nearest.Remedy(group, [.. groups.Select(g => g.Key)])}");
     }
+
+    private static IEnumerable<NeedRow> GroupsIn(AuditQueries history) => history
+        .Needs(new AuditSpan(0, long.MaxValue, long.MaxValue, DateTimeOffset.MinValue, DateTimeOffset.MaxValue))
+        .Where(n => ClientNeeds.IsGroup(n.Subject));
+
+    private static ShortNames NamesIn(AuditQueries history) => ShortNames.Of(
+        [.. history.Slots().Select(slot => (slot, ResourceOf(slot), NicknameOf(slot)))],
+        history.Nodes().Concat(GroupsIn(history).Select(n => n.Subject.Split(':', '@')[1])));
 
     private bool IsAsked(string slot) => Members.Contains(ResourceOf(slot)) || IsResource(slot, Resource!);
 

@@ -14,6 +14,9 @@ internal sealed record AuditSummary(
     /// <summary>A group that the question names is also first in <see cref="Availability"/>.</summary>
     public ImmutableArray<AvailabilityLine> Groups { get; init; } = [];
 
+    /// <summary>For people: planned moves do not count, as in alerts.</summary>
+    internal ImmutableArray<FlappingLine> FlappingByFaults { get; init; } = [];
+
     public static AuditSummary Of(
         AuditQueries history, AuditQuestion question, AuditSpan span, ClientOutages felt,
         IReadOnlyList<EventLine> events, DateTimeOffset now)
@@ -35,15 +38,24 @@ internal sealed record AuditSummary(
             [.. movesOf.Select(m => FlappingLine.Of(m.Key, [.. m])).OfType<FlappingLine>()])
         {
             Groups = groups,
+            FlappingByFaults = [.. movesOf.Select(m => FlappingLine.OfFaults(m.Key, [.. m])).OfType<FlappingLine>()],
         };
 
         AvailabilityLine? Line(string subject, string[] members)
         {
             var present = members.Where(knownSlots.Contains)
                 .Select(s => Present(history, s, felt.FirstStart(s), question.Since, end)).ToArray();
-            return present.Length == 0 ? null : AvailabilityLine.Of(
+            var line = present.Length == 0 ? null : AvailabilityLine.Of(
                 subject, (present.Min(p => p.From), present.Max(p => p.To)), outages[subject],
                 members.Max(s => movesOf[s].Count()), members.Sum(s => failures[s].Count()));
+            return line is null ? null : line with { OwnerChanges = members.Max(OwnerChanges) };
+        }
+
+        int OwnerChanges(string slot)
+        {
+            var all = history.Ownership(slot, span).Prepend(history.NewestOwnership(slot, span.After))
+                .OfType<OwnershipRow>().ToArray();
+            return all.Zip(all.Skip(1)).Count(p => p.First.Owner != p.Second.Owner && question.IsAbout(p.Second));
         }
     }
 
@@ -76,6 +88,9 @@ internal sealed record AuditSummary(
 /// <param name="Failures">Counted failures of starts and monitors.</param>
 internal sealed record AvailabilityLine(string Slot, double Availability, double DownSeconds, int Outages, double LongestSeconds, int Moves, int Failures)
 {
+    /// <summary>What people call moves: assignments to another node than before.</summary>
+    internal int OwnerChanges { get; init; }
+
     /// <summary>Null: the slot was not configured in that time.</summary>
     public static AvailabilityLine? Of(string slot, (DateTimeOffset From, DateTimeOffset To) present, IReadOnlyList<OutageRow> outages, int moves, int failures)
     {
@@ -144,4 +159,12 @@ internal sealed record FlappingLine(string Slot, int Moves, DateTimeOffset From,
         }
         return worst > AuditSummary.MovesMax ? new(slot, worst, moves[worstFirst].From, moves[worstFirst + worst - 1].From) : null;
     }
+
+    /// <summary>Counts only the assignments that faults have caused, and their failbacks.</summary>
+    public static FlappingLine? OfFaults(string slot, IReadOnlyList<OwnershipRow> all) =>
+        Of(slot, [.. all.Where((row, i) => IsByFault(row.Cause == "failback" && i > 0 ? all[i - 1] : row))]);
+
+    /// <summary>"stopped": it has only followed what it needs.</summary>
+    private static bool IsByFault(OwnershipRow row) => row.Cause
+        is not ("first_start" or "operator" or "standby" or "shutdown" or "configuration" or "failback" or "stopped");
 }

@@ -64,16 +64,23 @@ internal sealed class ClientOutages
         return merged;
     }
 
-    /// <summary>When the slot had started for the first time, if that was in this period.</summary>
-    public DateTimeOffset? FirstStart(string slot) =>
-        Own(slot) is [{ Cause: FirstStartCause } first, ..] && first.From <= _history.FirstSeen(slot)
-            ? first.Until
-            : null;
+    /// <summary>When the slot had started and its checks were good for the first time, if that was in this
+    /// period.</summary>
+    public DateTimeOffset? FirstStart(string slot) => BadFromTheStart(slot) is { } bad ? bad.Until
+        : Own(slot) is [{ Cause: FirstStartCause } first, ..] && first.From <= _history.FirstSeen(slot) ? first.Until
+        : null;
+
+    /// <summary>A check was bad already when the slot first started, for example before its database had
+    /// begun.</summary>
+    private OutageRow? BadFromTheStart(string slot) => _badChecks[slot].FirstOrDefault() is { } bad
+        && _history.NewestOutage(slot, bad.FromIndex) is { Cause: FirstStartCause } first
+        && bad.FromIndex <= first.UntilIndex ? bad : null;
 
     /// <summary>Nobody misses a resource before its first start. One that has not started yet does count, so that a
     /// report never calls it available.</summary>
     private IEnumerable<OutageRow> Felt(string slot) =>
-        Own(slot).Where(o => o is not { Cause: FirstStartCause, Until: not null }).Concat(_badChecks[slot]);
+        Own(slot).Where(o => o is not { Cause: FirstStartCause, Until: not null })
+            .Concat(_badChecks[slot].Skip(BadFromTheStart(slot) is { Until: not null } ? 1 : 0));
 
     private static OutageRow Merged(OutageRow first, OutageRow second)
     {

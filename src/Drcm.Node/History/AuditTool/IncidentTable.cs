@@ -1,6 +1,5 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.History;
-using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.History.AuditTool;
 
@@ -17,21 +16,25 @@ internal sealed class IncidentTable
     /// <summary>If everything has run again for longer, the next outage is a new incident.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>The event that has caused an incident is searched in this many entries before it.</summary>
+    private const int EntriesBefore = 20;
+
     private readonly List<List<OutageLine>> _incidents = [];
+    private readonly AuditQueries _history;
     private readonly ClientOutages _felt;
     private readonly ILookup<string, FailureRow> _failures;
 
     /// <param name="outages">Of slots and groups.</param>
     public IncidentTable(AuditQueries history, AuditSpan span, ClientOutages felt, IEnumerable<OutageLine> outages)
     {
-        _felt = felt;
+        (_history, _felt) = (history, felt);
         _failures = history.Failures(span.After, span.UpTo).Where(f => f is { IsOfStart: true, IsRepaired: false })
             .ToLookup(f => f.Slot, StringComparer.Ordinal);
         var recent = new List<List<OutageLine>>();
         foreach (var outage in outages.OrderBy(o => o.From).ThenBy(o => o.Slot, StringComparer.Ordinal))
         {
             recent.RemoveAll(incident => outage.From - incident[0].From > Together);
-            if (recent.Find(incident => Fits(incident, outage)) is { } known) known.Add(outage);
+            if (recent.FindLast(incident => Fits(incident, outage)) is { } known) known.Add(outage);
             else
             {
                 _incidents.Add([outage]);
@@ -41,20 +44,26 @@ internal sealed class IncidentTable
     }
 
     /// <param name="isLongestFirst">False: the oldest first.</param>
-    public string Render(bool isLongestFirst) => _incidents.Count == 0 ? "There were none.\n" : TextColumns.Render(
-    [
-        ["FROM", "LASTED", "CAUSE", "ENDED BY", "WHAT, AND WHY"],
-        .. _incidents.OrderByDescending(incident => isLongestFirst ? incident.Max(o => o.Seconds) : 0).Select(Row),
-    ], alignsNumbers: true);
+    public string Render(AuditQuestion question, bool isLongestFirst) =>
+        _incidents.Count == 0 ? "There were none.\n" : question.Table(
+        [
+            ["FROM", "LASTED", "CAUSE", "ENDED BY", "WHAT, AND WHY"],
+            .. _incidents.OrderByDescending(incident => isLongestFirst ? incident.Max(o => o.Seconds) : 0).Select(Row),
+        ], alignsNumbers: true);
 
     /// <summary>These causes follow from something else, if anything else happens at that time.</summary>
-    private static bool IsEffect(OutageLine outage) => outage.Cause is "stopped" or "check" or "primary";
+    /// <returns>0 for all other causes. The higher the number, the less the cause explains.</returns>
+    private static int Effect(OutageLine outage) =>
+        outage.Cause switch { "primary" => 1, "check" => 2, "stopped" => 3, _ => 0 };
 
-    private static bool Fits(List<OutageLine> incident, OutageLine next) =>
-        incident.Exists(o => !(next.From - o.Until > PauseMax))
-        && Lead(incident) is var lead && (lead.Cause == next.Cause || IsEffect(lead) || IsEffect(next));
-
-    private static OutageLine Lead(List<OutageLine> incident) => incident.Find(o => !IsEffect(o)) ?? incident[0];
+    /// <summary>After a pause, an operator has given another command, and what stops first belongs to what
+    /// follows.</summary>
+    private static bool Fits(List<OutageLine> incident, OutageLine next)
+    {
+        var pause = next.Cause is "operator" or "stopped" ? TimeSpan.Zero : PauseMax;
+        return incident.Exists(o => !(next.From - o.Until > (o.Why == next.Why ? PauseMax : pause)))
+            && (Effect(next) > 0 || incident.Find(o => Effect(o) == 0) is not { } lead || lead.Cause == next.Cause);
+    }
 
     private static string Lasted(OutageLine outage) => outage.IsExact ? TimelineReport.Seconds(outage.Seconds)
         : outage.Seconds > 0 ? $"over {TimelineReport.Seconds(outage.Seconds)}"
@@ -62,15 +71,28 @@ internal sealed class IncidentTable
 
     private string[] Row(List<OutageLine> incident)
     {
-        var lead = Lead(incident);
+        var lead = incident.OrderBy(Effect).ThenByDescending(o => o.Seconds).First();
         var longest = incident.MaxBy(o => o.Seconds)!;
         var end = incident.Exists(o => o.Until is null) ? "(it lasts)"
             : incident.OrderByDescending(o => o.Seconds).FirstOrDefault(o => o.Owner is not null)?.Owner ?? "-";
         return
         [
             TimelineReport.Stamp(incident[0].From), Lasted(longest), lead.Cause.Replace('_', ' '), end,
-            $"{Names(incident)}: {lead.Why}{FailedStarts(incident)}",
+            $"{Names(incident)}: {Origin(incident, lead) ?? lead.Why}{FailedStarts(incident)}",
         ];
+    }
+
+    /// <summary>The beginning of the event that explains more than the stop of any resource; null: none.</summary>
+    private string? Origin(List<OutageLine> incident, OutageLine lead)
+    {
+        if (lead.Cause is not ("operator" or "primary")) return null;
+        var first = incident.Where(o => o.Cause != "check").Min(o => o.Index);
+        var before = _history.Effective(first - EntriesBefore, first);
+        var origin = lead.Cause == "operator"
+            ? before.LastOrDefault(e => e.Event is "cluster.stop_requested" or "cluster.start_requested")
+            : before.LastOrDefault(e => e.Event == "database.takeover_begun"
+                && incident.Exists(o => e.Reason.Contains(o.Slot.Split('@')[0], StringComparison.Ordinal)));
+        return origin is null or { Event: "cluster.start_requested" } ? null : origin.Reason.Split(": ")[0];
     }
 
     /// <summary>A group stands for its members.</summary>

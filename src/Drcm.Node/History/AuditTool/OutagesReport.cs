@@ -39,8 +39,8 @@ internal static class OutagesReport
         var (slots, groups) = Asked(history, question, felt);
         var lines = groups.Concat(slots).Select(o => OutageLine.Of(o, question.EndAt(now))).ToList();
         return new IncidentTable(history, history.Span(question.Since, question.Until), felt, lines)
-                .Render(isLongestFirst)
-            + (lines.TrueForAll(o => o.IsExact) ? ""
+                .Render(question, isLongestFirst)
+            + (lines.TrueForAll(o => o.IsExact || o.Cause == "reboot") ? ""
                 : "\nThis node does not know when some repairs ended. Run this on the node that ended them.\n");
     }
 

@@ -1,4 +1,3 @@
-using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.History.AuditTool;
 
@@ -25,7 +24,7 @@ internal static class OwnersReport
         if (owners.Length == 0) output.Write("Nobody owned anything.\n");
         else
         {
-            output.Write(TextColumns.Render(
+            output.Write(question.Table(
             [
                 ["RESOURCE", "OWNER", "STARTED", "UNTIL", "WHAT", "CAUSE", "WHY"],
                 .. owners.Select(o => new[]

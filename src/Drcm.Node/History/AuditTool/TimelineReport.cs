@@ -5,9 +5,12 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary><c>drcm audit</c>: availability and incidents of a period, then every event.</summary>
+/// <summary><c>drcm audit</c>: availability and incidents of a period, then its events.</summary>
 internal static class TimelineReport
 {
+    /// <summary>Most events at a terminal, so that the incidents do not scroll away.</summary>
+    private const int BriefMax = 10;
+
     /// <param name="setAside">Other histories in the same directory; read only if the report mentions them.</param>
     public static void Print(AuditQueries history, AuditQuestion question, AuditArguments arguments, IEnumerable<SetAsideLog> setAside, TextWriter output)
     {
@@ -30,11 +33,19 @@ internal static class TimelineReport
         }
         output.Write($"From {Stamp(question.Since)} to {Stamp(question.Until)}\n");
         foreach (var hole in Holes(history, question)) output.Write($"\n{hole}\n");
-        PrintSummary(summary, output);
+        PrintSummary(summary, question, output);
         output.Write("\nIncidents\n");
         output.Write(OutagesReport.Incidents(history, question, arguments.Now, isLongestFirst: false, felt));
         output.Write("\nTimeline\n");
-        foreach (var line in kept) output.Write($"{EventSentence.Of(line, TimeText.Exact(line.At))}\n");
+        var shown = arguments.IsBrief ? [.. kept.Where(IsMain).TakeLast(BriefMax)] : kept;
+        foreach (var line in shown)
+        {
+            output.Write(arguments.IsBrief
+                ? $"{Stamp(line.At)}  {question.Names.In(line.Reason)}\n"
+                : $"{EventSentence.Of(line, TimeText.Exact(line.At))}\n");
+        }
+        if (shown.Length < kept.Length)
+            output.Write($"These are the newest main events; --verbose shows all {kept.Length}.\n");
         if (kept.Length == 0) output.Write("Nothing was committed in this time.\n");
         foreach (var log in setAside) output.Write($"\n{log}\n");
     }
@@ -50,20 +61,29 @@ internal static class TimelineReport
 
     public static string Stamp(DateTimeOffset at) => at.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
 
-    private static void PrintSummary(AuditSummary summary, TextWriter output)
+    /// <summary>False for the steps between a cause and its result.</summary>
+    private static bool IsMain(EventLine line) => line.IsEffective && line.Event is not (
+        "slot.assigned" or "slot.revoked" or "resource.stopped" or "node.fit" or "node.unfit" or "suspicion.closed"
+        or "alert.raised" or "alert.sent" or "database.list_changed" or "database.secured");
+
+    private static void PrintSummary(AuditSummary summary, AuditQuestion question, TextWriter output)
     {
         if (summary.Availability.IsEmpty) return;
         output.Write("\nAvailability\n");
-        output.Write(TextColumns.Render(
+        output.Write(question.Table(
         [
             ["RESOURCE", "AVAILABLE", "DOWN", "OUTAGES", "LONGEST", "MOVES", "FAILURES"],
             .. summary.Groups.Union(summary.Availability).Select(a => new[]
             {
-                a.Slot, a.Availability.ToString("0.000 %", CultureInfo.InvariantCulture), Seconds(a.DownSeconds), $"{a.Outages}", Seconds(a.LongestSeconds), $"{a.Moves}", $"{a.Failures}",
+                a.Slot, a.Availability.ToString("0.000 %", CultureInfo.InvariantCulture), Seconds(a.DownSeconds),
+                $"{a.Outages}", Seconds(a.LongestSeconds), $"{a.OwnerChanges}", $"{a.Failures}",
             }),
         ], alignsNumbers: true));
-        foreach (var flapping in summary.Flapping)
-            output.Write($"Flapping: {flapping.Slot} was assigned {flapping.Moves} times from {Stamp(flapping.From)} to {Stamp(flapping.To)}\n");
+        foreach (var flapping in summary.FlappingByFaults)
+        {
+            output.Write($"Flapping: faults moved {question.Names.In(flapping.Slot)} {flapping.Moves} times "
+                + $"from {Stamp(flapping.From)} to {Stamp(flapping.To)}\n");
+        }
     }
 
     public static string Seconds(double seconds) => seconds switch

@@ -63,6 +63,7 @@ public static class EventSentence
         var detail = isInner || line.Detail is null || line.Reason.Contains(line.Detail, StringComparison.Ordinal)
             ? ""
             : $" ({line.Detail})";
-        return $"{line.Index,6}  {time}  {name} {subject}: {stale}{line.Reason}{detail}";
+        var about = subject.Length > 0 ? $"{subject}: " : "";
+        return $"{line.Index,6}  {time}  {name} {about}{stale}{line.Reason}{detail}";
     }
 }

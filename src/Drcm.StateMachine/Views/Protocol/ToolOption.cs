@@ -25,6 +25,7 @@ public sealed record ToolOption(string Name, string Value, string Meaning)
         new("--node", "N", "only what is about this node"),
         new("--format", "F", "table, json (one object) or csv"),
         new("--width", "N", "wrap tables at N columns; 0: never (default: the terminal's)"),
+        new("--verbose", "", "at a terminal too: full names, and every event with its log index"),
         new("--db", "FILE", "an archive of drcm report, or an audit.db, instead of this node's history"),
         .. AuditPlace,
     ];

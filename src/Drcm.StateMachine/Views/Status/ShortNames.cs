@@ -17,19 +17,25 @@ public sealed partial class ShortNames
     /// <summary>Changes no text.</summary>
     public static ShortNames None { get; } = new();
 
-    public static ShortNames Of(ClusterStatus status)
+    public static ShortNames Of(ClusterStatus status) => Of(
+        [.. status.Slots.Select(slot => (slot.Slot, slot.Resource, slot.Nickname))],
+        status.Nodes.SelectMany(node => (string[])[node.Name, node.Hostname])
+            .Concat(status.Slots.Select(slot => GroupDefinition.NicknameIn(slot.Group ?? ""))));
+
+    /// <param name="others">The names of nodes and groups.</param>
+    public static ShortNames Of(
+        IReadOnlyList<(string Slot, string Resource, string Nickname)> slots, IEnumerable<string?> others)
     {
-        var taken = status.Nodes.SelectMany(node => (string[])[node.Name, node.Hostname])
-            .Concat(status.Slots.Select(slot => GroupDefinition.NicknameIn(slot.Group ?? "")))
-            .Append(AlertState.Everything).ToHashSet(StringComparer.Ordinal);
-        var byNickname = status.Slots.ToLookup(slot => slot.Nickname, StringComparer.Ordinal);
+        var taken = others.Append(AlertState.Everything).ToHashSet(StringComparer.Ordinal);
+        var byNickname = slots.ToLookup(slot => slot.Nickname, StringComparer.Ordinal);
         var names = new ShortNames();
-        foreach (var slot in status.Slots)
+        foreach (var slot in slots)
         {
             var alike = byNickname[slot.Nickname].ToList();
             if (alike.Count == 1 && !taken.Contains(slot.Nickname) && slot.Nickname is [not '-', ..])
                 names._names[slot.Slot] = slot.Nickname;
-            else if (alike.Count(other => other.Kind == slot.Kind) == 1) names._names[slot.Slot] = slot.Resource;
+            else if (alike.Count(other => other.Resource == slot.Resource) == 1)
+                names._names[slot.Slot] = slot.Resource;
         }
 
         return names;

@@ -14,6 +14,8 @@ public sealed class ClientOutageTests : IDisposable
     private const int End = 1000;
     private const string Service = ShopLog.Service;
 
+    private static readonly NodeId N1 = new("n1"), N2 = new("n2");
+
     private readonly AuditFile _file = new();
     private ShopLog _log = new();
 
@@ -186,6 +188,115 @@ public sealed class ClientOutageTests : IDisposable
 
         Assert.Empty(Outages());
         Assert.Matches(@"\nservice:news@n1 +100\.000 % +0 s +0 ", Print());
+    }
+
+    [Fact]
+    public void Outages_CheckIsBadFromTheFirstStartOn_CountsOnlyWhileItLasts()
+    {
+        const string News = "ip:news@n1";
+        _log = new ShopLog(FeatureLevel.Third);
+        _log.Configure(100, Text
+            .Replace("[CM_SERVICES]", "news, 192.0.2.52, 24, eth0, s.sh\n[CM_SERVICES]", StringComparison.Ordinal)
+            .Replace("addrs = proxy", "addrs = proxy, news", StringComparison.Ordinal)
+            .Replace("[CM_OPTIONS]", "[CM_CHECKS]\nup, http://127.0.0.1/\n[CM_OPTIONS]\nip:news, with=check:up",
+                StringComparison.Ordinal));
+        _log.At(101, new NodeUnfit(N1, "check:up", "503"));
+        _log.Start(102, News, "n1");
+        Assert.Equal([$"{News} 102- check"], Outages());
+
+        _log.At(150, new NodeFit(N1, "check:up"));
+        _log.At(200, new NodeUnfit(N1, "check:up", "503"));
+
+        Assert.Equal([$"{News} 200- check"], Outages());
+    }
+
+    [Fact]
+    public void Outages_AllHostsAreShutDown_IncludeTheTimeWithoutHosts()
+    {
+        _log = new ShopLog(FeatureLevel.Fourth);
+        _log.At(100, new NodeStandby(new NodeId("n3"), StandbyKind.Shutdown));
+        _log.At(101, new NodeStandby(N2, StandbyKind.Shutdown));
+        _log.At(700, new NodeStarted(N2, new Incarnation(2), "next"));
+        _log.At(701, new NodeStarted(N1, new Incarnation(2), "next"));
+
+        Assert.Equal([$"{Mail} 101- shutdown"], Outages("--resource=mail"));
+        Assert.Contains("the hosts were shut down", Print("--until=2026-01-01T00:05:00Z"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Outages_AllHostsLoseTheirPower_AreListedAsLongerThanKnown()
+    {
+        _log.At(700, new NodeStarted(N1, new Incarnation(2), "next"), new NodeStarted(N2, new Incarnation(2), "next"));
+
+        Assert.Equal([$"{Mail} 700- reboot at least"], Outages("--resource=mail"));
+    }
+
+    [Fact]
+    public void Report_PrimaryIsLostAndWhatNeedsItStopsFirst_NamesThePrimary()
+    {
+        _log.Revoke(100, CauseCode.Needs, Mail);
+        _log.Stop(100, Mail);
+        _log.Revoke(101, CauseCode.Primary, Service);
+        _file.Project(_log.Entries);
+
+        Assert.Matches(@"WHY\n.* primary +\(it lasts\) .*: Primary\n$", Print("--outages"));
+    }
+
+    [Fact]
+    public void Report_ClusterIsStopped_SaysSo()
+    {
+        _log = new ShopLog(FeatureLevel.Fourth);
+        _log.At(100, new ClusterStopRequested());
+        _log.Revoke(100, CauseCode.Stop, Mail, Service);
+        _file.Project(_log.Entries);
+
+        Assert.Matches(@"WHY\n.* operator .*: cluster.stop_requested\n$", Print("--outages"));
+    }
+
+    [Fact]
+    public void Report_TwoCommandsWithinASecond_AreTwoIncidents()
+    {
+        _log.Revoke(100, CauseCode.Restart, Mail);
+        _log.Stop(100, Mail);
+        _log.Start(100.2, Mail, "n1");
+        _log.Revoke(100.7, CauseCode.Operator, Service);
+        _file.Project(_log.Entries);
+
+        Assert.Matches(@"WHY\n.* group:shop.*: Operator\n.* service:mail@n1: Restart\n$", Print("--outages"));
+    }
+
+    [Theory]
+    [InlineData(CauseCode.Standby, false)]
+    [InlineData(CauseCode.Failures, true)]
+    public void Summary_ThreeTimesAwayAndBack_IsFlappingOnlyAfterFaults(CauseCode cause, bool isFlapping)
+    {
+        for (var move = 0; move < 6; move++)
+        {
+            _log.Revoke(100 + (move * 10), move % 2 == 0 ? cause : CauseCode.Failback, Mail);
+            _log.Stop(100 + (move * 10), Mail);
+            _log.Start(101 + (move * 10), Mail, move % 2 == 0 ? "n2" : "n1");
+        }
+        _file.Project(_log.Entries);
+
+        var report = Print("--since=2025-12-31T00:00:00Z");
+
+        Assert.Equal(isFlapping, report.Contains("Flapping: ", StringComparison.Ordinal));
+        Assert.Matches(@"\nservice:mail@n1 .* s +6 +0\n", report);
+        Assert.Matches(@"\nip:proxy@n1 .* s +0 +0\n", report);
+    }
+
+    [Fact]
+    public void Report_AtATerminal_HasShortNamesAndOnlyMainEvents()
+    {
+        MoveShop(100);
+        _file.Project(_log.Entries);
+
+        var brief = Print("--width=80");
+
+        Assert.Matches(@"\nmail +100\.000 %", brief);
+        Assert.Matches(@"\nTimeline\n(202.*\n){3}These are the newest main events; --verbose shows all 12", brief);
+        Assert.DoesNotMatch(@"(ip|cron):\w+@|slot\.", brief);
+        Assert.Equal(Print(), Print("--width=80", "--verbose"));
     }
 
     /// <summary>The service takes 10 s to stop and 18 s to start; the address is away for one second.</summary>
