@@ -14,7 +14,7 @@ internal static class WhyCommand
         var at = new Option<string>("--at") { Description = $"explain the state at an earlier time: {TimeText.Help}", HelpName = "TIME" };
         var json = new Option<bool>("--json") { Description = "one JSON object per line" };
         var command = new Command("why", "explain why a resource runs where it does, or why a node is in its state, and what would change that") { name, at, json };
-        var verbose = CommonOptions.Verbose("full names, and the log index of each event");
+        var verbose = CommonOptions.Verbose("full names, the names of rules and events, and log indexes");
         command.Add(verbose);
         return command.Asking(async (parsed, client, cancellationToken) =>
         {

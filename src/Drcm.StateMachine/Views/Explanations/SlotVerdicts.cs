@@ -52,8 +52,8 @@ internal sealed class SlotVerdicts(ClusterState state, WhyFacts facts, Board boa
         };
     }
 
-    private string Stopped(SlotState stopped) => stopped.Id == slot.Id
-        ? "an operator wants it stopped"
+    private string Stopped(SlotState stopped) => stopped.StopNote is { IsOfCluster: true } ? "the cluster is stopped"
+        : stopped.Id == slot.Id ? "an operator wants it stopped"
         : $"an operator wants {stopped.Id} stopped, which starts before it";
 
     private string OfOwner(int candidate, NodeId node)

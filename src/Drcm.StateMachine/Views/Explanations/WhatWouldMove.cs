@@ -15,7 +15,9 @@ internal sealed class WhatWouldMove(
         if (Maintenance.Covers(state, slot.Id)) yield return $"{Maintenance.EndingCommand(state, slot.Id)}: then everything below counts again";
         if (Stops.By(state, slot.Id) is { Stop.RestartOn: null } stopped)
         {
-            yield return $"drcm resource start {ShellWords.Quoted(stopped.Id)}";
+            yield return stopped.StopNote is { IsOfCluster: true }
+                ? "drcm cluster start"
+                : $"drcm resource start {ShellWords.Quoted(stopped.Id)}";
             yield break;
         }
         foreach (var change in slot.Phase switch
@@ -59,7 +61,11 @@ internal sealed class WhatWouldMove(
     private IEnumerable<string> Anybody()
     {
         if (topology.Candidates.Where(c => board.WhyAny(c, topology, slot) is null).Select(c => board.Id(c).Value).FirstOrDefault() is { } first)
-            yield return $"{first} is the first that could take it";
+        {
+            var lacking = WhyCause.Lacking(state, slot).Select(s => $"{s.Id.Resource}").Distinct().ToArray();
+            var when = lacking.Length == 0 ? "" : $", after the start of {Words.List(lacking)}";
+            yield return $"{first} is the first that could take it{when}";
+        }
         foreach (var candidate in topology.Candidates)
         {
             if (board.WhyAny(candidate, topology, slot)?.Remedy is { } remedy) yield return remedy;
@@ -82,11 +88,10 @@ internal sealed class WhatWouldMove(
         {
             if (next is not null) yield return $"{owner}{Failing(isFirst: true)}: {next} takes it";
             yield return heir is null
-                ? $"if {owner} goes down, it runs nowhere: {why}"
+                ? $"if {owner} goes down, it runs nowhere{(why.Length > 0 ? $": {why}" : "")}"
                 : $"{owner} goes down: {heir} takes it";
         }
-        var further = fit.Length > 1 ? $", or to {string.Join(" or ", fit.Skip(1))}" : "";
-        if (fit.Length > 0) yield return $"drcm resource move {ShellWords.Quoted(slot.Id)} {fit[0]}{further}";
+        if (fit.Length > 0) yield return $"drcm resource move {ShellWords.Quoted(slot.Id)} {fit[0]}";
         if (wanted is null && fit.Contains(slot.Id.Home) && WhenHome(failback, slot.Id.Home) is { } when) yield return $"{when}: it fails back";
         if (wanted is not null) yield return $"drcm resource move {ShellWords.Quoted(slot.Id)}: cancels the operator's request, and the cluster places it again";
         foreach (var candidate in others)

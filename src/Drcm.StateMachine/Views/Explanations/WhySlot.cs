@@ -39,6 +39,8 @@ internal static class WhySlot
     {
         yield return slot.Phase switch
         {
+            SlotPhase.Free when slot.StopNote is { IsOfCluster: true } =>
+                $"{slot.Id} runs nowhere: the cluster is stopped",
             SlotPhase.Free => $"{slot.Id} runs nowhere",
             SlotPhase.Assigned or SlotPhase.Started when KeptSlots.IsLeft(state, slot) =>
                 $"{slot.Id} was running on {slot.Owner} when drcm was stopped there, and continues without drcm",
@@ -49,12 +51,15 @@ internal static class WhySlot
             SlotPhase.Assigned => $"{slot.Id} is assigned to {slot.Owner}, which has not reported yet that it runs",
             SlotPhase.Started when reported?.Degraded is { } why => $"{slot.Id} runs on {slot.Owner}, and its agent reports it as degraded{(why.Length > 0 ? $": {why}" : "")}",
             SlotPhase.Started when reported is not null => $"{slot.Id} is being started again on {slot.Owner}",
+            SlotPhase.Started when WhyCause.HasBadCheck(state, slot) =>
+                $"{slot.Id} runs on {slot.Owner}, but a check of it is bad there",
             SlotPhase.Started => $"{slot.Id} runs on {slot.Owner}",
             SlotPhase.Revoked => $"{slot.Id} is being stopped on {slot.Owner}",
             SlotPhase.Unknown when slot.IsOccupied => $"{slot.Id} is mounted on {slot.Owner}, not by drcm",
             SlotPhase.Unknown => $"it is unknown whether {slot.Id} still runs on {slot.Owner}",
             SlotPhase.Releasing => $"{slot.Owner} went down with {slot.Id} and still has time to release it",
         };
+        if (WhyCause.Of(state, slot) is { } cause) yield return cause;
         if (slot.IsRetired) yield return "it has left the configuration";
         if (slot.Phase == SlotPhase.Started && slot.Reason == Sentences.GoesHome(slot.Id))
             yield return $"{slot.Id.Home} is its home node";

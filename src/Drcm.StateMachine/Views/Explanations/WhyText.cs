@@ -7,10 +7,10 @@ public static class WhyText
 {
     /// <param name="time">Formats a time stamp for the reader, including the separator after it.</param>
     /// <param name="clock">Formats a time within a sentence.</param>
-    /// <param name="hasIndexes">Each event begins with its log index.</param>
+    /// <param name="isVerbose">With the names of rules, and with the log index and the name of each event.</param>
     public static IEnumerable<string> Lines(
         Explanation explanation, Func<DateTimeOffset, string> time, Func<DateTimeOffset, string> clock,
-        bool hasIndexes = true)
+        bool isVerbose = true)
     {
         yield return $"{explanation.Now[0]}.";
         foreach (var sentence in explanation.Now.Skip(1)) yield return $"  {sentence}";
@@ -25,13 +25,22 @@ public static class WhyText
         foreach (var sentence in explanation.Waits) yield return $"  {sentence}";
         if (!explanation.Nodes.IsEmpty) yield return "Where it may run:";
         var width = explanation.Nodes.Select(n => n.Node.Length).DefaultIfEmpty(0).Max();
-        foreach (var node in explanation.Nodes) yield return $"  {node.Node.PadRight(width)}  {node.Role,-6}  {node.Rule,-11}  {node.Sentence}";
+        foreach (var node in explanation.Nodes)
+        {
+            var rule = isVerbose ? $"{node.Rule,-11}  " : "";
+            yield return $"  {node.Node.PadRight(width)}  {node.Role,-6}  {rule}{node.Sentence}";
+        }
         if (!explanation.Checks.IsEmpty) yield return "Its checks:";
         foreach (var check in explanation.Checks) yield return $"  {check}";
         yield return explanation.Nodes.IsEmpty ? "What would change it:" : "What would move it:";
         foreach (var sentence in explanation.Changes) yield return $"  {sentence}";
         if (!explanation.Chain.IsEmpty) yield return "How it came to this:";
         foreach (var line in explanation.Chain)
-            yield return $"  {(hasIndexes ? $"{line.Index,6}  " : "")}{time(line.At)}{line.Event}: {line.Reason}";
+        {
+            if (isVerbose) yield return $"  {line.Index,6}  {time(line.At)}{line.Event}: {line.Reason}";
+            // The event that follows such a one has the new reason.
+            else if (!line.Reason.Contains(" has another reason for ", StringComparison.Ordinal))
+                yield return $"  {time(line.At)}{line.Reason}";
+        }
     }
 }

@@ -111,7 +111,8 @@ internal static class Verbs
         ["command"] = (run, words) => run.Tell(run.Cluster.Ask(Commands.Parse(run, words))),
         ["dry-run"] = (run, words) => DryRunVerb.Run(run, Commands.Parse(run, words)),
         ["forecast"] = (run, words) => DryRunVerb.WriteSteps(run, new Configure(StoryRun.Definition(words[0]))),
-        ["why"] = (run, words) => WhyVerb.Run(run, words[0], isPast: words is [_, "then"]),
+        ["why"] = (run, words) =>
+            WhyVerb.Run(run, words[0], isPast: words is [_, "then"], isVerbose: words is not [_, "briefly"]),
         ["drbd"] = DiskVerb.Set,
         ["look"] = DiskVerb.Look,
         ["recover"] = (run, words) => run.Cluster.Recover(run.Node(words[0]), [.. words[2..].Select(run.Node)]),
