@@ -12,7 +12,12 @@ internal static class UsageText
     {
         var command = parsed.CommandResult.Command;
         var path = PathOf(command);
-        var (what, remedy) = parsed.UnmatchedTokens is [var word, ..] ? OfUnknown(command, path, word) : (OfError(parsed.Errors[0]), "");
+        // The parser takes an unknown option for an argument, and then stumbles over its value.
+        var option = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(a => a.Tokens)
+            .FirstOrDefault(token => token.Value is ['-', '-', ..] && InvitationToken.Read(token.Value) is null);
+        var (what, remedy) = parsed.UnmatchedTokens is [var word, ..]
+            ? OfUnknown(command, path, option?.Value ?? word)
+            : (OfError(parsed.Errors[0]), "");
         return $"{what}; {(remedy.Length > 0 ? remedy : $"see {path} --help")}";
     }
 
@@ -21,6 +26,7 @@ internal static class UsageText
         if (word.StartsWith('-'))
         {
             if (OptionsOf(command).Contains(word)) return ($"{word} stands before the command", $"write {path} {word}");
+            if (ForeignWords.RemedyForOption(path, word) is { } instead) return ($"there is no option {word}", instead);
             var near = command.Subcommands.Where(c => OptionsOf(c).Contains(word)).Select(c => $"{PathOf(c)} {word}").FirstOrDefault();
             return ($"there is no option {word}", Suggestion(near ?? Nearest.To(word, OptionsOf(command).Where(o => o.StartsWith("--", StringComparison.Ordinal)))));
         }

@@ -13,7 +13,8 @@ internal static class MaintenanceCommand
     {
         var off = Names("the maintenance of the whole cluster");
         return CommandAction.Family(
-            "maintenance", "keep the cluster, or parts of it, from being started, moved and stopped; a node that loses its lease still releases exclusive resources",
+            "maintenance", "keep the cluster, or parts of it, from being started, moved and stopped; "
+                + "a node that is cut off from the others still stops its exclusive resources",
             On(),
             new Command("off", "end maintenance: drcm adopts what runs, and starts what does not") { off }
                 .Moving((parsed, client, stop) => RequestAsync(client, parsed.GetValue(off), ControlProtocol.MaintenanceOff, ControlProtocol.PartMaintenanceOff, stop)));

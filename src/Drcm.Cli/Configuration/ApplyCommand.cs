@@ -1,4 +1,5 @@
 using Drcm.Cli.Shell.Acting;
+using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Shell.Forecasts;
 using Drcm.StateMachine.Configuration.Model.Ocf;
 using Drcm.StateMachine.Configuration.Reading;
@@ -167,8 +168,8 @@ internal static class ApplyCommand
     private static void Print(string path, CommandAnswer answer, ImmutableArray<FoundOption> found, AssumedRows uses)
     {
         Console.Out.WriteLine($"{path} is in force as number {answer.Index}.");
-        foreach (var line in answer.Lines) Console.Out.WriteLine($"  {line}");
-        if (answer.Lines.IsEmpty) Console.Out.WriteLine("  it has the same effect as before; every node has the new text now");
+        foreach (var line in answer.Lines) Screen.Say($"  {line}");
+        if (answer.Lines.IsEmpty) Screen.Say("  no setting has changed; every node has the new text now");
         foreach (var use in found) Console.Out.WriteLine($"added to [CM_OPTIONS] on every node: {use.Row} ({use.Why})");
         foreach (var line in uses.Advice()) Console.Out.WriteLine(line);
         Console.Out.WriteLine("drcm status shows how the nodes follow.");

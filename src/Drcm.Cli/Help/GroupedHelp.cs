@@ -26,6 +26,7 @@ internal sealed class GroupedHelp(params (string Title, string Commands)[] group
         var width = commands.Keys.Max(name => name.Length);
         var grouped = groups.Select(group => (group.Title, Names: group.Commands.Split(' '))).ToList();
         grouped.Add((Others, [.. commands.Keys.Except(grouped.SelectMany(group => group.Names))]));
+        grouped.RemoveAll(group => group.Names.Length == 0);
         return $"{root.Description}\n\nUsage: drcm COMMAND [OPTIONS]\n"
             + string.Concat(grouped.Select(group => $"\n{group.Title}:\n{string.Concat(group.Names.Select(Row))}"))
             + "\ndrcm COMMAND --help has the details of a command.\n";

@@ -30,7 +30,8 @@ internal static partial class LogCommand
         ToolOption.Audit);
 
     /// <summary>Installed crontab lines call <c>drcmd</c> directly.</summary>
-    public static Command CreateCronExec() => new(CronExecName, "run a crontab job only while this node holds the lease; used in installed crontabs");
+    public static Command CreateCronExec() =>
+        new(CronExecName, "run a crontab job only while this node owns the crontab") { Hidden = true };
 
     /// <summary>Returns only when <c>drcmd</c> could not be started.</summary>
     /// <param name="title">Name that process lists show; null: the path of the program.</param>

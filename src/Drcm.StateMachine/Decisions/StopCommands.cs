@@ -98,7 +98,8 @@ internal static class StopCommands
                         : $"an operator wants {slot.Id} stopped, on every node, {end}");
             }
         }
-        plan.Note(isRestart ? $"{name} is stopped, then started where it runs" : $"{name} is stopped and stays so on every node, {end}");
+        plan.Note(isRestart ? $"{name} restarts where it runs"
+            : $"{name} is stopped and stays so on every node, {end}");
         var notes = from slot in plan.State.Slots.Keys
                     where Stops.By(plan.State, slot) is not null && Stops.By(before, slot) is null
                     from kind in Replication.All

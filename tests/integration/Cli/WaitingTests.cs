@@ -1,3 +1,4 @@
+using Drcm.Cli.Changing;
 using Drcm.Cli.Shell.Acting;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Nodes;
@@ -50,6 +51,19 @@ public sealed class WaitingTests
 
         Assert.Empty(await waiting.MissedAsync(Index, Test));
         Assert.Empty(served.Source.Coming);
+        Assert.Equal($"Running on n2: {Web}.", waiting.Result());
+    }
+
+    [Fact]
+    public async Task Standby_NodeIsNamedByItsHost_IsSentWithItsNodename()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        var node = FakeDaemon.Status.Nodes[0] with { Hostname = "h3.example.com" };
+        served.Source.Coming.Enqueue(FakeDaemon.Status with { Nodes = [node] });
+
+        var sent = await NodeCommand.ByNodenameAsync(served.Client, Asked() with { Node = node.Hostname }, Test);
+
+        Assert.Equal(node.Name, sent.Node);
     }
 
     /// <summary>A database may need minutes for its start.</summary>

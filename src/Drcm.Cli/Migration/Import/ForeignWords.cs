@@ -3,7 +3,7 @@ namespace Drcm.Cli.Migration.Import;
 /// <summary>What to type instead of a command of pcs, crm or patronictl. docs/commands.md has the long table.</summary>
 internal static class ForeignWords
 {
-    private const string Edit = "edit cm.cfg, then run drcm config apply FILE";
+    private const string Edit = "use drcm config edit";
 
     /// <summary>The first row that matches counts. A row without a family holds for all families.</summary>
     internal static ImmutableArray<(string Family, string Words, string Remedy)> Table { get; } =
@@ -13,6 +13,8 @@ internal static class ForeignWords
         ("node", "disable", "use drcm node standby NODE"),
         ("node", "enable", "use drcm node activate NODE"),
         ("cluster", "enable disable", "that is a job of systemctl, for the unit drcm"),
+        ("cluster", "node", "use drcm node invite to add one, or drcm node remove NODE"),
+        ("cluster", "setup", "use drcm cluster init"),
         ("postgres", "start", "use drcm resource start RESOURCE"),
         ("postgres", "stop", "use drcm resource stop RESOURCE"),
         ("", "disable", "use drcm resource stop RESOURCE"),
@@ -28,12 +30,24 @@ internal static class ForeignWords
         ("node", "list show status", "use drcm status"),
         ("resource", "list show status", "use drcm status"),
         ("cluster", "list show status", "use drcm status"),
-        ("", "failover promote", "use drcm postgres switchover NICKNAME NODE, or drcm node standby NODE"),
+        ("", "failover promote", "use drcm postgres switchover NICKNAME NODE, or drcm node standby NODE. "
+            + "If the primary is lost and no standby has all commits, use drcm postgres accept-loss NICKNAME NODE"),
         ("", "stonith fence", "if you have switched a node off, use drcm node confirm-down NODE"),
         ("", "show-config", "use drcm config show"),
         ("resource", "create add update delete remove group meta", Edit),
-        ("", "edit-config constraint property configure", Edit),
+        ("", "property", $"for maintenance-mode, use drcm maintenance on or off; otherwise {Edit}"),
+        ("", "edit-config constraint configure", Edit),
     ];
+
+    /// <param name="path">All words of a command: <c>drcm cluster stop</c>.</param>
+    /// <returns>Null: the option is not known from elsewhere either.</returns>
+    public static string? RemedyForOption(string path, string option) => (path, option) switch
+    {
+        ("drcm cluster stop" or "drcm cluster start", "--all") => $"leave it out: {path} acts on all nodes",
+        ("drcm postgres switchover", "--candidate" or "--leader" or "--primary" or "--master") =>
+            $"use {path} NICKNAME NODE, with the node that is to get the primary",
+        _ => null,
+    };
 
     /// <param name="family">The last word that drcm knows: <c>drcm</c>, <c>node</c>.</param>
     /// <returns>Null: the word is not known from elsewhere either.</returns>

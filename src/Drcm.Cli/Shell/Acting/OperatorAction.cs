@@ -38,6 +38,7 @@ internal static class OperatorAction
             if (parsed.GetValue(dryRun))
                 return Foretell(await client.ForecastAsync(asked, cancellationToken), isJson, names);
             var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;
+            waiting?.Names = names;
             var answer = await client.CommandAsync(asked, cancellationToken);
             answer = answer with { Lines = [.. answer.Lines.Select(names.In)] };
             return waiting is null

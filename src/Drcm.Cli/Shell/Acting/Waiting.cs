@@ -15,15 +15,22 @@ internal sealed class Waiting
     /// <summary>A primary first writes a checkpoint, and waits until its successor has replayed nearly all.</summary>
     private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(10);
 
+    /// <summary>Number of resources that the result names for each node; the others are only counted.</summary>
+    private const int NamesMax = 6;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ControlClient _client;
     private readonly ImmutableArray<Goal> _goals;
     private readonly TimeProvider _clock;
     private readonly long _began;
+    private ImmutableArray<SlotLine> _newest = [];
 
     private Waiting(ControlClient client, ImmutableArray<Goal> goals, TimeProvider clock) =>
         (_client, _goals, _clock, _began) = (client, goals, clock, clock.GetTimestamp());
+
+    /// <summary>How the result calls slots.</summary>
+    public ShortNames Names { get; set; } = ShortNames.None;
 
     public static Option<bool> Option() =>
         new("--wait") { Description = "return when it has taken effect, with the time that it took; exit code 1 if it cannot" };
@@ -55,9 +62,24 @@ internal sealed class Waiting
             report(answer);
             if (missed.IsEmpty)
                 Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"In effect after {took.TotalSeconds:0.0} s."));
+            if (missed.IsEmpty && Result() is { } result) Screen.Say(result);
             foreach (var line in missed) Screen.Complain($"drcm: {line}");
         }
         return missed.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    /// <summary>Where the slots that were waited for are now; null: there were none.</summary>
+    internal string? Result()
+    {
+        var slots = _goals.Select(goal => goal.Slot).ToHashSet(StringComparer.Ordinal);
+        string[] places =
+        [
+            .. _newest.Where(slot => slots.Contains(slot.Slot))
+                .GroupBy(slot => slot.Owner, slot => Names.In(slot.Slot))
+                .Select(place => $"{(place.Key is null ? "Stopped" : $"Running on {place.Key}")}: "
+                    + $"{Words.List([.. place], NamesMax)}."),
+        ];
+        return places is [] ? null : string.Join(' ', places);
     }
 
     /// <returns>Why the goals that are still missed cannot be reached; empty: all are reached.</returns>
@@ -67,6 +89,7 @@ internal sealed class Waiting
         while (true)
         {
             var status = await _client.StatusAsync(cancellationToken);
+            _newest = status.Slots;
             var open = _goals.Select(g => (Goal: g, Now: status.Slots.FirstOrDefault(s => s.Slot == g.Slot)))
                 .Where(g => !g.Goal.IsReached(g.Now)).ToArray();
             if (open.Length == 0 && IsKnown(status, index)) return [];

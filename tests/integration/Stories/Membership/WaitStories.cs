@@ -54,7 +54,7 @@ public sealed class WaitStories : IDisposable
     {
         var result = await _cluster.RunAsync(3, [.. words, "--wait"], Test);
         Assert.True(result.Exit == 0, result.Errors);
-        Assert.Matches(@"\nIn effect after \d+\.\d s\.\n$", result.Output);
+        Assert.Matches(@"\nIn effect after \d+\.\d s\.\n((Running on n\d|Stopped): .*\.\n)?$", result.Output);
     }
 
     private async Task<SlotLine> SlotAsync(string nickname)

@@ -19,6 +19,14 @@ public sealed class UsageTextTests
     [InlineData("node unstandby n1", "there is no command drcm node unstandby; use drcm node activate NODE")]
     [InlineData("resource cleanup web", "there is no command drcm resource cleanup; use drcm resource clear RESOURCE")]
     [InlineData("postgres list", "there is no command drcm postgres list; use drcm postgres status")]
+    [InlineData("edit-config", "there is no command drcm edit-config; use drcm config edit")]
+    [InlineData("property set maintenance-mode=true", "there is no command drcm property; for maintenance-mode, "
+        + "use drcm maintenance on or off; otherwise use drcm config edit")]
+    [InlineData("cluster node remove n9",
+        "there is no command drcm cluster node; use drcm node invite to add one, or drcm node remove NODE")]
+    [InlineData("cluster stop --all", "there is no option --all; leave it out: drcm cluster stop acts on all nodes")]
+    [InlineData("postgres switchover shop --candidate n2", "there is no option --candidate; "
+        + "use drcm postgres switchover NICKNAME NODE, with the node that is to get the primary")]
     [InlineData("frobnicate", "there is no command drcm frobnicate; see drcm --help")]
     [InlineData("status --wach", "there is no option --wach; did you mean --watch?")]
     [InlineData("--json status", "--json stands before the command; write drcm status --json")]
@@ -42,7 +50,7 @@ public sealed class UsageTextTests
     }
 
     [Fact]
-    public void Help_OfDrcm_HasEachCommandOnceAndOnlyRareOnesOutsideTheGroups()
+    public void Help_OfDrcm_HasEachCommandOnceAndNoInnerWords()
     {
         var root = DrcmCommand.Create();
 
@@ -50,7 +58,7 @@ public sealed class UsageTextTests
             .Select(part => part.Split('\n').Where(l => l is [' ', ..]).Select(l => l.Trim().Split(' ')[0])).ToList();
 
         Assert.Equivalent(root.Subcommands.Where(c => !c.Hidden).Select(c => c.Name), parts.SelectMany(p => p), true);
-        Assert.DoesNotContain("status", parts[1]);
-        Assert.Contains("cron-exec", parts[1]);
+        Assert.Contains("status", parts[0]);
+        Assert.DoesNotMatch(@"\blease|\bslot|cron-exec", DrcmCommand.Help.Of(root));
     }
 }
