@@ -1,5 +1,6 @@
 using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Watching;
@@ -11,7 +12,7 @@ internal static class AlertsPage
     {
         if (status.Alerts is not { } alerts) return "No alerts are sent: cm.cfg has no rows in [CM_ALERTS]. drcm config template has examples.\n";
         var text = new StringBuilder();
-        text.Append(alerts.Incidents.IsEmpty ? "No incidents.\n" : PlainTable.Render(Incidents(alerts, status.At)));
+        text.Append(alerts.Incidents.IsEmpty ? "No incidents.\n" : PlainTable.Render(Incidents(status)));
         text.Append('\n').Append(PlainTable.Render(Rows(alerts, status.At)));
         foreach (var silence in alerts.Silences)
             text.Append(CultureInfo.InvariantCulture, $"\nSilent until {TimeText.Short(silence.Until, status.At)}: {silence.Subject} ({silence.By})");
@@ -19,10 +20,19 @@ internal static class AlertsPage
         return text.ToString();
     }
 
-    private static TableModel Incidents(AlertsStatus alerts, DateTimeOffset now) => new(
+    /// <summary>The worst first, and causes before their effects.</summary>
+    private static TableModel Incidents(ClusterStatus status)
+    {
+        var effects = Health.Of(status).Incidents.Where(i => i.Follows is not null).Select(i => i.Key).ToHashSet();
+        return Incidents(
+            status.Alerts!.Incidents.OrderByDescending(i => i.Severity).ThenBy(i => effects.Contains(i.Key)),
+            status.At);
+    }
+
+    private static TableModel Incidents(IEnumerable<IncidentLine> incidents, DateTimeOffset now) => new(
         ["INCIDENT", "SEVERITY", "SINCE", "TOLD", "WHAT, AND WHY"],
         [
-            .. alerts.Incidents.OrderByDescending(i => i.Severity).Select(i => (Cell[])
+            .. incidents.Select(i => (Cell[])
             [
                 i.Key,
                 new Cell(i.Severity == AlertSeverity.Critical ? "critical" : "warning", i.Severity == AlertSeverity.Critical ? Tone.Bad : Tone.Warn),

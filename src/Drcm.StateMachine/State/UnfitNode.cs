@@ -48,8 +48,33 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
         return found.DrainToImmutable();
     }
 
+    /// <summary>The database that a finding is about: its copy, its promotion, or a <c>standby</c> check of it. Null:
+    /// it is about something else.</summary>
+    public static ResourceId? DatabaseOf(ClusterDefinition definition, string what) =>
+        Topology.Of(definition).Databases.Select(slot => (ResourceId?)slot.Id.Resource).FirstOrDefault(
+            id => id is { Nickname: var name }
+                && (what == $"{id}" || what == DatabaseRemarks.Promotion(name) || ReadBy(definition, what) == name));
+
+    /// <summary>The node that a <c>standby</c> check of the resource, or of its group, keeps it from; null: it has no
+    /// such check.</summary>
+    public static NodeId? PrimaryAvoidedBy(ClusterState state, ResourceId resource)
+    {
+        if (state.Databases.IsEmpty) return null;
+        var topology = Topology.Of(state.Definition!);
+        return (topology.Groups.GetValueOrDefault(resource)?.Members ?? [resource])
+            .SelectMany(member => topology.Resources.GetValueOrDefault(member)?.Checks.Split(' ') ?? [])
+            .Select(check => PrimaryOf(state, CheckDefinition.NameOf(check))).FirstOrDefault(node => node is not null);
+    }
+
     /// <summary>A primary is never a standby. There, such a check only keeps an address away.</summary>
-    private static bool IsOfPrimary(ClusterState state, UnfitNode unfit) => state.Definition!.Checks.Any(c => c.Name == unfit.What
-        && CheckTarget.Parse(c.Target) is { Kind: CheckKind.Standby } target && CheckTarget.Standby(target.Of) is var (database, _)
-        && state.Databases.GetValueOrDefault(database)?.Last.Node == unfit.Node);
+    private static bool IsOfPrimary(ClusterState state, UnfitNode unfit) => PrimaryOf(state, unfit.What) == unfit.Node;
+
+    private static NodeId? PrimaryOf(ClusterState state, string what) =>
+        ReadBy(state.Definition!, what) is { } database ? state.Databases.GetValueOrDefault(database)?.Last.Node : null;
+
+    /// <summary>The nickname of the database, if the finding is about a <c>standby</c> check.</summary>
+    private static string? ReadBy(ClusterDefinition definition, string what) =>
+        definition.Checks.FirstOrDefault(c => c.Name == what || HostFault.OfUnsteady(c.Name) == what) is { } check
+        && CheckTarget.Parse(check.Target) is { Kind: CheckKind.Standby } target
+        && CheckTarget.Standby(target.Of) is var (database, _) ? database : null;
 }

@@ -12,7 +12,7 @@ internal static class PostgresPage
     public static string Of(ClusterStatus status, ImmutableArray<DatabaseLine> databases, bool hasCopyNames = true)
     {
         var stopped = status.Slots.Where(s => s.Kind == ResourceKind.Postgres.Word() && s.StoppedWith is not null);
-        var running = databases.Select(d => Of(d, hasCopyNames ? Copies(d) : Copies(d).Without("COPY")));
+        var running = databases.Select(d => Of(status, d, hasCopyNames ? Copies(d) : Copies(d).Without("COPY")));
         string[] parts = [.. running, .. stopped.Select(slot => $"{WhyStopped(status, slot)}.\n")];
         return parts is [] ? "There are no rows in [CM_POSTGRES].\n" : string.Join('\n', parts);
     }
@@ -33,23 +33,25 @@ internal static class PostgresPage
             where copy.Position.Length > 0
             select $"{line.Database}: {copy.Node} has last reported WAL up to {copy.Position}.\n");
 
-    private static string Of(DatabaseLine line, TableModel copies) =>
-        $"{Heading(line)}\n{Promises(line)}\n{PlainTable.Render(copies)}{string.Concat(Settings(line))}";
+    private static string Of(ClusterStatus status, DatabaseLine line, TableModel copies) =>
+        $"{Heading(status, line)}\n{Promises(line)}\n{PlainTable.Render(copies)}{string.Concat(Settings(line))}";
 
     private static IEnumerable<string> Settings(DatabaseLine line)
     {
-        if (DatabaseFindings.PendingRestart(line) is { } pending)
+        if (line.Primary is not null && DatabaseFindings.PendingRestart(line) is { } pending)
             yield return $"{pending}: {DatabaseFindings.RestartOf(line)}\n";
         foreach (var copy in line.Copies.Where(c => c.Differing is not null))
             yield return $"{copy.Node} has other values than the primary: {copy.Differing}.\n";
     }
 
-    private static string Heading(DatabaseLine line) => line switch
+    private static string Heading(ClusterStatus status, DatabaseLine line) => line switch
     {
         { Primary: { } primary, WhyCommitsWait: { } why } => $"{line.Database}: {primary} is the primary, but {why}.",
         { Primary: { } primary, MovesTo: { } next } => $"{line.Database}: {primary} is the primary, and prepares the handover to {next}.",
         { Primary: { } primary } => $"{line.Database}: {primary} is the primary.",
         { WhyNoPrimary: { } why } => $"{line.Database} has NO PRIMARY: {why}.",
+        _ when line.Failing(status) is { } slot =>
+            $"{line.Database} has NO PRIMARY: it fails on {slot.Owner}: {slot.WhyFailing}".TrimEnd('.', ' ', ':') + ".",
         _ => $"{line.Database} has no primary at this moment; it is about to get one.",
     };
 

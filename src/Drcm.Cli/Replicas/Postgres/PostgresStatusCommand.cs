@@ -26,7 +26,8 @@ internal static class PostgresStatusCommand
             else if (isKnown)
                 Console.Out.Write(Screen.Fit(PostgresPage.Of(status, databases, parsed.GetValue(verbose))));
             else Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
-            if (databases.Any(d => d.WhyNoPrimary is not null)) return ExitCodes.Failed;
+            if (databases.Any(d => d.WhyNoPrimary is not null || d.Failing(status) is not null))
+                return ExitCodes.Failed;
             return isKnown ? ExitCodes.Success : ExitCodes.Unavailable;
         });
     }

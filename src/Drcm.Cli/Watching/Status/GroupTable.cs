@@ -11,7 +11,11 @@ internal static class GroupTable
     {
         var members = status.Slots.Where(slot => slot.Group == group).OrderBy(slot => slot.GroupPlace).ToArray();
         var owners = members.Select(slot => slot.Owner).OfType<string>().Distinct(StringComparer.Ordinal).ToArray();
-        yield return [group, members[0].Home, owners.Length == 0 ? "-" : string.Join(", ", owners), Word(members), TimeText.Short(members.Max(slot => slot.Since), status.At), $"{members.Length} members", ""];
+        yield return
+        [
+            group, members[0].Home, owners.Length == 0 ? "-" : string.Join(", ", owners), Word(members, status),
+            TimeText.Short(members.Max(slot => slot.Since), status.At), $"{members.Length} members", "",
+        ];
         foreach (var member in members)
         {
             var row = StatusTables.SlotRow(member, status);
@@ -20,11 +24,13 @@ internal static class GroupTable
     }
 
     /// <summary>The common state of all members, or the number of running ones.</summary>
-    private static Cell Word(SlotLine[] members)
+    private static Cell Word(SlotLine[] members, ClusterStatus status)
     {
         var running = members.Count(slot => slot.IsRunning);
         var stopped = members.Count(slot => slot is { Phase: SlotPhase.Free, StoppedWith: not null });
-        if (running == members.Length || stopped == members.Length) return StatusTables.SlotWord(members[0] with { Failures = [] });
+        var worst = members.FirstOrDefault(slot => status.BadChecksOf(slot).Any(), members[0]);
+        if (running == members.Length || stopped == members.Length)
+            return StatusTables.SlotWord(worst with { Failures = [] }, status);
         var isMoving = members.Any(slot => slot.Phase is SlotPhase.Assigned or SlotPhase.Revoked) && !members.Any(slot => slot.IsFailing);
         var tone = running + stopped == members.Length ? Tone.Faint : isMoving ? Tone.Warn : Tone.Bad;
         return new Cell($"{running} of {members.Length} running", tone);

@@ -63,7 +63,7 @@ internal static class StatusPage
     private static ILookup<bool, Brief> Briefs(ClusterStatus status, bool isVerbose) =>
         (isVerbose ? Briefing.Plain(status) : Briefing.Of(status))
             .Skip(Health.Of(status).Findings is [{ Code: "healthy" }, ..] ? 1 : 0)
-            .ToLookup(brief => brief.Severity > HealthLevel.Good);
+            .ToLookup(brief => brief.IsOnTop);
 
     private static string Told(Brief brief, ShortNames names, int width) => string.Join('\n', brief.Effects
         .Select(effect => Wrapping.Fill("  - ", names.In(effect), 4, width))

@@ -117,6 +117,11 @@ internal static class StatusTables
         _ => new Cell("up", Tone.Good),
     };
 
+    /// <summary>A resource whose check is bad runs, but does not serve its clients.</summary>
+    public static Cell SlotWord(SlotLine slot, ClusterStatus status) => slot.IsRunning && status.BadChecksOf(slot).Any()
+        ? new Cell($"{SlotWord(slot).Text}, check bad", Tone.Bad)
+        : SlotWord(slot);
+
     public static Cell SlotWord(SlotLine slot)
     {
         var cell = slot.Phase switch
@@ -130,7 +135,7 @@ internal static class StatusTables
             SlotPhase.Assigned => new Cell("starting", Tone.Warn),
             SlotPhase.Started when slot.Degraded is not null => new Cell("degraded", Tone.Warn),
             SlotPhase.Started when slot.Owner == slot.Home => new Cell("running", Tone.Good),
-            SlotPhase.Started => new Cell("on backup", slot.StaysAway || slot.ApartFrom is not null ? Tone.Good : Tone.Warn),
+            SlotPhase.Started => new Cell("on backup", slot.IsKeptAway ? Tone.Good : Tone.Warn),
             SlotPhase.Revoked => new Cell("stopping", Tone.Warn),
             SlotPhase.Releasing => new Cell("releasing", Tone.Bad),
             SlotPhase.Unknown => new Cell("unknown", Tone.Bad),
@@ -204,11 +209,12 @@ internal static class StatusTables
         $"{slot.Kind}:{slot.Nickname}",
         slot.Home,
         slot.Owner ?? "-",
-        Health.IsLeft(status, slot) ? new Cell("left running", Tone.Warn) : SlotWord(slot),
+        Health.IsLeft(status, slot) ? new Cell("left running", Tone.Warn) : SlotWord(slot, status),
         TimeText.Short(slot.Since, status.At),
         slot.Description,
         slot.LastFailure.Length > 0 ? $"{slot.Reason} (last failure: {slot.LastFailure})"
             : slot is { Lacks: { } first, StoppedWith: null } ? $"{first} has to run first"
+            : status.BadChecksOf(slot).FirstOrDefault() is { } bad ? $"{bad.What} is bad: {bad.Why}"
             : slot.Reason,
     ];
 }

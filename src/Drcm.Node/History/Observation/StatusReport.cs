@@ -55,6 +55,7 @@ internal static class StatusReport
             {
                 LeftTo = outsiders.LeftTo(s)?.Node.Value,
                 ApartFrom = Apart.AtHome(seen.State, s),
+                AvoidedPrimary = UnfitNode.PrimaryAvoidedBy(seen.State, s.Id.Resource)?.Value,
                 StoppedWith = Stops.By(seen.State, s.Id)?.Id.ToString(),
                 Lacks = s.Phase == SlotPhase.Free ? Lacked(seen, definition, s.Id.Resource) : null,
                 MaintainedWith = Maintenance.PartOf(seen.State, s.Id),
@@ -66,7 +67,7 @@ internal static class StatusReport
             Foreign = [.. seen.State.Slots.Values.SelectMany(s => outsiders.Services(s).Select(o => new ForeignLine(o.Node.Value, s.Id.ToString(), Secrets.Shown(o.Remedy))))],
             Disturbances = [.. seen.State.Slots.Values.SelectMany(s => s.Disturbances.Select(d => new DisturbanceLine(d.Key.Value, s.Id.ToString(), d.Value.Trouble, d.Value.Detail, d.Value.Since)))],
             Links = [.. LinkTrouble.Of(seen.State).Select(t => new LinkLine(t.Node.Value, t.Link, t.What, t.Remedy, t.Lost.Since, [.. t.Served.Select(s => s.ToString())]))],
-            Unfit = [.. UnfitNode.Of(seen.State).Select(u => new UnfitLine(u.Node.Value, u.What, Secrets.Shown(u.Known.Why), u.Known.Since, [.. u.Served.Select(s => s.ToString())]))],
+            Unfit = [.. UnfitNode.Of(seen.State).Select(u => Unfit(definition, u))],
             LastHomes = LastHomeLine.Of(seen.State),
             Alerts = AlertsStatus.Of(seen.State, now),
             Violation = seen.Violation,
@@ -85,6 +86,13 @@ internal static class StatusReport
         { Phase: RunPhase.Started } running => line with { Degraded = running.Degraded, Halted = running.Halt },
         { IsFailing: true } failing => line with { IsFailing = true, WhyFailing = Secrets.Shown(failing.Detail) },
         var waiting => line with { Phase = SlotPhase.Assigned, WaitsFor = waiting.WaitsFor?.ToString(), Halted = waiting.Halt },
+    };
+
+    private static UnfitLine Unfit(ClusterDefinition definition, UnfitNode unfit) => new(
+        unfit.Node.Value, unfit.What, Secrets.Shown(unfit.Known.Why), unfit.Known.Since,
+        [.. unfit.Served.Select(slot => slot.ToString())])
+    {
+        Database = UnfitNode.DatabaseOf(definition, unfit.What)?.ToString(),
     };
 
     private static string? Lacked(NodeSnapshot seen, ClusterDefinition definition, ResourceId resource)

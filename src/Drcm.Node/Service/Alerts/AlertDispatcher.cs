@@ -109,12 +109,10 @@ internal sealed partial class AlertDispatcher(
     {
         var state = seen.State;
         var mine = AlertState.Of(state).Incidents.Where(i => i.Value.By == identity.Id && i.Value.Incarnation == incarnation && !i.Value.Owed.IsEmpty).ToArray();
-        var causes = mine.Length < 2 ? null : Health.Of(status(seen)).Incidents
-            .Where(i => i.Follows is not null).ToDictionary(i => i.Key, i => i.Follows!, StringComparer.Ordinal);
         foreach (var row in definition.Alerts)
         {
             if (!_rows.TryGetValue(row.Label, out var delivery)) _rows.Add(row.Label, delivery = new RowDelivery(identity.Id, new RowSender(sender)));
-            delivery.Causes = causes;
+            delivery.Causes = _schedule.Causes;
             ImmutableArray<(string Key, IncidentRecord Record)> owed = [.. mine.Where(i => i.Value.Owed.Contains(row.Label)).Select(i => (i.Key, i.Value))];
             if (await delivery.StepAsync(now, row, owed, cancellationToken) is not { } report) continue;
             LogDelivery(row.Label, report.Type!, report.Reason!);

@@ -29,10 +29,12 @@ internal sealed record AlertMessage(string Id, ImmutableArray<AlertItem> Items)
         IReadOnlyDictionary<string, string>? causes = null)
     {
         var items = owed.Select(o => AlertItem.Of(o.Key, o.Record)).ToList();
-        var down = items.Where(i => i is { Kind: IncidentKind.NotRunning or IncidentKind.Unknown })
-            .Where(i => i.Step != AlertStep.Recovered).Select(i => i.Subject).ToHashSet(StringComparer.Ordinal);
-        var effects = items.Select(i => i.Key)
-            .Where(key => causes?.GetValueOrDefault(key) is { } slot && down.Contains(slot)).ToImmutableHashSet();
+        var down = items.Where(i => Incident.IsCause(i.Kind))
+            .Select(i => (i.Subject, i.Step == AlertStep.Recovered)).ToHashSet();
+        var effects = items
+            .Where(i => causes?.GetValueOrDefault(i.Key) is { } slot
+                && down.Contains((slot, i.Step == AlertStep.Recovered)))
+            .Select(i => i.Key).ToImmutableHashSet();
         var parts = owed.Select(
             o => $"{o.Key} {o.Record.By} {o.Record.Incarnation} {o.Record.RaisedAt} {o.Record.At.UtcTicks}");
         return new(

@@ -41,9 +41,13 @@ internal sealed class DatabasePrediction : ReplicaPrediction
     {
         var report = heard.Report;
         if (!heard.IsFresh || report.Databases.IsEmpty) return heard;
-        var copies = report.Databases.Select(
-            copy => PredictedCopy.AfterCatchingUp(copy, state.Databases.GetValueOrDefault(copy.Database), report.Node));
+        var copies = report.Databases.Select(copy => IsBroken(copy) ? copy
+            : PredictedCopy.AfterCatchingUp(copy, state.Databases.GetValueOrDefault(copy.Database), report.Node));
         return heard with { Report = report with { Databases = [.. copies] } };
+
+        // A server that does not start follows no order.
+        bool IsBroken(CopyReport copy) => copy.Role == CopyRole.Down
+            && report.Unfit.Any(unfit => unfit.What == $"{ResourceKinds.Database(copy.Database)}");
     }
 
     /// <summary>The time that the target of a planned move has to answer.</summary>

@@ -22,6 +22,11 @@ public sealed class AlertSchedule
     private readonly SortedDictionary<string, TimeSpan> _since = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, TimeSpan> _unplannedSince = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, TimeSpan> _goneSince = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _causes = new(StringComparer.Ordinal);
+
+    /// <summary>For the key of each incident that follows from another one, the slot of that one. It is kept until
+    /// the end of the incident has been sent.</summary>
+    public IReadOnlyDictionary<string, string> Causes => _causes;
 
     /// <summary>Resets the measured durations, because the leadership has changed.</summary>
     public void Forget()
@@ -41,17 +46,20 @@ public sealed class AlertSchedule
     {
         if (state.Definition is not { Alerts: { IsEmpty: false } all }) return [];
         ImmutableArray<AlertRow> rows = [.. all.Where(r => !AlertState.Of(state).IsDisabled(r.Label))];
-        Measure(now, present, _since, i => i.Key);
-        Measure(now, present.RemoveAll(i => i.IsPlanned), _unplannedSince, i => i.Key);
-        var felt = present.Where(i => i.Follows is not null && HasLasted(now, i, i.Kind)).ToLookup(i => i.Follows!);
+        // In a cluster that is stopped, only a failed stop is news. The time of the others begins with the start.
+        var news = present.RemoveAll(i => state.StopNote is not null && i.Kind != IncidentKind.Unknown);
+        Measure(now, news, _since, i => i.Key);
+        Measure(now, news.RemoveAll(i => i.IsPlanned), _unplannedSince, i => i.Key);
         var alerts = AlertState.Of(state);
+        var ripe = Ripe(now, alerts, news, cause => !Recipients(wall, state, rows, cause).IsEmpty);
         var keys = present.Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
         var gone = alerts.Incidents.Where(r => r.Value.IsOpen && !keys.Contains(r.Key)).Select(r => r.Key).ToImmutableArray();
         Measure(now, gone, _goneSince, k => k);
+        NoteCauses(alerts, present);
         IEnumerable<AlertNotice?> due =
         [
-            .. present.Select(i => OfPresent(now, wall, state, rows, i, felt[i.Subject])),
-            .. gone.Where(k => now - _goneSince[k] >= RecoverAfter).Select(k => Recovery(wall, state, alerts, k)),
+            .. news.Select(i => OfPresent(now, wall, state, rows, i, ripe.Contains(i.Key))),
+            .. Over(now, gone).Select(k => Recovery(wall, state, alerts, k)),
             .. alerts.Incidents.Where(r => IsOrphaned(state, r.Value)).Select(r => Again(r.Key, r.Value)),
         ];
         return
@@ -61,11 +69,54 @@ public sealed class AlertSchedule
         ];
     }
 
-    /// <param name="effects">Incidents that are due and follow from this one. With them, it waits no longer than a bad
-    /// check does.</param>
+    /// <summary>The keys of the incidents whose first alert is due. A cause takes its effects along, so that one fault
+    /// is one message. An effect waits for its cause, but not for long; a critical one makes its cause wait no longer
+    /// than a bad check does.</summary>
+    private ImmutableSortedSet<string> Ripe(
+        TimeSpan now, AlertState alerts, ImmutableArray<Incident> present, Func<Incident, bool> isWanted)
+    {
+        var untold = present.RemoveAll(i => alerts.Incidents.GetValueOrDefault(i.Key) is { IsOpen: true });
+        var causes = untold.Where(i => Incident.IsCause(i.Kind) && i.Follows is null && isWanted(i))
+            .ToLookup(i => i.Subject, StringComparer.Ordinal);
+        var felt = present.Where(i => i.Severity == AlertSeverity.Critical && HasLasted(now, i, Hold(i)))
+            .Select(i => i.Follows).OfType<string>().ToImmutableSortedSet(StringComparer.Ordinal);
+        var shortened = Incident.HoldOf(IncidentKind.ChecksBad);
+        return untold.Where(IsRipe).Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
+
+        bool IsRipe(Incident incident)
+        {
+            if (incident.Follows is not { } slot || causes[slot].FirstOrDefault() is not { } cause)
+            {
+                var isFelt = incident.Kind == IncidentKind.NotRunning && felt.Contains(incident.Subject);
+                return HasLasted(now, incident, isFelt ? shortened : Hold(incident));
+            }
+
+            var patience = incident.Severity == AlertSeverity.Critical ? shortened : Hold(cause);
+            return (IsRipe(cause) && !incident.IsPlanned) || HasLasted(now, incident, Hold(incident) + patience);
+        }
+
+        static TimeSpan Hold(Incident incident) => Incident.HoldOf(incident.Kind);
+    }
+
+    /// <summary>The keys whose end is due. A cause takes along the effects that have ended too.</summary>
+    private IEnumerable<string> Over(TimeSpan now, ImmutableArray<string> gone)
+    {
+        var causes = gone.Where(IsDue).Select(IncidentKinds.Split).Where(key => Incident.IsCause(key.Kind))
+            .Select(key => key.Subject).ToImmutableSortedSet(StringComparer.Ordinal);
+        return gone.Where(key => IsDue(key) || (_causes.TryGetValue(key, out var slot) && causes.Contains(slot)));
+
+        bool IsDue(string key) => now - _goneSince[key] >= RecoverAfter;
+    }
+
+    private void NoteCauses(AlertState alerts, ImmutableArray<Incident> present)
+    {
+        foreach (var key in _causes.Keys.Where(k => !alerts.Incidents.ContainsKey(k)).ToArray()) _causes.Remove(key);
+        foreach (var effect in present.Where(i => i.Follows is not null)) _causes[effect.Key] = effect.Follows!;
+    }
+
     private AlertNotice? OfPresent(
         TimeSpan now, DateTimeOffset wall, ClusterState state, ImmutableArray<AlertRow> rows, Incident incident,
-        IEnumerable<Incident> effects)
+        bool isRipe)
     {
         var known = AlertState.Of(state).Incidents.GetValueOrDefault(incident.Key);
         if (incident.Since is null)
@@ -74,25 +125,28 @@ public sealed class AlertSchedule
             incident = incident with { Since = since };
         }
         var number = (known?.Number ?? 0) + 1;
-        if (IsSilenced(wall, state, incident)) return null;
-        // In a cluster that is stopped, only a failed stop is news.
-        if (state.StopNote is not null && incident.Kind != IncidentKind.Unknown) return null;
-        var names = incident.NamesIn(state);
-        ImmutableArray<string> labels = [.. rows.Where(r => incident.IsFor(r, names)).Select(r => r.Label)];
+        var labels = Recipients(wall, state, rows, incident);
         if (labels.IsEmpty) return null;
         if (known is { IsOpen: true })
             return (wall - known.At).Duration() >= Repeat ? incident.Notice(AlertStep.Repeated, number, labels) : null;
-        var isFelt = incident.Kind == IncidentKind.NotRunning && effects.Any();
-        if (!HasLasted(now, incident, isFelt ? IncidentKind.ChecksBad : incident.Kind)) return null;
+        if (!isRipe) return null;
         // During maintenance, the operator expects warnings; critical incidents are still reported.
         return IsExpected(state, incident.Subject) && incident.Severity < AlertSeverity.Critical ? null : incident.Notice(AlertStep.Opened, number, labels);
     }
 
-    /// <param name="kind">The kind whose waiting time counts. That time begins when planned work ends, because a node
-    /// that has just returned needs a moment.</param>
-    private bool HasLasted(TimeSpan now, Incident incident, IncidentKind kind) =>
+    private static ImmutableArray<string> Recipients(
+        DateTimeOffset wall, ClusterState state, ImmutableArray<AlertRow> rows, Incident incident)
+    {
+        if (IsSilenced(wall, state, incident)) return [];
+        var names = incident.NamesIn(state);
+        return [.. rows.Where(r => incident.IsFor(r, names)).Select(r => r.Label)];
+    }
+
+    /// <param name="hold">It begins when planned work ends, because a node that has just returned needs a
+    /// moment.</param>
+    private bool HasLasted(TimeSpan now, Incident incident, TimeSpan hold) =>
         now - _since[incident.Key] >= PlannedMax
-        || (_unplannedSince.TryGetValue(incident.Key, out var since) && now - since >= Incident.HoldOf(kind));
+        || (_unplannedSince.TryGetValue(incident.Key, out var since) && now - since >= hold);
 
     /// <summary>Whether the node or slot with the problem is in maintenance.</summary>
     private static bool IsExpected(ClusterState state, string subject) =>

@@ -29,6 +29,9 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
 
     public AlertSeverity Severity => IncidentRow.Of(Kind).Severity;
 
+    /// <summary>Whether others can follow from an incident of this kind.</summary>
+    public static bool IsCause(IncidentKind kind) => kind is IncidentKind.NotRunning or IncidentKind.Unknown;
+
     /// <summary>How long it has to last before it is reported.</summary>
     public static TimeSpan HoldOf(IncidentKind kind) => TimeSpan.FromSeconds(IncidentRow.Of(kind).Hold);
 
@@ -43,6 +46,7 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
            select first with
            {
                IsPlanned = found.All(part => part.IsPlanned),
+               Follows = found.All(part => part.Follows is not null) ? first.Follows : null,
                Since = parts.Min(part => part.Since),
                What = List(parts.Select(part => part.What)),
                Why = Sentences([.. parts.SelectMany(part => parts.Count == 1 ? [part.Why] : part.Why.Split(". "))]),

@@ -36,8 +36,8 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
                 [$"drcm why {n.Quoted}", $"ssh {n.Subject} drcm status"]),
             e => e.Node is { } node ? new($"{e.Subject} has no trouble any more", node.Reason) : e.AsItWas),
         IncidentKind.NotRunning => new(Critical, 30,
-            n => new("Correct the cause: a node that is down, or a script that fails (its output is in "
-                + "log_dir). Then let drcm try again.",
+            n => new("Do what the reason says, or correct what it names; log_dir has the output of scripts. "
+                + "After failures, let drcm try again.",
                 [$"drcm why {n.Resource}", $"drcm events tail --resource {n.Resource} --since 1h",
                     $"drcm resource clear {n.Resource}"]),
             e => e.Runs ?? e.StoppedByOperator ?? e.Gone),
@@ -51,8 +51,8 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
                 [$"drcm why {n.Resource}", $"drcm resource clear {n.Quoted} --stopped", "drcm node confirm-down NODE"]),
             e => e.Runs ?? e.Gone),
         IncidentKind.Failing => new(Warning, 5,
-            n => new("Its script fails. The reason shows the end of its output; log_dir has all of it. Correct "
-                + "the cause, then clear the failures.",
+            n => new("Correct what the reason names; log_dir has the whole output of scripts. Then clear the "
+                + "failures.",
                 [$"drcm events tail --resource {n.Resource} --since 1h", $"drcm resource clear {n.Resource}"]),
             e => e.Runs ?? e.Gone),
         IncidentKind.FencingFailed => new(Critical, 5,
@@ -121,7 +121,7 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
                 ["drcm status", $"drcm events tail --node {n.Quoted} --since 1h"]),
             e => e.Node is null ? e.AsItWas : new($"the checks of {e.Subject} are good again")),
         IncidentKind.ChecksBad => new(Critical, Takeover,
-            n => new("Mend what the reason names on one of its nodes: it moves there by itself.",
+            n => new("Mend what the reason names. The resource goes to the first node where its checks are good.",
                 [$"drcm why {n.Resource}", "drcm status"]),
             e => e.Of("is where its checks are good again")),
         IncidentKind.Claimed => new(Critical, 5,

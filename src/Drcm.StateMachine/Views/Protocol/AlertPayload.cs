@@ -25,7 +25,7 @@ public sealed record PayloadIncident(
 {
     public static PayloadIncident Of(AlertItem item)
     {
-        var help = AlertHelp.Of(item.Kind, item.Subject);
+        var help = item.Step == AlertStep.Recovered ? new("Nothing.", []) : AlertHelp.Of(item.Kind, item.Subject);
         return new PayloadIncident(item.Key, item.Kind.Word(), item.Subject, item.Step, item.Severity, item.Since, item.What, item.Why, help.Do, help.Type);
     }
 }

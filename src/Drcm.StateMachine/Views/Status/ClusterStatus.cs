@@ -68,6 +68,9 @@ public sealed record ClusterStatus(
     /// <summary>What nodes cannot serve at present: checks that are bad.</summary>
     public ImmutableArray<UnfitLine> Unfit { get => field.IsDefault ? [] : field; init; } = [];
 
+    /// <summary>The checks of the slot that are bad on its owner.</summary>
+    public IEnumerable<UnfitLine> BadChecksOf(SlotLine slot) => Unfit.Where(line => line.Slots.Contains(slot.Slot));
+
     /// <summary>Replicated databases. One that an operator has stopped is left out.</summary>
     public ImmutableArray<DatabaseLine> Databases { get => field.IsDefault ? [] : field; init; } = [];
 
@@ -159,7 +162,16 @@ public sealed record LinkLine(string Node, string Link, string Problem, string R
 /// <param name="What">As <c>check:haproxy</c>.</param>
 /// <param name="Why">A clause.</param>
 /// <param name="Slots">Slots that need it and run there all the same, because no other node is better.</param>
-public sealed record UnfitLine(string Node, string What, string Why, DateTimeOffset Since, ImmutableArray<string> Slots);
+public sealed record UnfitLine(string Node, string What, string Why, DateTimeOffset Since, ImmutableArray<string> Slots)
+{
+    /// <summary>The database that it is about, <c>postgres:nickname</c>; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Database { get; init; }
+
+    /// <summary>The check that is bad, or that fails again and again; null if it is about something else.</summary>
+    internal string? Check => HostFault.Of(What) is { Kind: HostFaultKind.Unsteady } fault ? fault.Subject
+        : CheckDefinition.NicknameIn(What) is null ? null : What;
+}
 
 /// <param name="Fingerprint">SHA-256 of the key that is sent, in hex.</param>
 /// <param name="RotatesTo">SHA-256 of the new key while a rotation is in progress; null if there is none.</param>
@@ -352,6 +364,14 @@ public sealed record SlotLine(
 
     /// <summary>The resource on the home node that this slot avoids (<c>apart</c>), so that it does not fail back; null if there is none.</summary>
     public string? ApartFrom { get; init; }
+
+    /// <summary>The node with the primary, if the slot has a <c>standby</c> check; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AvoidedPrimary { get; init; }
+
+    /// <summary>True if the configuration wants it on a backup node now.</summary>
+    [JsonIgnore]
+    public bool IsKeptAway => StaysAway || ApartFrom is not null || AvoidedPrimary == Home;
 }
 
 public sealed record FailureLine(string Node, int Count)

@@ -46,6 +46,10 @@ public sealed record DatabaseLine(
     /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They raise no alert.</summary>
     public ImmutableArray<string> Doubts { get => field.IsDefault ? [] : field; init; } = [];
 
+    /// <summary>Its slot, if there is no primary because the start fails; otherwise null.</summary>
+    public SlotLine? Failing(ClusterStatus status) =>
+        Primary is null ? status.Slots.FirstOrDefault(slot => slot.IsFailing && slot.Resource == Database) : null;
+
     public static DatabaseLine Of(DatabaseOutlook seen, ClusterState state)
     {
         var (database, view) = (seen.State, seen.View);

@@ -20,6 +20,9 @@ public sealed record Finding(
     /// <summary>The nodes whose absence, or the slots whose failures, would explain it.</summary>
     internal IEnumerable<string> Because { get; init; } = [];
 
+    /// <summary>The line of the status that it is about; null: it is about something else.</summary>
+    internal UnfitLine? Unfit { get; init; }
+
     /// <summary>The alerts that it raises if it lasts. Only the leader reads them.</summary>
     internal IEnumerable<Incident> Incidents { get; init; } = [];
 

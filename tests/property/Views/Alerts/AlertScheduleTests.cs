@@ -175,7 +175,7 @@ public sealed class AlertScheduleTests
         Assert.Empty(_world.Told);
 
         _world.Append(new ClusterStartRequested());
-        _world.Seconds(2);
+        _world.Seconds(11);
 
         Assert.Contains(_world.Told, t => t.Key == "node-down:n3");
     }

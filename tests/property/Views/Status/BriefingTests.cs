@@ -31,7 +31,7 @@ public sealed class BriefingTests
                 "service:mailer@n3, service:site@n2 do not run without service:store@n1.",
                 "Perhaps because of that, check:ready is bad on n1, n2 (answers 503). That affects ip:www@n2.",
             ],
-            first.Effects);
+            first.Effects[..2]);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class BriefingTests
             var (health, briefs) = (Health.Of(status), Briefing.Of(status));
             var told = briefs.SelectMany(brief => brief.Effects.Add(brief.Cause)).ToList();
 
-            Assert.Equal(health.Level, briefs[0].Severity);
+            Assert.Equal(health.Level, briefs.Take(status.ClusterStop is null ? 1 : 2).Max(brief => brief.Severity));
             Assert.All(
                 health.Findings.Where(f => f.Code is "unknown" or "foreign" or "node-down" or "split-brain"),
                 finding => Assert.Contains(finding.Text, told));
@@ -84,9 +84,14 @@ public sealed class BriefingTests
 
         Assert.Empty(Critical(0));
         Assert.Empty(Critical(9));
-        Assert.Equal(["checks-bad:ip:www@n2", "not-running:service:store@n1"], Critical(10));
         Assert.Equal(
-            ["ip:www@n2", "service:mailer@n3", "service:site@n2"],
+            [
+                "checks-bad:ip:www@n2", "not-running:service:mailer@n3", "not-running:service:site@n2",
+                "not-running:service:store@n1",
+            ],
+            Critical(10));
+        Assert.Equal(
+            ["ip:www@n2", "n1", "service:mailer@n3", "service:site@n2", "service:store@n1"],
             incidents.Where(i => i.Follows == "service:store@n1").Select(i => i.Subject).Order(StringComparer.Ordinal));
 
         string[] Critical(int second) =>

@@ -6,7 +6,11 @@ namespace Drcm.StateMachine.Views.Status.Findings;
 /// <param name="Severity">The worst of them.</param>
 /// <param name="Cause">Sentences, with the remedy.</param>
 /// <param name="Effects">Sentences for the lines below the cause.</param>
-public sealed record Brief(HealthLevel Severity, string Cause, ImmutableArray<string> Effects);
+public sealed record Brief(HealthLevel Severity, string Cause, ImmutableArray<string> Effects)
+{
+    /// <summary>True if it stands above the tables: a problem, or the stop of the cluster.</summary>
+    public bool IsOnTop { get; init; } = Severity > HealthLevel.Good;
+}
 
 /// <summary>The findings as people read them: each cause first, and what follows from it below. Programs get the
 /// plain list of <see cref="Health"/>.</summary>
@@ -15,16 +19,16 @@ public static class Briefing
     /// <summary>These effects end with their cause, so their own remedies are left out.</summary>
     private static readonly ImmutableArray<string> Passing = ["away", "no-backup", "no-spare-voter", "no-standby"];
 
-    /// <returns>The worst first.</returns>
+    /// <returns>The stop of the cluster, then the worst first.</returns>
     public static ImmutableArray<Brief> Of(ClusterStatus status)
     {
         var stopped = new Stoppages(status);
-        var suspected = status.Unfit.Where(line => stopped.Suspect is not null && !line.Slots.IsEmpty)
-            .Select(line => line.What).ToHashSet(StringComparer.Ordinal);
+        var explained = status.Unfit.Where(line => stopped.CauseOf(line) is not null).ToList();
         var findings = Health.Of(status with
         {
             Slots = status.Slots.RemoveAll(slot => stopped.HeldUp.ContainsKey(slot.Slot)),
-            Unfit = status.Unfit.RemoveAll(line => suspected.Contains(line.What)),
+            Unfit = status.Unfit.RemoveAll(line => stopped.CauseOf(line) is not null),
+            Databases = [.. status.Databases.Select(d => d.Failing(status) is null ? d : d with { Doubts = [] })],
         }).Findings;
 
         // The first finding that says of a slot that it does not run.
@@ -35,33 +39,61 @@ public static class Briefing
         }
 
         // Nothing is left out of the list unless it has a place below a cause.
-        if (stopped.HeldUp.Values.Append(stopped.Suspect).Any(slot => slot is not null && !stoppers.ContainsKey(slot)))
+        if (!stopped.HeldUp.Values.Concat(explained.Select(line => stopped.CauseOf(line)!)).All(stoppers.ContainsKey))
             return Plain(status);
 
+        var stop = findings.FirstOrDefault(IsStop);
         var waiting = stopped.HeldUp.ToLookup(held => RootOf(stoppers[held.Value]));
-        var suspect = stopped.Suspect is null ? null : RootOf(stoppers[stopped.Suspect]);
-        return
-        [
-            .. findings.GroupBy(RootOf).Select(all => new Brief(
-                all.Max(finding => finding.Severity),
-                all.Key.Told,
-                [
-                    .. Effects([.. all.Where(finding => finding != all.Key)]),
-                    .. waiting[all.Key].GroupBy(held => held.Value, held => held.Key).Select(Waiting),
-                    .. all.Key == suspect ? suspected.Order(StringComparer.Ordinal).Select(c => Check(status, c)) : [],
-                ])),
-        ];
+        var unfit = explained.ToLookup(line => RootOf(stoppers[stopped.CauseOf(line)!]));
+        return [.. findings.GroupBy(RootOf).OrderBy(all => all.Key != stop).Select(BriefOf)];
 
-        Finding RootOf(Finding finding) => NodeCause(findings, finding) ?? (
-            finding.Code == "not-running"
-            && Lines(status, finding.Subjects).Select(slot => stoppers[slot.Slot]).Distinct().ToArray() is [var first]
-                ? NodeCause(findings, first) ?? first
-                : finding);
+        Brief BriefOf(IGrouping<Finding, Finding> all) => all.Key == stop
+            ? new(stop.Severity, stop.Told, [.. Meanwhile([.. all.Select(f => f.Unfit).OfType<UnfitLine>()])])
+            {
+                IsOnTop = true,
+            }
+            : new(all.Max(finding => finding.Severity), all.Key.Told,
+            [
+                .. TakenOver(status, all.Key),
+                .. Effects([.. all.Where(finding => finding != all.Key && finding.Code != "failing")]),
+                .. waiting[all.Key].GroupBy(held => held.Value, held => held.Key).Select(Waiting),
+                .. UnfitEffects.Of(all.Key, [.. unfit[all.Key]]),
+                .. all.Where(finding => finding != all.Key && finding.Code == "failing").Select(f => f.Told),
+            ]);
+
+        Finding RootOf(Finding finding) =>
+            stop is not null && finding is { Severity: HealthLevel.Good, Unfit.Check: not null } ? stop
+            : NodeCause(findings, finding) ?? (
+                finding.Code is "not-running" or "failing"
+                && Lines(status, finding.Subjects).Select(slot => stoppers.GetValueOrDefault(slot.Slot)).Distinct()
+                    .ToArray() is [{ } first]
+                    ? NodeCause(findings, first) ?? first
+                    : finding);
     }
 
     /// <summary>Every finding on its own, as programs get them.</summary>
     public static ImmutableArray<Brief> Plain(ClusterStatus status) =>
-        [.. Health.Of(status).Findings.Select(finding => new Brief(finding.Severity, finding.Text, []))];
+    [
+        .. Health.Of(status).Findings.Select(finding => new Brief(finding.Severity, finding.Text, [])
+        {
+            IsOnTop = finding.Severity > HealthLevel.Good || IsStop(finding),
+        }),
+    ];
+
+    private static bool IsStop(Finding finding) => finding.Code == "cluster-stopped";
+
+    private static IEnumerable<string> Meanwhile(UnfitLine[] lines) =>
+        lines.Where(line => line.Check == line.What).Select(line => line.What).Distinct().ToArray() is [_, ..] checks
+            ? [$"Bad meanwhile: {Names([.. checks])}."]
+            : [];
+
+    /// <summary>What has left its home node has a finding of its own.</summary>
+    private static IEnumerable<string> TakenOver(ClusterStatus status, Finding cause) =>
+        from node in status.Nodes
+        where cause.Code == "node-down" && cause.Subjects.Contains(node.Name)
+        let slots = NodeFindings.TakenFrom(status, node).Where(slot => slot.Home != node.Name).ToList()
+        where slots.Count > 0
+        select $"Since {node.Name} is down, {Names([.. slots.Select(slot => $"{slot.Slot} runs on {slot.Owner}")])}.";
 
     /// <summary>The finding about a node that explains this one; null: there is none.</summary>
     private static Finding? NodeCause(ImmutableArray<Finding> findings, Finding effect) =>
@@ -77,12 +109,4 @@ public static class Briefing
 
     private static string Waiting(IGrouping<string, string> slots) =>
         $"{Names([.. slots])} {(slots.Count() == 1 ? "does" : "do")} not run without {slots.Key}.";
-
-    private static string Check(ClusterStatus status, string check)
-    {
-        var lines = status.Unfit.Where(line => line.What == check).ToList();
-        var felt = lines.First(line => !line.Slots.IsEmpty);
-        return $"Perhaps because of that, {check} is bad on {Names([.. lines.Select(line => line.Node)])} "
-            + $"({felt.Why}). That affects {Names([.. lines.SelectMany(line => line.Slots)])}.";
-    }
 }

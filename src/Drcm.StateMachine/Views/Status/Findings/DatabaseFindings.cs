@@ -29,7 +29,7 @@ public static class DatabaseFindings
             if (line.WhyNoPrimary is not null) continue;
             foreach (var doubt in line.Doubts) yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
             foreach (var behind in RemoteBehind(status, line)) yield return behind;
-            if (PendingRestart(line) is { } pending)
+            if (line.Primary is not null && PendingRestart(line) is { } pending)
                 yield return new(HealthLevel.Good, "restart-pending", slots, pending, RestartOf(line));
         }
     }

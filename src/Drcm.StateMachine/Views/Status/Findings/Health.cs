@@ -33,7 +33,8 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
     {
         var findings = WithCauses([.. All(status).OrderByDescending(finding => finding.Severity)]);
         if (findings is [{ Severity: > HealthLevel.Good } worst, ..]) return new(status, worst.Severity, findings);
-        if (status.ClusterStop is not null) return new(status, HealthLevel.Good, findings);
+        if (status.ClusterStop is not null)
+            return new(status, HealthLevel.Good, [.. findings.OrderBy(finding => finding.Code != "cluster-stopped")]);
         var active = status.Nodes.Count(node => node.IsActive);
         var running = status.Slots.Where(slot => slot is { StoppedWith: null, Halted: null }).ToList();
         var atHome = running.All(slot => slot.Owner == slot.Home) ? " at home" : "";

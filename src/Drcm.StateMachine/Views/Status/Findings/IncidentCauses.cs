@@ -15,14 +15,8 @@ internal static class IncidentCauses
                 is { Standby: StandbyKind.Operator or StandbyKind.Shutdown }
                 or { IsStranded: true, Status: NodeStatus.Down })
             .ToHashSet(StringComparer.Ordinal);
-        return findings.SelectMany(finding => finding.Incidents, (finding, incident) => incident with
+        return findings.SelectMany(f => f.Incidents, (finding, incident) => Explained(finding, incident) with
         {
-            Follows = incident.Kind switch
-            {
-                IncidentKind.NotRunning => stopped.HeldUp.GetValueOrDefault(incident.Subject),
-                IncidentKind.ChecksBad => stopped.Suspect,
-                _ => null,
-            },
             IsPlanned = incident.Kind switch
             {
                 IncidentKind.NodeDown or IncidentKind.CheckBad or IncidentKind.LinkLost =>
@@ -32,5 +26,35 @@ internal static class IncidentCauses
                 _ => false,
             },
         });
+
+        Incident Explained(Finding finding, Incident incident) => WithCause(status, stopped, finding, incident);
+    }
+
+    /// <summary>An effect names its cause, because it may arrive without it.</summary>
+    private static Incident WithCause(ClusterStatus status, Stoppages stopped, Finding finding, Incident incident)
+    {
+        if (incident.Kind == IncidentKind.Failing && stopped.IsDown(incident.Subject))
+            return incident with { Follows = incident.Subject };
+        if (incident.Kind == IncidentKind.NotRunning && stopped.HeldUp.TryGetValue(incident.Subject, out var first))
+        {
+            // A database has reasons of its own.
+            if (status.Databases.Any(line => line.Database == FindingWords.ResourceOf(incident.Subject)))
+                return incident with { Follows = first };
+            var awaited = FindingWords.ResourceOf(first);
+            return incident with
+            {
+                Follows = first,
+                What = $"{incident.What} without {awaited}",
+                Why = $"It starts by itself when {awaited} runs.",
+            };
+        }
+
+        if (finding.Unfit is not { } line || stopped.CauseOf(line) is not { } cause) return incident;
+        var perhaps = $"Perhaps that is because {FindingWords.ResourceOf(cause)} does not work";
+        return incident with
+        {
+            Follows = cause,
+            Why = line.Database is null ? Incident.Sentences(incident.Why, perhaps) : incident.Why,
+        };
     }
 }

@@ -126,10 +126,16 @@ internal static class NodeFindings
     public static Incident Troubled(NodeLine node) =>
         new(IncidentKind.NodeTrouble, node.Name, node.Since, Sentences.Troubled(new NodeId(node.Name)), node.Reason);
 
+    /// <summary>What runs elsewhere instead of on a node that is down, databases first: the slots that are at home
+    /// there, and those that it may run and that have started since.</summary>
+    public static IEnumerable<SlotLine> TakenFrom(ClusterStatus status, NodeLine node) => status.Slots
+        .Where(s => s.Phase == SlotPhase.Started && s.Owner != node.Name)
+        .Where(s => s.Home == node.Name || (s.Since > node.Since && s.Backups.Contains(node.Name)))
+        .OrderBy(s => !status.Databases.Any(database => database.Database == s.Resource));
+
     private static Incident Down(ClusterStatus status, NodeLine node)
     {
-        var away = status.Slots.Where(s => s.Home == node.Name && s.Phase == SlotPhase.Started && s.Owner != node.Name)
-            .Select(s => $"{s.Resource} runs on {s.Owner}").ToList();
+        var away = TakenFrom(status, node).Select(s => $"{s.Resource} runs on {s.Owner}").ToList();
         var why = Incident.Sentences(node.Reason, away.Count == 0 ? "" : $"By now {Incident.List(away)}");
         return new(IncidentKind.NodeDown, node.Name, node.Since, $"{node.Name} is down", why);
     }

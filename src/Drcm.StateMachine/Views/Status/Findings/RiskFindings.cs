@@ -49,14 +49,18 @@ internal static class RiskFindings
     {
         foreach (var lines in status.LastHomes.GroupBy(line => line.Node, StringComparer.Ordinal))
         {
-            var names = lines.Select(line => line.Slot).ToHashSet(StringComparer.Ordinal);
-            var slots = status.Slots.Where(slot => names.Contains(slot.Slot)).ToList();
+            var alone = lines.Select(line => line.Slot).ToHashSet(StringComparer.Ordinal);
+            var slots = status.Slots.Where(slot => alone.Contains(slot.Slot)).ToList();
+            // That an address for reading avoids a primary that works is no loss.
+            slots.RemoveAll(slot => slot.AvoidedPrimary is not null && !Missed(status, slot).Any());
+            if (slots.Count == 0) continue;
+            var names = slots.Select(slot => slot.Slot).ToHashSet(StringComparer.Ordinal);
             var what = Incident.List(slots.Select(slot => slot.Resource));
             var sentence = $"Only {lines.Key} can run {what} now: {Incident.List(lines.SelectMany(line => line.Why))}";
             var title = $"if {lines.Key} fails as well, {what} {(slots.Count == 1 ? "has" : "have")} no node left";
             yield return new(Degraded, "no-backup", Grouped(status, slot => names.Contains(slot.Slot)), sentence)
             {
-                Because = slots.SelectMany(slot => slot.Backups.Prepend(slot.Home)).Where(node => node != lines.Key),
+                Because = slots.SelectMany(slot => Missed(status, slot)),
                 Incidents =
                 [
                     new(IncidentKind.NoBackup, lines.Key, null, title, sentence)
@@ -69,6 +73,10 @@ internal static class RiskFindings
 
         if (LastVoters(status) is { } voters) yield return voters;
     }
+
+    private static IEnumerable<string> Missed(ClusterStatus status, SlotLine slot) =>
+        slot.Backups.Prepend(slot.Home).Where(node => node != slot.Owner
+            && !(node == slot.AvoidedPrimary && status.Databases.Any(database => database.Primary == node)));
 
     private static Finding? LastVoters(ClusterStatus status)
     {

@@ -116,6 +116,8 @@ internal static class SlotFindings
         }
         if (Grouped(status, s => s is { Phase: SlotPhase.Started, ApartFrom: not null }) is { IsEmpty: false } apart)
             yield return Several(Good, "apart", apart, "on a backup node, apart from what runs at home (apart = …)");
+        if (Grouped(status, IsOffPrimary) is { IsEmpty: false } reading)
+            yield return Several(Good, "apart", reading, "on a backup node, to read from a standby");
     }
 
     private static Finding Several(HealthLevel level, string code, ImmutableArray<string> slots, string what, string remedy = "") =>
@@ -132,7 +134,11 @@ internal static class SlotFindings
         Incident.Sentences(slot.Reason, slot.LastFailure));
 
     private static ImmutableArray<string> Away(ClusterStatus status, bool staysAway) =>
-        Grouped(status, s => s is { IsRunning: true, ApartFrom: null } && s.StaysAway == staysAway && s.Owner != s.Home);
+        Grouped(status, s => s is { IsRunning: true, ApartFrom: null } && s.StaysAway == staysAway && s.Owner != s.Home
+            && !IsOffPrimary(s));
+
+    private static bool IsOffPrimary(SlotLine slot) =>
+        slot.IsRunning && slot.AvoidedPrimary == slot.Home && slot.Owner != slot.Home;
 
     /// <summary>Nobody misses a resource that has left the configuration.</summary>
     private static HealthLevel LevelOf(ClusterStatus status, ImmutableArray<string> slots) =>

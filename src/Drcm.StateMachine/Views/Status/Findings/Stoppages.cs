@@ -7,6 +7,11 @@ namespace Drcm.StateMachine.Views.Status.Findings;
 internal sealed class Stoppages
 {
     private readonly SortedDictionary<string, string> _heldUp = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _down;
+    private readonly HashSet<string> _felt;
+
+    /// <summary>The slots of the databases that have no primary.</summary>
+    private readonly ILookup<string, string> _databases;
 
     public Stoppages(ClusterStatus status)
     {
@@ -21,6 +26,12 @@ internal sealed class Stoppages
         }
 
         Suspect = down.Find(slot => !Waits(slot) && slot.Kind != ResourceKind.Cron.Word())?.Slot;
+        _down = [.. down.Select(slot => slot.Slot)];
+        _felt = [.. status.Unfit.Where(line => !line.Slots.IsEmpty).Select(line => line.What)];
+        _databases = down.Where(slot => status.Databases.Any(d => d.Database == slot.Resource && d.Primary is null))
+            .ToLookup(slot => slot.Resource, RootOf, StringComparer.Ordinal);
+
+        string RootOf(SlotLine slot) => _heldUp.GetValueOrDefault(slot.Slot, slot.Slot);
 
         SlotLine? Awaited(SlotLine slot) =>
             Waits(slot) ? byResource[slot.WaitsFor ?? slot.Lacks!].FirstOrDefault() : null;
@@ -32,6 +43,14 @@ internal sealed class Stoppages
     /// <summary>The slot that may explain a check that is bad on all nodes; null: there is none. drcm does not know
     /// what a check depends on.</summary>
     public string? Suspect { get; }
+
+    public bool IsDown(string slot) => _down.Contains(slot);
+
+    /// <summary>The slot that explains what a node cannot serve, or may do so; null: there is none.</summary>
+    public string? CauseOf(UnfitLine line) =>
+        DatabaseOf(line) ?? (line is { Database: null, Check: { } check } && _felt.Contains(check) ? Suspect : null);
+
+    private string? DatabaseOf(UnfitLine line) => line.Database is { } name ? _databases[name].FirstOrDefault() : null;
 
     private static bool Waits(SlotLine slot) =>
         slot is { IsFailing: false, Failures.IsEmpty: true }

@@ -13,12 +13,16 @@ internal static class UnfitFindings
         {
             var fault = HostFault.Of(line.What);
             var problem = UnfitNode.ProblemOf(line.Node, line.What, line.Why);
+            // A stop makes checks bad, and planned work on a database turns its standby checks on and off.
+            var isExpected = line.Check is not null
+                && (status.ClusterStop is not null || (fault is not null && line.Database is not null));
             if (!line.Slots.IsEmpty)
             {
                 yield return new(HealthLevel.Critical, "checks-bad", [line.Node, .. line.Slots],
                     $"{problem}. No other node is better, so {FindingWords.Names(line.Slots)} "
                     + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there")
                 {
+                    Unfit = line,
                     Incidents = line.Slots.Select(slot => new Incident(
                         IncidentKind.ChecksBad, slot, line.Since,
                         $"{FindingWords.ResourceOf(slot)} is where it does not work",
@@ -28,10 +32,12 @@ internal static class UnfitFindings
             // The node reports at once that its file is in force again, and this finding ends later.
             else if (fault?.Kind != HostFaultKind.Edit || status.Nodes.Any(n => n.Name == line.Node && n.ConfigMatches == false))
             {
-                yield return new(fault?.Kind == HostFaultKind.File ? HealthLevel.Good : HealthLevel.Degraded, "check-bad", [line.Node],
+                var level = isExpected || fault?.Kind == HostFaultKind.File ? HealthLevel.Good : HealthLevel.Degraded;
+                yield return new(level, "check-bad", [line.Node],
                     fault is null || problem.StartsWith(line.Node, StringComparison.Ordinal)
                         ? problem : Capital(problem))
                 {
+                    Unfit = line,
                     Incidents = fault is { IsRemark: true } ? [] : [IncidentOf(line)],
                 };
             }

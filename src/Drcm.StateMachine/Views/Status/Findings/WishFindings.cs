@@ -37,7 +37,8 @@ internal static class WishFindings
         if (status.ClusterStop is { } stop)
         {
             yield return new(HealthLevel.Good, "cluster-stopped", [],
-                $"The cluster is stopped{Details(status, stop)}, and sends no alerts", "drcm cluster start starts it");
+                $"The cluster is stopped{Details(status, stop)}, and opens no new alerts",
+                "drcm cluster start starts it");
         }
         else if (Stopped(status) is { IsEmpty: false } stopped)
         {

@@ -99,7 +99,9 @@ public sealed class LargeClusterPageTests
             + "Perhaps because of that, check:ready is bad on n2",
             await page.EvaluateAsync("[...$('health').children].map(p => p.textContent).join('|')", Ended),
             StringComparison.Ordinal);
-        Assert.Equal("", await page.EvaluateAsync("$('resources').lastChild.lastChild.textContent", Ended));
+        Assert.Matches(
+            "^ip:www.*check bad.*check:ready is bad: it answers 503$",
+            await page.EvaluateAsync("$('resources').children[1].textContent", Ended));
     }
 
     [Fact]
