@@ -47,6 +47,7 @@ public partial class Reconciler
     private RunTable _saved;
     private LogIndex _configuredAt = LogIndex.None;
     private bool _isInForce;
+    private bool _hasComeUp;
     private TimeSpan _nextStep = TimeSpan.MaxValue;
     private TimeSpan _leaseEnd = TimeSpan.MaxValue;
     private long _lastActionId;
@@ -148,7 +149,9 @@ public partial class Reconciler
         var isInForce = !IsBarred(input);
         if (input.State.Definition is not { } definition || (input.State.ConfiguredAt == _configuredAt && isInForce == _isInForce)) return;
         // The host may have anything that was configured before this daemon came up, not only the first file's rows.
-        var (formerAt, isComingUp) = (_configuredAt, !_isInForce);
+        var isComingUp = !_hasComeUp;
+        _hasComeUp |= IsIntroduced(input.State);
+        var formerAt = _configuredAt;
         (_configuredAt, _isInForce) = (input.State.ConfiguredAt, isInForce);
         var topology = Topology.Of(definition);
         foreach (var resource in definition.Resources)
