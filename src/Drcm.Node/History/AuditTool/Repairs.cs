@@ -19,13 +19,14 @@ internal sealed class Repairs
 
     private readonly AuditQueries _history;
     private readonly ILookup<string, FailureRow> _failures;
+    private readonly long _after;
     private readonly long _upTo;
     private readonly long _loggedFrom;
 
     public Repairs(AuditQueries history, AuditSpan span)
     {
-        (_history, _upTo, _loggedFrom) =
-            (history, span.Before, history.RepairsFrom is > 0 and var from ? from : long.MaxValue);
+        (_history, _after, _upTo, _loggedFrom) =
+            (history, span.After, span.Before, history.RepairsFrom is > 0 and var from ? from : long.MaxValue);
         _failures = history.Failures(span.After - EntriesAround, Math.Min(span.Before, history.Applied) + EntriesAround)
             .ToLookup(f => f.Slot, StringComparer.Ordinal);
     }
@@ -40,6 +41,7 @@ internal sealed class Repairs
         foreach (var failures in _failures[slot].GroupBy(f => f.Token))
         {
             if (_history.NewestOwnership(slot, failures.Key) is not { Started: { } started } owned) continue;
+            if (WasOverBefore(owned)) continue;
             var next = Array.Find(byIndex, o => o.StoredIndex > owned.Token);
             FailureRow[] running = [.. failures.Where(f => f.At > started && !(f.Index > next?.StoredIndex))];
             var ranSince = started;
@@ -53,6 +55,11 @@ internal sealed class Repairs
         }
         return [.. all.OrderBy(o => o.FromIndex)];
     }
+
+    /// <summary>The assignment, and the outage that followed it, ended before the reported time. So its failures lead
+    /// to none of the outages of that time.</summary>
+    private bool WasOverBefore(OwnershipRow owned) => owned.UntilIndex is { } until && until <= _after
+        && _history.NewestOutage(owned.Slot, until)?.Holds(_after) != true;
 
     /// <summary>A failure of a running resource, with the failed starts after it, and with the end of the
     /// repair.</summary>

@@ -95,6 +95,22 @@ public sealed class ClientOutageTests : IDisposable
     }
 
     [Fact]
+    public void Outages_FailuresEndedBeforeThePeriod_AreNotJoinedWithALaterOutage()
+    {
+        _log = new ShopLog(FeatureLevel.Third);
+        _log.Fail(100, Mail);
+        _log.Revoke(110, CauseCode.Failures, Mail);
+        _log.Stop(111, Mail);
+        _log.Start(115, Mail, "n2");
+        _log.At(400, new NodeDown(N2, _log.State.Nodes[N2].Round, [N1, new("n3")]));
+        _log.Start(402, Mail, "n1");
+
+        Assert.Matches(
+            $@"^{Mail} (39\d\S*|400)-402 death$",
+            Assert.Single(Outages("--since=2026-01-01T00:05:00Z"), o => o.StartsWith(Mail, StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void Outages_CrontabOrCopyOnAnotherNodeFails_NothingElseIsOut()
     {
         _log.Fail(100, Jobs);
@@ -341,8 +357,9 @@ public sealed class ClientOutageTests : IDisposable
     private string Print(params string[] words)
     {
         using var output = new StringWriter();
-        var arguments =
-            AuditArguments.Parse(["--since=2026-01-01T00:00:01Z", .. words.Distinct()], Zero.AddSeconds(End));
+        string[] since =
+            words.Any(w => w.StartsWith("--since", StringComparison.Ordinal)) ? [] : ["--since=2026-01-01T00:00:01Z"];
+        var arguments = AuditArguments.Parse([.. since, .. words.Distinct()], Zero.AddSeconds(End));
         AuditReports.Print(_file.Path, arguments, output);
         return output.ToString();
     }
