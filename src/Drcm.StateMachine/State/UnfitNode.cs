@@ -13,6 +13,10 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
     /// <summary>The same without the reason.</summary>
     public string Title => TitleOf(Node.Value, What);
 
+    /// <summary>Whether it is a check of a unit, process or interface of the node itself.</summary>
+    public bool IsLocal(ClusterDefinition definition) => definition.Checks.Any(check => check.Name == What
+        && CheckTarget.Parse(check.Target) is { Kind: CheckKind.Service or CheckKind.Process or CheckKind.Interface });
+
     /// <summary>A node reports checks, disks and copies that are bad, resources that it could not start, and faults of
     /// its host.</summary>
     public static string TitleOf(string node, string what) => HostFault.Of(what)?.Title(node) ?? DatabaseRemarks.Title(node, what)

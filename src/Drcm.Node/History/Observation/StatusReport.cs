@@ -93,6 +93,7 @@ internal static class StatusReport
         [.. unfit.Served.Select(slot => slot.ToString())])
     {
         Database = UnfitNode.DatabaseOf(definition, unfit.What)?.ToString(),
+        IsLocal = unfit.IsLocal(definition),
     };
 
     private static string? Lacked(NodeSnapshot seen, ClusterDefinition definition, ResourceId resource)

@@ -39,7 +39,8 @@ public sealed class FlapDetector
             if (!applied.IsEffective) continue;
             if (applied.Event.Event is QuorumConflict) _conflictAt = batch.At;
             if (applied.Event.Event is NodeDown down) Died(state, down.Node, batch.At);
-            if (applied.Event.Event is SlotRevoked revoked) Revoked(revoked.Slot, AuditCauses.OfRevoked(applied.Event));
+            if (applied.Event.Event is SlotRevoked revoked)
+                Revoked(state, revoked.Slot, AuditCauses.OfRevoked(applied.Event));
             if (applied.Event.Event is SlotAssigned assigned) Assigned(assigned.Slot, assigned.Node, batch.At);
         }
     }
@@ -61,8 +62,11 @@ public sealed class FlapDetector
     /// <summary>False also for a time stamp far in the future: it comes from a clock that was wrong.</summary>
     private static bool IsRecent(DateTimeOffset wall, DateTimeOffset at) => (wall - at).Duration() <= Window;
 
-    private void Revoked(SlotId slot, AuditCause cause)
+    private void Revoked(ClusterState state, SlotId slot, AuditCause cause)
     {
+        // An address for reading makes way for a new primary. If a fault has caused that, the database's move counts.
+        if (cause == AuditCause.Check && _owners.TryGetValue(slot, out var owner)
+            && UnfitNode.PrimaryAvoidedBy(state, slot.Resource) == owner) _planned.Add(slot);
         if (cause is AuditCause.Operator or AuditCause.Standby or AuditCause.Shutdown or AuditCause.Configuration
             || (cause == AuditCause.Failback && !_counted.Contains(slot))) _planned.Add(slot);
     }

@@ -17,7 +17,15 @@ internal sealed record IncidentEnd(ClusterState State, string Subject, IncidentR
     /// <summary>Nothing more is known than that it is over.</summary>
     public Ended AsItWas => new(Record.What);
 
-    public Ended Gone => Node is null && Slot is null ? new($"{Subject} has left the configuration") : AsItWas;
+    public Ended Gone =>
+        Node is not null || Slot is not null ? AsItWas
+        : SlotId.TryParse(Subject, out var former) && State.SlotsOf(former.Resource).Any()
+            ? new($"{former.Home} is no longer a home node of {former.Resource}")
+        : new($"{Subject} has left the configuration");
+
+    /// <summary>Null: the slot is not being started.</summary>
+    public Ended? Starts =>
+        Slot is { Phase: SlotPhase.Assigned } slot ? new($"{slot.Id.Resource} is starting on {slot.Owner}") : null;
 
     /// <summary>Null: the slot does not run.</summary>
     public Ended? Runs =>
@@ -29,7 +37,8 @@ internal sealed record IncidentEnd(ClusterState State, string Subject, IncidentR
         : null;
 
     /// <param name="what">What is true of the resource now.</param>
-    public Ended Of(string what) => Slot is { } slot ? new($"{slot.Id.Resource} {what}") : AsItWas;
+    public Ended Of(string what) =>
+        Slot is { } slot ? new($"{slot.Id.Resource} {what}") : SlotId.TryParse(Subject, out _) ? Gone : AsItWas;
 }
 
 /// <param name="What">A clause that can be the subject of a mail.</param>

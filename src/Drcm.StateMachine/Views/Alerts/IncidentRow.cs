@@ -40,7 +40,7 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
                 + "After failures, let drcm try again.",
                 [$"drcm why {n.Resource}", $"drcm events tail --resource {n.Resource} --since 1h",
                     $"drcm resource clear {n.Resource}"]),
-            e => e.Runs ?? e.StoppedByOperator ?? e.Gone),
+            e => e.Runs ?? e.StoppedByOperator ?? e.Starts ?? e.Gone),
         IncidentKind.Unknown => new(Critical, 5,
             n => new(n.IsFilesystem
                 ? "If somebody has mounted it by hand, unmount it on the node that the reason names; nothing else "

@@ -14,6 +14,7 @@ internal static class WhyCause
             return Told($"it needs {needed.Id}", needed);
         // drcm does not know what a check depends on.
         return HasBadCheck(state, slot)
+            && !UnfitNode.Of(state).Any(unfit => unfit.Served.Contains(slot.Id) && unfit.IsLocal(state.Definition!))
             && state.Slots.Values.FirstOrDefault(s => s.Id.Resource.Kind != ResourceKind.Cron && Fails(s)) is { } other
                 ? Told($"the cause may be {other.Id}", other)
                 : null;

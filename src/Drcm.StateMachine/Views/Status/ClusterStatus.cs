@@ -168,6 +168,10 @@ public sealed record UnfitLine(string Node, string What, string Why, DateTimeOff
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Database { get; init; }
 
+    /// <summary>True for a check of a unit, process or interface of the node: no other resource explains it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLocal { get; init; }
+
     /// <summary>The check that is bad, or that fails again and again; null if it is about something else.</summary>
     internal string? Check => HostFault.Of(What) is { Kind: HostFaultKind.Unsteady } fault ? fault.Subject
         : CheckDefinition.NicknameIn(What) is null ? null : What;

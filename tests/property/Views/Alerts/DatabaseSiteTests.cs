@@ -5,6 +5,8 @@ using Drcm.Node.Service.Alerts;
 using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
@@ -30,7 +32,7 @@ public sealed class DatabaseSiteTests
         "upgrade n1 n2 n3", "config three-postgres-site", "copy shop on n1 n2 n3", "command begin shop on n1",
         "bad check:reader on n1 postgres:shop is the primary here");
 
-    private ClusterStatus Status => LeaderSight.Status(_run, LeaderSight.Of(_run));
+    private ClusterStatus Status => LeaderSight.Status(_run, LeaderSight.Of(_run)) with { At = _run.Cluster.Now };
 
     [Fact]
     public void Alerts_ChecksNoticeTheDatabaseFirst_OneMessageThatBeginsWithIt()
@@ -172,6 +174,88 @@ public sealed class DatabaseSiteTests
             "By now postgres:shop runs on n1", Health.Of(Status).Incidents.Single(i => i.Key == "node-down:n3").Why,
             StringComparison.Ordinal);
         Assert.Contains("postgres:shop@n1 runs on n1", Briefing.Of(Status)[0].Effects[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Status_PrimaryDiesAtItsHome_NamesTheFailover()
+    {
+        Play("later 5", "die n1", "leader n2", "expire n1 by n2 n3", "observe", "later 1");
+
+        Assert.Contains(
+            Briefing.Of(Status).SelectMany(brief => brief.Effects),
+            line => line.StartsWith("Since n1 is down, postgres:shop@n1 runs on ", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Status_ReplicaFailsAgainAndAgainUnderTheSamePrimary_Degraded()
+    {
+        Play("later 45", "bad unsteady:check:reader on n2 it waits");
+
+        Assert.Equal(HealthLevel.Degraded, Health.Of(Status).Findings.Single(f => f.Code == "check-bad").Severity);
+    }
+
+    [Fact]
+    public void Status_OnlyBackupOfTheAddressForReadingHasThePrimary_SaysSo()
+    {
+        Change("node_backup_floating_ip_addrs = n3:reports\n", "");
+
+        Assert.Contains(
+            Health.Of(Status).Findings, f => f.Sentence == "Only n3 can run ip:reports, because n1 has the primary");
+    }
+
+    [Fact]
+    public void Alerts_WebServerIsStoppedWhileSomethingElseFails_NoSuspect()
+    {
+        Change("[CM_CHECKS]\n", "[CM_CHECKS]\nnginx, service nginx\n", "=check:ready", "=check:ready check:nginx");
+        BreakDatabase();
+        BreakChecks();
+        Play([.. Nodes.Select(node => $"bad check:nginx on {node} nginx.service is inactive")]);
+
+        Assert.Null(Health.Of(Status).Incidents.Single(i => i.Key == "checks-bad:ip:www@n2").Follows);
+        Assert.Contains(Briefing.Of(Status), b => b.Cause.StartsWith("check:nginx is bad", StringComparison.Ordinal));
+        Assert.DoesNotContain("Perhaps", StatusPage.Plain(Status), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Flaps_AddressForReadingMakesWayForPlannedPrimaries_None()
+    {
+        for (var round = 0; round < 3; round++)
+        {
+            MovePrimaryToN3();
+            Play("command move postgres:shop@n1 n1");
+            Play("good check:reader on n3", "bad check:reader on n1 postgres:shop is the primary here");
+        }
+
+        var detector = new FlapDetector();
+        foreach (var (_, batch, applied) in _run.Cluster.Log) detector.Apply(batch, applied.Events, applied.State);
+
+        var events = _run.Cluster.Log.SelectMany(entry => entry.Item3.Events).Select(e => e.Event.Event);
+        Assert.True(events.OfType<SlotRevoked>().Count(e => e.Slot.Resource.Nickname == "reports") >= 4);
+        Assert.Empty(detector.At(_run.Cluster.Now));
+    }
+
+    [Fact]
+    public void Alerts_AddressWithBadChecksGetsAnotherHome_TheEndDoesNotRepeatTheFault()
+    {
+        Play([.. Nodes.Select(node => $"bad check:ready on {node} answers 503")]);
+        Assert.NotEmpty(Messages(60));
+
+        Change(
+            "node_floating_ip_addrs = www\n", "", "= n2:www, n3", "= n3:www, n3",
+            "node_backup_floating_ip_addrs = n2:www\n", "", "addrs = reports", "addrs = reports, www");
+
+        Assert.Contains(
+            Messages(120).SelectMany(m => m.Items), item => item.What == "n2 is no longer a home node of ip:www");
+    }
+
+    /// <param name="pairs">Texts of the site's file, each followed by its replacement.</param>
+    private void Change(params string[] pairs)
+    {
+        var text = pairs.Chunk(2).Aggregate(
+            StoryRun.Text("three-postgres-site"), (all, p) => all.Replace(p[0], p[1], StringComparison.Ordinal));
+        var canonical = CanonicalText.Render(CmConfigReader.Read(text).Definition!);
+        _run.Cluster.Ask(new Configure(canonical) { Reports = _run.Cluster.View().Reports });
+        Play();
     }
 
     private void MovePrimaryToN3()

@@ -87,11 +87,14 @@ public static class Briefing
             ? [$"Bad meanwhile: {Names([.. checks])}."]
             : [];
 
-    /// <summary>What has left its home node has a finding of its own.</summary>
+    /// <summary>What has left its home node has a finding of its own. If it stays away, that is only a note, which
+    /// is too little for the failover of a database.</summary>
     private static IEnumerable<string> TakenOver(ClusterStatus status, Finding cause) =>
         from node in status.Nodes
         where cause.Code == "node-down" && cause.Subjects.Contains(node.Name)
-        let slots = NodeFindings.TakenFrom(status, node).Where(slot => slot.Home != node.Name).ToList()
+        let slots = NodeFindings.TakenFrom(status, node).Where(slot => slot.Home != node.Name
+            || (slot.StaysAway && slot.Since > node.Since && status.Databases.Any(d => d.Database == slot.Resource)))
+            .ToList()
         where slots.Count > 0
         select $"Since {node.Name} is down, {Names([.. slots.Select(slot => $"{slot.Slot} runs on {slot.Owner}")])}.";
 

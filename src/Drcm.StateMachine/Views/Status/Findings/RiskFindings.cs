@@ -51,8 +51,16 @@ internal static class RiskFindings
         {
             var alone = lines.Select(line => line.Slot).ToHashSet(StringComparer.Ordinal);
             var slots = status.Slots.Where(slot => alone.Contains(slot.Slot)).ToList();
-            // That an address for reading avoids a primary that works is no loss.
-            slots.RemoveAll(slot => slot.AvoidedPrimary is not null && !Missed(status, slot).Any());
+            // That an address for reading avoids a primary that works is no loss, but it leaves no backup.
+            var reading = slots.FindAll(slot => slot.AvoidedPrimary is not null && !Missed(status, slot).Any());
+            foreach (var slot in reading)
+            {
+                slots.Remove(slot);
+                yield return new(Good, "apart", [slot.Slot],
+                    $"Only {lines.Key} can run {slot.Resource}, because {slot.AvoidedPrimary} has the primary",
+                    "give it one more node with a replica");
+            }
+
             if (slots.Count == 0) continue;
             var names = slots.Select(slot => slot.Slot).ToHashSet(StringComparer.Ordinal);
             var what = Incident.List(slots.Select(slot => slot.Resource));

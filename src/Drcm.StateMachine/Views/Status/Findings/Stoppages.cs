@@ -27,7 +27,10 @@ internal sealed class Stoppages
 
         Suspect = down.Find(slot => !Waits(slot) && slot.Kind != ResourceKind.Cron.Word())?.Slot;
         _down = [.. down.Select(slot => slot.Slot)];
-        _felt = [.. status.Unfit.Where(line => !line.Slots.IsEmpty).Select(line => line.What)];
+        // A slot that lacks something on its own node needs no suspect, not even for its other checks.
+        var lacking = status.Unfit.Where(line => line.IsLocal).SelectMany(line => line.Slots)
+            .ToHashSet(StringComparer.Ordinal);
+        _felt = [.. status.Unfit.Where(line => !line.Slots.All(lacking.Contains)).Select(line => line.What)];
         _databases = down.Where(slot => status.Databases.Any(d => d.Database == slot.Resource && d.Primary is null))
             .ToLookup(slot => slot.Resource, RootOf, StringComparer.Ordinal);
 

@@ -7,15 +7,21 @@ namespace Drcm.StateMachine.Views.Status.Findings;
 /// <summary>Findings about what nodes cannot serve.</summary>
 internal static class UnfitFindings
 {
+    /// <summary>Most time in which the copies and their checks notice a new primary.</summary>
+    private static readonly TimeSpan Noticing = TimeSpan.FromSeconds(10);
+
+    /// <summary>A new primary explains an unsteady check for no longer than this.</summary>
+    private static readonly TimeSpan Settling = TimeSpan.FromMinutes(1);
+
     public static IEnumerable<Finding> Of(ClusterStatus status)
     {
         foreach (var line in status.Unfit.Where(line => !ReplicaStatus.All.Any(kind => kind.Explains(status, line))))
         {
             var fault = HostFault.Of(line.What);
             var problem = UnfitNode.ProblemOf(line.Node, line.What, line.Why);
-            // A stop makes checks bad, and planned work on a database turns its standby checks on and off.
+            // A stop makes checks bad, and a new primary turns the standby checks of its database on and off.
             var isExpected = line.Check is not null
-                && (status.ClusterStop is not null || (fault is not null && line.Database is not null));
+                && (status.ClusterStop is not null || (fault is not null && FollowsNewPrimary(status, line)));
             if (!line.Slots.IsEmpty)
             {
                 yield return new(HealthLevel.Critical, "checks-bad", [line.Node, .. line.Slots],
@@ -47,6 +53,9 @@ internal static class UnfitFindings
     public static Incident IncidentOf(UnfitLine line) => new(
         IncidentKind.CheckBad, line.Node, line.Since, UnfitNode.TitleOf(line.Node, line.What),
         UnfitNode.ProblemOf(line.Node, line.What, line.Why));
+
+    private static bool FollowsNewPrimary(ClusterStatus status, UnfitLine line) => status.Slots.Any(slot =>
+        slot.Resource == line.Database && line.Since - slot.Since <= Noticing && status.At - slot.Since <= Settling);
 
     /// <summary>A name such as <c>check:web</c> stays as it is.</summary>
     private static string Capital(string clause) => clause.Split(' ')[0].Contains(':', StringComparison.Ordinal) ? clause : char.ToUpperInvariant(clause[0]) + clause[1..];
