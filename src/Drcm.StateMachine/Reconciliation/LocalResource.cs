@@ -190,6 +190,15 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The resource is released when a lease ends, because it is exclusive or uses an exclusive file system.</summary>
     public bool IsLeased { get; private set; } = row.IsExclusive;
 
+    private bool _wasLookedFor;
+
+    /// <summary>The host may have something exclusive of which drcm has no record.</summary>
+    public void LookOnce()
+    {
+        if (_wasLookedFor || Started is not null || IsStoppedByHand) return;
+        if (Row.IsExclusive && Id.Kind != ResourceKind.Service) NeedsLook = _wasLookedFor = true;
+    }
+
     /// <summary>Takes the row of a configuration.</summary>
     /// <param name="configuredAt">Index of the configuration.</param>
     /// <param name="formerAt">Index of the previous configuration; none: this is the first one that this daemon knows.</param>
@@ -198,11 +207,7 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     {
         if (ConfiguredAt != formerAt || formerAt == LogIndex.None) CameAt = configuredAt;
         ConfiguredAt = configuredAt;
-        if (Row.IsAnotherThan(row))
-        {
-            if (!isInForce && Started is null && row.IsExclusive && Id.Kind != ResourceKind.Service) NeedsLook = true;
-            IsAsked = IsForeign = false;
-        }
+        if (Row.IsAnotherThan(row)) IsAsked = IsForeign = _wasLookedFor = false;
         // A changed row ends the pause after failures.
         if (isInForce && Row != row) NextTry = TimeSpan.Zero;
         Row = row;

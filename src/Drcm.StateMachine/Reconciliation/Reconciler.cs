@@ -23,6 +23,7 @@ public partial class Reconciler
     private readonly NodeId _self;
     private readonly Incarnation _incarnation;
     private readonly ClusterDefinition? _own;
+    private readonly Dictionary<ResourceId, ResourceDefinition> _ownRows;
     private readonly Dictionary<ResourceId, LocalResource> _resources = [];
     private readonly Dictionary<ResourceId, List<SlotRecord>> _records = [];
     private readonly Dictionary<ResourceId, RunEntry> _adopted;
@@ -57,6 +58,7 @@ public partial class Reconciler
     public Reconciler(NodeId self, Incarnation incarnation, RunTable adopted, ClusterDefinition? own = null)
     {
         _own = own;
+        _ownRows = own?.Resources.ToDictionary(row => row.Id) ?? [];
         _self = self;
         _ownSlots = new OwnSlots(self);
         _incarnation = incarnation;
@@ -148,7 +150,6 @@ public partial class Reconciler
         if (input.State.Definition is null) AdoptByOwnFile(input);
         var isInForce = !IsBarred(input);
         if (input.State.Definition is not { } definition || (input.State.ConfiguredAt == _configuredAt && isInForce == _isInForce)) return;
-        // The host may have anything that was configured before this daemon came up, not only the first file's rows.
         var isComingUp = !_hasComeUp;
         _hasComeUp |= IsIntroduced(input.State);
         var formerAt = _configuredAt;
@@ -161,12 +162,13 @@ public partial class Reconciler
                 local = Add(resource.Id, resource);
                 if (_adopted.Remove(resource.Id, out var entry)) Adopt(local, entry, input);
                 else if (TakeRenamed(resource, input.State) is { } renamed) Adopt(local, renamed, input);
-                else if (isComingUp && resource.IsExclusive && resource.Id.Kind != ResourceKind.Service)
-                    local.NeedsLook = true;
             }
             Wake(local);
             local.Follow(resource, _configuredAt, formerAt, isInForce);
             Relate(local, topology);
+            // A row of the old log may have left cm.cfg since. What the host has under it is then no longer drcm's.
+            if (isComingUp && (_hasComeUp || _ownRows.GetValueOrDefault(resource.Id)?.IsAnotherThan(resource) == false))
+                local.LookOnce();
         }
         AdoptWhatLeft(input);
         FollowNewHomes(input.State);

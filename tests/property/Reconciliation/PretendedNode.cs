@@ -230,6 +230,19 @@ internal sealed class PretendedNode : IReconcilerEffects
         State = State with { Nodes = State.Nodes.SetItem(Self, State.Nodes[Self] with { Incarnation = new Incarnation(_incarnation) }) };
     }
 
+    /// <summary>A new daemon with the present file reads a configuration of the old log, then the present
+    /// one.</summary>
+    public void RestartDaemonAndRead(string formerRows)
+    {
+        var present = State;
+        _reconciler = new Reconciler(Self, new Incarnation(++_incarnation), _table, present.Definition);
+        State = present with { Definition = Under(formerRows).Definition, ConfiguredAt = new LogIndex(1) };
+        Run();
+        var introduced = present.Nodes[Self] with { Incarnation = new Incarnation(_incarnation) };
+        State = present with { Version = new LogIndex(++_version), Nodes = present.Nodes.SetItem(Self, introduced) };
+        Run();
+    }
+
     void IReconcilerEffects.Prepare(ResourceDefinition resource) => Prepared.Add(Thing(resource));
 
     void IReconcilerEffects.Run(ActionRequest request) => _asked.Enqueue(request);
