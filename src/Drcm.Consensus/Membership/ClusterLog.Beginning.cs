@@ -22,6 +22,13 @@ public sealed partial class ClusterLog
     private string? _waiting;
     private long? _lacksAnswersSince;
 
+    /// <summary>The members at the time when this node was removed from them; empty: it was not.</summary>
+    private volatile string[] _formerMembers = [];
+
+    /// <summary>A removed node has an empty spool too. If it was the only node at its start, it would be a majority.
+    /// </summary>
+    private bool MayBegin => Generation.IsFirst && _formerMembers is [] && _options.Members.ContainsKey(_options.Self);
+
     /// <summary>Only nodes with the same digest start a cluster together.</summary>
     private string BeginningDigest => $"{_options.Digest}/{Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
 
@@ -38,7 +45,7 @@ public sealed partial class ClusterLog
 
             switch (Current)
             {
-                case FollowedLog learner when Generation.IsFirst && _options.Members.ContainsKey(_options.Self):
+                case FollowedLog learner when MayBegin:
                     await LookForBeginningAsync(learner);
                     break;
                 case FollowedLog learner:
@@ -143,6 +150,7 @@ public sealed partial class ClusterLog
 
         if (isOut && !_stop.IsCancellationRequested)
         {
+            _formerMembers = [.. voter.Members.Select(m => m.Name).Union([_options.Self])];
             // Before its log was closed, this node may have answered a leader that is adding it again, or has done so. Such answers counted, so the log has to stay.
             await SwitchFromAsync<DotNextLog>(() => _patience.IsAsked || voter.NewestListIndex > seen ? NewVoter(_options.Members, null) : NewLearnerInPlaceOfVoter(), _stop.Token);
         }

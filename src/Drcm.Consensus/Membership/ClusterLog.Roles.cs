@@ -16,7 +16,8 @@ public sealed partial class ClusterLog
 
     private bool HasStoredLog => _options.Files.Exists(Path.Combine(RaftDirectory, MembersFile.Name)) || _options.Files.Exists(Path.Combine(RaftDirectory, VoteFile.Name));
 
-    private FollowedLog NewLearner() => new(_options.Self, _requests, () => [.. _options.Members.Keys]);
+    private FollowedLog NewLearner() =>
+        new(_options.Self, _requests, () => [.. _options.Members.Keys.Union(_formerMembers)]);
 
     /// <param name="firstTerm">Of a log that does not exist yet; null: the time.</param>
     private DotNextLog NewVoter(IReadOnlyDictionary<string, IPEndPoint> members, long? joinFloor, long? firstTerm = null)

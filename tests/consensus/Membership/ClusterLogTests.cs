@@ -111,6 +111,23 @@ public sealed class ClusterLogTests
     }
 
     [Fact]
+    public async Task Voter_BeganAloneAndIsTakenOut_FollowsAndBeginsNoOtherCluster()
+    {
+        using var limit = new Limit();
+        await using var cluster = new NodeCluster(["a"], "b");
+        await cluster.StartAsync(limit.Token, cluster.Names);
+        await cluster.LeaderAsync(limit.Token);
+        await cluster.AddAsync("b", limit.Token);
+        await cluster.AllHaveAsync(await cluster.AppendAsync("of two", limit.Token), limit.Token);
+
+        await cluster.RemoveAsync("a", limit.Token);
+
+        await UntilAsync(cluster["a"], l => l is { Role: LogRole.Learner, Members: [{ Name: "b" }] }, limit.Token);
+        await cluster.AllHaveAsync(await cluster.AppendAsync("without it", limit.Token), limit.Token);
+        Assert.Equal(LogRole.Learner, cluster["a"].Role);
+    }
+
+    [Fact]
     public async Task Voter_TakenOutLongAgo_JoinsWithOneLogThatItKeeps()
     {
         using var limit = new Limit();
