@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Members;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.State.Rules;
 
@@ -9,6 +10,7 @@ internal static class MoveUnits
 {
     public static void Run(Plan plan, LeaderView view)
     {
+        if (Membership.IsLeaderLeaving(plan.State, view)) return;
         var board = plan.BoardOf(view);
         var before = plan.State.Slots;
         foreach (var topology in board.Unsettled())

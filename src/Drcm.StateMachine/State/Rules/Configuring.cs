@@ -125,7 +125,7 @@ internal static class Configuring
             var continues = slot.Owner is { } owner
                 ? slot.IsPlaced && heir.Lists(topology.Definition, owner)
                     && (isHomeGone || owner == home || state.Nodes.GetValueOrDefault(home)?.Status != NodeStatus.Up)
-                : isHomeGone && slot.Stop?.RestartOn is null;
+                : slot.Stop is { } stop ? stop.RestartOn is null : isHomeGone;
             if (!continues) continue;
             state = SlotChanges.Rename(state, slot, heir.Id);
             if (state.Crontabs.TryGetValue(slot.Id, out var runs))
