@@ -12,8 +12,7 @@ internal static class MembershipRules
         MembershipStepKind.AddToLog => WhyNotReady(state, view, step.Node) ?? WhyNoMajority(state, view, view.LogMembers!.Add(step.Node)),
         MembershipStepKind.AddVoter => WhyUnread(state, view) ?? WhyMissed(state, view, step.Node) ?? WhyNoMajority(state, view, state.Voters.Add(step.Node)),
         MembershipStepKind.RemoveVoter => WhyUnread(state, view) ?? WhyNoMajority(state, view, state.Voters.Remove(step.Node)),
-        MembershipStepKind.RemoveFromLog =>
-            WhyBusy(state, step.Node) ?? WhyNoMajority(state, view, view.LogMembers!.Remove(step.Node)),
+        MembershipStepKind.RemoveFromLog => WhyNoMajority(state, view, view.LogMembers!.Remove(step.Node)),
         MembershipStepKind.GiveUpLeadership => WhyKeepLeading(state, view, step.Node),
         MembershipStepKind.Rejoin => null,
     };
@@ -28,14 +27,6 @@ internal static class MembershipRules
             ? null
             : $"{id} has read {heard.Report.Applied} of {state.Version} entries";
     }
-
-    /// <summary>An election may follow a change of the members, and would prolong a move.</summary>
-    private static string? WhyBusy(ClusterState state, NodeId id) =>
-        state.Nodes.GetValueOrDefault(id)?.Status == NodeStatus.Up
-        && (state.NotAtRest.Any(slot => slot.Phase == SlotPhase.Revoked && slot.Owner == id)
-            || state.Databases.Values.Any(database => database.Move is not null && database.Last.Node == id))
-            ? $"{id} still hands its resources over"
-            : null;
 
     private static string? WhyUnread(ClusterState state, LeaderView view)
     {
