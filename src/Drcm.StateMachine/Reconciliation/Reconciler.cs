@@ -48,7 +48,6 @@ public partial class Reconciler
     private RunTable _saved;
     private LogIndex _configuredAt = LogIndex.None;
     private bool _isInForce;
-    private bool _hasComeUp;
     private TimeSpan _nextStep = TimeSpan.MaxValue;
     private TimeSpan _leaseEnd = TimeSpan.MaxValue;
     private long _lastActionId;
@@ -104,6 +103,7 @@ public partial class Reconciler
         if (IsQuiet(input)) return;
         _nextStep = TimeSpan.MaxValue;
         Configure(input);
+        LookForUnrecorded(input);
         var wanted = Wanted(input);
         WakeUp(input.State, wanted);
         EndMaintenance(input, wanted);
@@ -150,8 +150,6 @@ public partial class Reconciler
         if (input.State.Definition is null) AdoptByOwnFile(input);
         var isInForce = !IsBarred(input);
         if (input.State.Definition is not { } definition || (input.State.ConfiguredAt == _configuredAt && isInForce == _isInForce)) return;
-        var isComingUp = !_hasComeUp;
-        _hasComeUp |= IsIntroduced(input.State);
         var formerAt = _configuredAt;
         (_configuredAt, _isInForce) = (input.State.ConfiguredAt, isInForce);
         var topology = Topology.Of(definition);
@@ -166,9 +164,6 @@ public partial class Reconciler
             Wake(local);
             local.Follow(resource, _configuredAt, formerAt, isInForce);
             Relate(local, topology);
-            // A row of the old log may have left cm.cfg since. What the host has under it is then no longer drcm's.
-            if (isComingUp && (_hasComeUp || _ownRows.GetValueOrDefault(resource.Id)?.IsAnotherThan(resource) == false))
-                local.LookOnce();
         }
         AdoptWhatLeft(input);
         FollowNewHomes(input.State);

@@ -230,13 +230,17 @@ internal sealed class PretendedNode : IReconcilerEffects
         State = State with { Nodes = State.Nodes.SetItem(Self, State.Nodes[Self] with { Incarnation = new Incarnation(_incarnation) }) };
     }
 
-    /// <summary>A new daemon with the present file reads a configuration of the old log, then the present
-    /// one.</summary>
-    public void RestartDaemonAndRead(string formerRows)
+    /// <summary>A new daemon reads a configuration of the old log, then the present one.</summary>
+    /// <param name="hasOldFile">Its own cm.cfg is the former one.</param>
+    /// <param name="wait">The time that passes in between.</param>
+    public void RestartDaemonAndRead(string formerRows, bool hasOldFile = false, TimeSpan wait = default)
     {
-        var present = State;
-        _reconciler = new Reconciler(Self, new Incarnation(++_incarnation), _table, present.Definition);
-        State = present with { Definition = Under(formerRows).Definition, ConfiguredAt = new LogIndex(1) };
+        var (present, former) = (State, Under(formerRows).Definition);
+        var own = hasOldFile ? former : present.Definition;
+        _reconciler = new Reconciler(Self, new Incarnation(++_incarnation), _table, own);
+        State = present with { Definition = former, ConfiguredAt = new LogIndex(1) };
+        Run();
+        Now += wait;
         Run();
         var introduced = present.Nodes[Self] with { Incarnation = new Incarnation(_incarnation) };
         State = present with { Version = new LogIndex(++_version), Nodes = present.Nodes.SetItem(Self, introduced) };
