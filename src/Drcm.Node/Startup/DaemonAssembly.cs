@@ -279,10 +279,16 @@ internal static class DaemonAssembly
             removed => new AddressMonitor(holder, removed, loggers.CreateLogger<AddressMonitor>()));
     }
 
+    public static CrontabPlace Crontabs(NodeIdentity identity, ILoggerFactory loggers) =>
+        new(identity.Local.RunDir, identity.Local.GuardsCrontabs, TimeProvider.System, HostCron.Rules())
+        {
+            Logger = loggers.CreateLogger<CrontabPlace>(),
+        };
+
     public static ActionExecutor Actions(NodeIdentity identity, StartedGroups groups, AddressHolder addresses, Func<IpAddressDefinition, string?> takeRemoval, ResourceLogs logs, ILoggerFactory loggers,
         OwnCopies? databases = null)
     {
-        var crontabs = new CrontabPlace(identity.Local.RunDir, identity.Local.GuardsCrontabs, TimeProvider.System, HostCron.Rules());
+        var crontabs = Crontabs(identity, loggers);
         return new ActionExecutor(
             identity.Id,
             new ScriptRunner(),

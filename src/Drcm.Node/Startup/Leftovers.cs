@@ -2,6 +2,7 @@ using Drcm.Node.Host.Scripts;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Addresses;
 using Drcm.Node.Resources.Announcements;
+using Drcm.Node.Resources.Crontabs;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
@@ -18,6 +19,7 @@ internal sealed partial class Leftovers
     private readonly ClusterDefinition _definition;
     private readonly RunTableFile _runTable;
     private readonly ActionExecutor _actions;
+    private readonly CrontabPlace _crontabs;
     private readonly ILogger _logger;
     private readonly bool _isSameBoot;
 
@@ -30,14 +32,15 @@ internal sealed partial class Leftovers
         var addresses = new AddressHolder(new NeighbourProbe()) { LinksOf = new InterfaceRecord(identity.Local.RunDir, _isSameBoot).Of };
         _actions = DaemonAssembly.Actions(identity, new StartedGroups(identity.Local.RunDir, _isSameBoot), addresses, _ => null,
             new ResourceLogs(identity.Local, TimeProvider.System), loggers);
+        _crontabs = DaemonAssembly.Crontabs(identity, loggers);
         _logger = loggers.CreateLogger<Leftovers>();
     }
 
     /// <summary>A power cut ends addresses and processes, but leaves installed crontabs. After a boot this node owns nothing yet, so they are removed before cron reads them
-    /// (O21).</summary>
+    /// (O21). A file that drcm has not written waits for the configuration in force, which may lack its row.</summary>
     public Task SweepCrontabsAsync() => _isSameBoot
         ? Task.CompletedTask
-        : Task.WhenAll(_definition.Resources.OfType<CrontabDefinition>().Select(SweepAsync));
+        : Task.WhenAll(_definition.Resources.OfType<CrontabDefinition>().Where(_crontabs.IsOwn).Select(SweepAsync));
 
     /// <summary>A daemon that cannot start cannot keep a lease. So exclusive resources are stopped, and a backup node that takes them over is their only owner. All other resources
     /// continue to run.</summary>

@@ -1,10 +1,14 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax.Crontabs;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Node.Resources.Crontabs;
 
@@ -12,7 +16,8 @@ namespace Drcm.Node.Resources.Crontabs;
 /// that it is given.</summary>
 /// <param name="isGuarded">False: <c>cron_guard = 0</c>, lines are installed as they are.</param>
 /// <param name="rules">Rules of the cron on this host; null: those of Debian's cron.</param>
-internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider wallClock, CronRules? rules = null)
+internal sealed partial class CrontabPlace(
+    string runDir, bool isGuarded, TimeProvider wallClock, CronRules? rules = null)
 {
     private readonly CronRules _rules = rules ?? CronRules.Debian;
 
@@ -26,12 +31,15 @@ internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider w
     /// <summary>Cron refuses the crontab of a user if others may read it.</summary>
     private const UnixFileMode UserMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    public ILogger Logger { get; init; } = NullLogger.Instance;
+
     /// <param name="token">Token of the assignment under which the crontab is installed.</param>
     public WorkStep Start(CrontabDefinition crontab, LogIndex token)
     {
         try
         {
             if (!TryContent(crontab, out var content, out var problem)) return new WorkStep(problem);
+            KeepForeign(crontab);
             if (isGuarded)
             {
                 FirstMinute.MakeDirectory(runDir);
@@ -57,9 +65,10 @@ internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider w
 
     public WorkStep Stop(CrontabDefinition crontab)
     {
-        _installed.TryRemove(crontab.Id, out _);
         try
         {
+            KeepForeign(crontab);
+            _installed.TryRemove(crontab.Id, out _);
             if (!BuiltInScript.Is(crontab))
             {
                 var kept = crontab with { TemplateFile = KeptPath(crontab) };
@@ -89,6 +98,45 @@ internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider w
             _installed.GetValueOrDefault(crontab.Id));
         if (seen.State == ProbeState.Active) _installed[crontab.Id] = content;
         return seen;
+    }
+
+    /// <summary>Whether the installed file is one that drcm has written: it has lease checks, or the expected text.
+    /// </summary>
+    public bool IsOwn(CrontabDefinition crontab)
+    {
+        try
+        {
+            return TextOf(crontab.InstalledFile) is { } text && IsOwn(crontab, text);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private bool IsOwn(CrontabDefinition crontab, byte[] text) =>
+        text.AsSpan().IndexOf(Encoding.ASCII.GetBytes($" {GuardProgram.Verb} ")) >= 0
+        || text.AsSpan().SequenceEqual(_installed.GetValueOrDefault(crontab.Id))
+        || (TryContent(crontab, out var content, out _) && text.AsSpan().SequenceEqual(content));
+
+    /// <returns>Null: there is no such file, or it is too large for a crontab.</returns>
+    private static byte[]? TextOf(string path)
+    {
+        if (FileFacts.Of(path) is not { IsRegular: true }) return null;
+        using var file = File.OpenHandle(path);
+        return RandomAccess.GetLength(file) <= CrontabProbe.BytesMax ? File.ReadAllBytes(path) : null;
+    }
+
+    /// <summary>Before the installed file is replaced or removed: keeps a text that somebody else has written, and that
+    /// is nowhere else. Cron ignores the copy, because its name begins with a dot.</summary>
+    private void KeepForeign(CrontabDefinition crontab)
+    {
+        if (TextOf(crontab.InstalledFile) is not { } text || IsOwn(crontab, text)) return;
+        if (text.AsSpan().SequenceEqual(TextOf(crontab.TemplateFile))) return;
+        // The name follows from the text, so a program that keeps putting its file back leaves one copy.
+        var copy = $"{crontab.HiddenFile}-old-{Convert.ToHexStringLower(SHA256.HashData(text), 0, 4)}";
+        Replace(crontab.HiddenFile, copy, text, UserMode);
+        LogKept(Logger, crontab.InstalledFile, copy);
     }
 
     private bool TryContent(CrontabDefinition crontab, out byte[] content, out string problem)
@@ -146,4 +194,7 @@ internal sealed class CrontabPlace(string runDir, bool isGuarded, TimeProvider w
         File.Move(temporary, path, overwrite: true);
         CronNotice.Give(path);
     }
+
+    [LoggerMessage(2014, LogLevel.Warning, "drcm has not written {File}, which cm.cfg names; it is kept as {Copy}")]
+    private static partial void LogKept(ILogger logger, string file, string copy);
 }

@@ -40,6 +40,18 @@ public sealed class LeftoverTests : IDisposable
             0, words.IndexOf("drcmd runs as node node-a", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Start_AfterARebootWithACrontabOfSomebodyElse_DoesNotTakeItForALeftover()
+    {
+        await LeaveCrontabAsync();
+        await File.WriteAllTextAsync(Installed, "@daily root mine\n", Test);
+
+        using var run = _directory.Start();
+        await run.UntilSaidAsync("drcmd runs as node node-a", Test);
+
+        Assert.Equal("@daily root mine\n", await File.ReadAllTextAsync(Installed, Test));
+    }
+
     /// <summary>Prepares a crontab that an earlier daemon has installed. The daemon of the test is alone among three voters, so it cannot own the crontab.</summary>
     private async Task LeaveCrontabAsync()
     {

@@ -36,6 +36,25 @@ public sealed class CrontabPlaceTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(_host.Location));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void StartOrStop_FileOfSomebodyElse_IsKeptOnceWhereCronIgnoresIt(bool starts)
+    {
+        const string mine = "@daily root mine\n";
+        var (crontab, place) = (_host.Crontab(Template), _host.Place());
+
+        for (var i = 0; i < 2; i++)
+        {
+            File.WriteAllText(crontab.InstalledFile, mine);
+            Assert.False(place.IsOwn(crontab));
+            Assert.Equal(WorkStep.Done, starts ? place.Start(crontab, CronHost.Token) : place.Stop(crontab));
+        }
+
+        Assert.Equal(starts, place.IsOwn(crontab));
+        Assert.Equal(mine, File.ReadAllText(Assert.Single(Directory.GetFiles(_host.Location, ".*"))));
+    }
+
     [Fact]
     public void Start_TableOfAUser_HasNoUserFieldAndIsHisCronsAlone()
     {
