@@ -126,13 +126,27 @@ internal static class Configuring
                 ? slot.IsPlaced && heir.Lists(topology.Definition, owner)
                     && (isHomeGone || owner == home || state.Nodes.GetValueOrDefault(home)?.Status != NodeStatus.Up)
                 : slot.Stop is { } stop ? stop.RestartOn is null : isHomeGone;
-            if (!continues) continue;
+            if (!continues)
+            {
+                if (slot.Stop is { RestartOn: null }) state = WithStopOf(slot, heir.Id, state);
+                continue;
+            }
             state = SlotChanges.Rename(state, slot, heir.Id);
             if (state.Crontabs.TryGetValue(slot.Id, out var runs))
                 state = state with { Crontabs = state.Crontabs.Remove(slot.Id).SetItem(heir.Id, runs) };
         }
         return state;
     }
+
+    /// <summary>The owner finishes the stop under the former name, and the heir does not start after it.</summary>
+    private static ClusterState WithStopOf(SlotState slot, SlotId heir, ClusterState state) => state with
+    {
+        Slots = state.Slots.Add(heir, new SlotState
+        {
+            Id = heir, Phase = SlotPhase.Free, Since = slot.Since, Reason = slot.Reason,
+            Stop = slot.Stop, StopNote = slot.StopNote,
+        }),
+    };
 
     private static ImmutableSortedDictionary<SlotId, SlotState> SlotsUnder(
         Topology topology, ClusterState state, EventContext context)
