@@ -36,10 +36,17 @@ public sealed partial class ClusterLog
     {
         DotNextLog voter when asked == HelloState.Unused && IsUnused(voter) => new(HelloState.Unused, HasMet: true, 0, BeginningDigest, MemberList.Empty),
         DotNextLog voter when asked != HelloState.Begin && IsUntouched(voter) => new(HelloState.Empty, HasMet: false, 0, BeginningDigest, MemberList.Empty),
+        DotNextLog voter when asked == HelloState.Cluster && voter.NewestList.Find(asker) is not null
+            && voter.Members.All(m => m.Name != asker) => WhileAdded(voter),
         DotNextLog voter => new(HelloState.Cluster, _met?.Contains(asker) != false, voter.CommittedListIndex, BeginningDigest, MemberList.Of(voter.Members)),
         FollowedLog { HasFollowed: true } learner => new(HelloState.Cluster, HasMet: false, 0, BeginningDigest, MemberList.Of(learner.Members)),
         _ => new(HelloState.Empty, HasMet: false, 0, BeginningDigest, MemberList.Empty),
     };
+
+    /// <summary>The list that adds the asker is not committed yet. The asker has to keep its log, because an election
+    /// may need its vote.</summary>
+    private Hello WhileAdded(DotNextLog voter) =>
+        new(HelloState.Cluster, HasMet: true, voter.NewestListIndex, BeginningDigest, voter.NewestList);
 
     /// <summary>A learner becomes a voter; a voter only reports the end of its log. Up to the floor, the log may contain an earlier node with the same
     /// name.</summary>

@@ -62,6 +62,26 @@ public sealed class MemberChangeTests
     }
 
     [Fact]
+    public async Task Add_OnlyMemberRestartsBeforeTheSecondHasTheList_IsElectedAgain()
+    {
+        using var limit = new Limit();
+        await using var cluster = new GrowingCluster("a", "b");
+        await cluster.StartAsync(limit.Token, "a");
+        await cluster.StartToJoinAsync("b", "a", limit.Token);
+        await cluster.AddAsync("b", limit.Token);
+        await cluster.StopAsync("a");
+        await cluster.StopAsync("b");
+        cluster.Wipe("b");
+
+        await cluster.StartToJoinAsync("b", "a", limit.Token);
+        await cluster.StartAsync(limit.Token, "a");
+
+        var leader = await cluster.LeaderAsync(limit.Token);
+        await cluster.AllHaveAsync(await leader.AppendNextAsync(0, "of two", limit.Token), limit.Token);
+        Assert.Equal(LogRole.Voter, cluster["b"].Role);
+    }
+
+    [Fact]
     public async Task Remove_DownToOne_TheOneGoesOnAloneAndAfterARestart()
     {
         using var limit = new Limit();
@@ -77,6 +97,31 @@ public sealed class MemberChangeTests
         await cluster.LeaderAsync(limit.Token);
         await cluster["a"].AppendNextAsync(version, "again", limit.Token);
         Assert.Equal(["a"], cluster["a"].Members.Select(m => m.Name));
+    }
+
+    /// <summary>The engine steps down in some of these removals. A timeout would outlast the test.</summary>
+    [Fact]
+    public async Task Remove_SecondOfTwo_TheFirstWaitsForNoTimeout()
+    {
+        using var limit = new Limit();
+        var times = DotNextLogCluster.Steady with
+        {
+            Lower = TimeSpan.FromHours(1), Upper = TimeSpan.FromHours(2),
+            Request = TimeSpan.FromMinutes(1), Connect = TimeSpan.FromMinutes(1),
+        };
+        await using var cluster = new GrowingCluster("a", "b") { Times = times };
+        await cluster.StartAsync(limit.Token, "a");
+        for (var round = 0; round < 10; round++)
+        {
+            var leader = await cluster.LeaderAsync(limit.Token);
+            await cluster.StartToJoinAsync("b", leader.LastIndex, limit.Token);
+            await cluster.AddAsync("b", limit.Token);
+            await cluster.RemoveAsync("b", limit.Token);
+            await cluster.StopAsync("b");
+            cluster.Wipe("b");
+        }
+
+        Assert.Equal(["a"], (await cluster.LeaderAsync(limit.Token)).Members.Select(m => m.Name));
     }
 
     [Fact]

@@ -7,12 +7,18 @@ namespace Drcm.Consensus.Tests.Support;
 /// <summary>A cluster of which some nodes are members from the start. The others are started later, to be added.</summary>
 internal sealed class GrowingCluster(params string[] names) : LogNodes<DotNextLog>(names)
 {
+    public ElectionTimes Times { get; init; } = DotNextLogCluster.Steady;
+
     /// <summary>Starts the members of a new cluster. For nodes that were started before, the stored member list counts.</summary>
     public Task StartAsync(CancellationToken cancellationToken, params string[] initial) =>
         Task.WhenAll(initial.Select(n => StartAsync(n, initial, null, cancellationToken)));
 
     /// <summary>Starts a node with an empty store, as a node does when the leader asks it to join.</summary>
     public Task StartToJoinAsync(string name, long floor, CancellationToken cancellationToken) => StartAsync(name, [name], floor, cancellationToken);
+
+    /// <summary>The same, where the leader has been the only member so far.</summary>
+    public Task StartToJoinAsync(string name, string only, CancellationToken cancellationToken) =>
+        StartAsync(name, [only, name], 0, cancellationToken);
 
     private Task StartAsync(string name, IEnumerable<string> members, long? floor, CancellationToken cancellationToken)
     {
@@ -23,7 +29,7 @@ internal sealed class GrowingCluster(params string[] names) : LogNodes<DotNextLo
                 Members = members.ToDictionary(n => n, n => EndPoints[n], StringComparer.Ordinal),
                 JoinFloor = floor,
                 Keys = Secret.Keys(),
-                Times = DotNextLogCluster.Steady,
+                Times = Times,
                 Directory = DirectoryOf(name),
             },
             NullLogger.Instance);

@@ -50,6 +50,9 @@ public sealed partial class DotNextLog
                     await lost.Task.WaitAsync(_stop.Token);
                 }
             }
+
+            // The engine may miss the answer of a member that it has just removed, and step down.
+            if (IsOnlyMember && !StandsBy) await _engine.GiveUpLeaderAsync(mayStand: true, _stop.Token);
         }
     }
 

@@ -44,6 +44,16 @@ public sealed partial class DotNextLog
     /// <summary>Whether this is a member of a new cluster whose log is still empty.</summary>
     internal bool IsAtBeginning => IsInForce && LastIndex == 0;
 
+    /// <summary>The newest member list in the log, committed or not.</summary>
+    internal MemberList NewestList => _members?.InForce.List ?? MemberList.Empty;
+
+    private bool IsOnlyMember => NewestList.Members is [var only] && only.Name == _options.Self;
+
+    /// <summary>Among more members, a node with an empty log could complete the majority of an outdated list.</summary>
+    private MemberList Inviter() => _options is { JoinFloor: not null, Members.Count: 2 }
+        ? MemberList.Of(_options.Members).Without(_options.Members[_options.Self])
+        : MemberList.Empty;
+
     private IPEndPoint? PlaceOf(string member) => _options.PlaceOf is null ? null : member == _options.Self ? _options.Members[member] : _options.PlaceOf(member);
 
     /// <inheritdoc/>

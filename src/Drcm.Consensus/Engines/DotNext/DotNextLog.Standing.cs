@@ -40,6 +40,7 @@ public sealed partial class DotNextLog
     /// heartbeat that was only late ends the wait.</summary>
     private async Task TakeTurnAsync()
     {
+        if (IsOnlyMember) return;
         var silent = _engine!.Leader is { IsRemote: true } leader ? (IPEndPoint)leader.EndPoint : null;
         var members = _members!.InForce.List;
         var turn = _options.TurnOf(silent is null ? members : members.Without(silent));

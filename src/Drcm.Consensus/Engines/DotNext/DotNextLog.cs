@@ -119,7 +119,7 @@ public sealed partial class DotNextLog : IReplicatedLog
                 _store.SaveVote(_options.FirstTerm, null);
             }
 
-            _members = new(members, _store, PlaceOf) { Changed = OnMembersChanged };
+            _members = new(members, _store, PlaceOf) { Changed = OnMembersChanged, Inviter = Inviter() };
             _log = new(directory, _store, _committed) { ListsChanged = _members.Refresh, RequestTime = _options.Times.Request, SnapshotOffered = OnSnapshotOffered, Contradicted = OnContradicted };
             _requests.Serve(RequestKinds.Snapshot, OnSnapshotAsync);
             await ((IPersistentState)_log).InitializeAsync(cancellationToken);
@@ -151,15 +151,14 @@ public sealed partial class DotNextLog : IReplicatedLog
     private async Task StartEngineAsync(CancellationToken cancellationToken)
     {
         ConnectPeers();
-        var members = _members!.InForce.List;
-        if (members.Count == 1 && members.Find(_options.Self) is not null)
+        if (IsOnlyMember)
         {
             // The engine lets the only member of a log lead without an election, in term 0. A new term for each start keeps terms distinguishable.
             var self = ClusterMemberId.FromEndPoint(_options.Members[_options.Self]);
             await ((IPersistentState)_log!).IncrementTermAsync(self, _stop.Token);
         }
 
-        _engine = Engine.Create(_options, _log!, _members, _transport, _logger);
+        _engine = Engine.Create(_options, _log!, _members!, _transport, _logger);
         _log!.MoreToSend = _engine.ForceReplicationSoon;
         _log.CommitMoved = TellCommitSoon;
         _log.BeforeStanding(TakeTurnAsync, _engine.OwnToken);
@@ -168,7 +167,7 @@ public sealed partial class DotNextLog : IReplicatedLog
         await _engine.StartAsync(cancellationToken);
         _committed.Faulted = PublishLeadership;
         PublishLeadership();
-        if (members.Count > 1 && _store!.LastIndex == 0)
+        if (NewestList.Count > 1 && _store!.LastIndex == 0)
         {
             TakeFirstTurn();
         }

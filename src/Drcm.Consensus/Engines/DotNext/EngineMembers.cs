@@ -20,6 +20,11 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
     /// <summary>Called after each change of the list in force.</summary>
     public Action? Changed { get; set; }
 
+    /// <summary>The only member of the log that this node is joining; empty in all other cases. The engine gives no
+    /// vote to a node that it does not know. That member needs the vote as soon as it has written the new list.
+    /// </summary>
+    public MemberList Inviter { get; init; } = MemberList.Empty;
+
     /// <summary>The list in force, and its index in the log; 0 for the initial list.</summary>
     public (long Index, MemberList List) InForce
     {
@@ -67,14 +72,14 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
             (_stored, _inForce) = (stored, newest);
 
             // The engine queues the call, and does not block.
-            _ = ConfigurationChanged?.Invoke(new EngineConfiguration(this, newest.List), CancellationToken.None).AsTask();
+            _ = ConfigurationChanged?.Invoke(ForEngine(newest.List), CancellationToken.None).AsTask();
         }
 
         Changed?.Invoke();
     }
 
     public ValueTask<IClusterConfiguration<EndPoint>> LoadConfigurationAsync(CancellationToken token = default) =>
-        ValueTask.FromResult<IClusterConfiguration<EndPoint>>(new EngineConfiguration(this, InForce.List));
+        ValueTask.FromResult<IClusterConfiguration<EndPoint>>(ForEngine(InForce.List));
 
     /// <summary>The engine sends this list together with a snapshot. Our snapshots already contain the list for their index, and the present list may be newer. So
     /// this one is empty.</summary>
@@ -88,6 +93,8 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
     {
         // The store owns the files.
     }
+
+    private EngineConfiguration ForEngine(MemberList list) => new(this, list.Count > 0 ? list : Inviter);
 
     private static (long Index, MemberList List) Read(MembersFile file, Func<string, IPEndPoint?> placeOf, (long Index, ReadOnlyMemory<byte> Bytes) stored) =>
         stored.Index == 0 ? (0, Placed(file.Initial, placeOf))
