@@ -87,7 +87,7 @@ internal sealed class NewHost(string config, bool isSure)
         {
             if (Path.Exists(config)) _placed.Move(config, PlacedFiles.FreeNameBeside(config));
             WriteKey(key);
-            _placed.Write(config, Encoding.UTF8.GetBytes(text), mode);
+            _placed.Write(Home, config, Encoding.UTF8.GetBytes(text), mode);
             var previous = $"{config}.previous";
             if (Path.Exists(previous)) _placed.Move(previous, PlacedFiles.FreeNameBeside(previous));
             _placed.AtUndo(() => File.Delete(previous));

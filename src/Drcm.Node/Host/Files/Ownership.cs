@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Node.Host.Files;
 
@@ -41,7 +42,7 @@ internal readonly unsafe partial record struct Ownership(uint User, uint Group)
     }
 
     /// <exception cref="IOException">The kernel refuses it.</exception>
-    public void GiveTo(string path) => Check(Change(path, User, Group), path);
+    public void GiveTo(SafeFileHandle file) => Check(Change(file, User, Group), $"the change of owner to {Names}");
 
     private static string NameOf(Entry* entry, uint number) =>
         entry is null ? $"{number}" : Marshal.PtrToStringUTF8(entry->Name)!;
@@ -54,8 +55,8 @@ internal readonly unsafe partial record struct Ownership(uint User, uint Group)
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Status(int directory, string path, int flags, uint mask, uint* answer);
 
-    [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Change(string path, uint user, uint group);
+    [LibraryImport("libc", EntryPoint = "fchown", SetLastError = true)]
+    private static partial int Change(SafeFileHandle file, uint user, uint group);
 
     [LibraryImport("libc", EntryPoint = "getpwuid")]
     private static partial Entry* UserWith(uint number);

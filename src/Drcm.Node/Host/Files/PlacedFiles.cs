@@ -43,45 +43,40 @@ internal sealed class PlacedFiles
         var kept = present.Exists ? FreeNameBeside(path) : null;
         if (!order.IsPreview)
         {
-            foreach (var (folder, its) in newFolders)
-            {
-                MakeFolder(folder, its.Mode);
-                Ownership.Find(its.Owner)?.GiveTo(folder);
-            }
-            Write(path, content, mode, kept, owner);
+            foreach (var (folder, its) in newFolders) MakeFolder(directory, folder, its);
+            Write(directory, path, content, mode, kept, owner);
         }
         return new(node, path, kept is null ? CopyOutcome.Added : CopyOutcome.Replaced, kept ?? "");
     }
 
     /// <summary>The file appears complete and with its mode, or not at all.</summary>
+    /// <param name="root">Below it, no link is followed: other users may be able to write there.</param>
     /// <param name="kept">The new name of the file that is there; null: there is none.</param>
     /// <param name="owner">Null: this process.</param>
     public void Write(
-        string path, ReadOnlySpan<byte> content, UnixFileMode mode, string? kept = null, Ownership? owner = null)
+        string root, string path, byte[] content, UnixFileMode mode, string? kept = null, Ownership? owner = null)
     {
-        var temporary = $"{path}.drcm-{Guid.NewGuid():N}";
-        var options = new FileStreamOptions
+        var (folder, name, keptName) = (Path.GetDirectoryName(path)!, Path.GetFileName(path), Path.GetFileName(kept));
+        OpenFolder.Use(root, folder, open =>
         {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = AuthKeyRules.FileMode,
-        };
-        try
-        {
-            using (var file = new FileStream(temporary, options))
+            var temporary = open[$"{name}.drcm-{Guid.NewGuid():N}"];
+            try
             {
-                file.Write(content);
-                owner?.GiveTo(temporary);
-                File.SetUnixFileMode(file.SafeFileHandle, mode & Permissions);
-                file.Flush(flushToDisk: true);
+                WriteNew(temporary, content, mode, owner);
+                // A script that is replaced may be about to run, so its name never disappears.
+                if (keptName is null) File.Move(temporary, open[name]);
+                else File.Replace(temporary, open[name], open[keptName]);
             }
-            // A script that is replaced may be about to run, so its name never disappears.
-            if (kept is null) File.Move(temporary, path);
-            else File.Replace(temporary, path, kept);
-        }
-        finally
+            finally
+            {
+                if (File.Exists(temporary)) File.Delete(temporary);
+            }
+        });
+        AtUndo(() => OpenFolder.Use(root, folder, open =>
         {
-            if (File.Exists(temporary)) File.Delete(temporary);
-        }
-        AtUndo(kept is null ? () => File.Delete(path) : () => File.Move(kept, path, overwrite: true));
+            if (keptName is null) File.Delete(open[name]);
+            else File.Move(open[keptName], open[name], overwrite: true);
+        }));
     }
 
     /// <summary>A directory that exists stays as it is.</summary>
@@ -107,6 +102,32 @@ internal sealed class PlacedFiles
     public void Undo()
     {
         while (_undo.TryPop(out var undo)) undo();
+    }
+
+    private static void WriteNew(string path, byte[] content, UnixFileMode mode, Ownership? owner)
+    {
+        using var file = new FileStream(path, new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = AuthKeyRules.FileMode,
+        });
+        file.Write(content);
+        owner?.GiveTo(file.SafeFileHandle);
+        File.SetUnixFileMode(file.SafeFileHandle, mode & Permissions);
+        file.Flush(flushToDisk: true);
+    }
+
+    private void MakeFolder(string root, string path, FileRights rights)
+    {
+        var (outer, name) = (Path.GetDirectoryName(path)!, Path.GetFileName(path));
+        OpenFolder.Use(root, outer, open => Directory.CreateDirectory(open[name], AuthKeyRules.DirectoryMode));
+        AtUndo(() => OpenFolder.Use(root, outer, open => Directory.Delete(open[name])));
+        OpenFolder.Use(root, path, open =>
+        {
+            if (Directory.EnumerateFileSystemEntries(open.Place).Any())
+                throw new IOException($"{path}: somebody else has just made this folder");
+            Ownership.Find(rights.Owner)?.GiveTo(open.Handle);
+            File.SetUnixFileMode(open.Handle, rights.Mode & Permissions);
+        });
     }
 
     /// <summary>Root can own a file in place of a missing account, if everybody may use the file as its owner does.
