@@ -25,7 +25,7 @@ internal static class Suspicions
             plan.Emit(
                 new NodeDown(node.Id, node.Round, suspicion.By),
                 $"node {node.Id} is down: {suspicion.By.Length} of {plan.State.Voters.Count} voters ({Words.List(suspicion.By)}) "
-                + $"acknowledged nothing for {Words.Seconds(topology.Definition.Timing.DeadAfter)}; "
+                + $"lost contact with it for {Words.Seconds(topology.Definition.Timing.DeadAfter)}; "
                 + (node.IsStranded ? "that counts as a shutdown, because the majority was shut down before it; " : "")
                 + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterDeath(plan.State, node.Id))
                 + Kept(plan.State, node.Id));

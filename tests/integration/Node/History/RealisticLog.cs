@@ -81,7 +81,8 @@ internal sealed class RealisticLog(int slotsPerNode, ulong seed)
         [
             new ReasonedEvent(
                 new NodeDown(node, State.Nodes[node].Round, others),
-                $"node {node} is down: 2 of 3 voters ({string.Join(", ", others)}) acknowledged nothing for 1.5 s; its resources move to backup nodes"),
+                $"node {node} is down: 2 of 3 voters ({string.Join(", ", others)}) "
+                + "lost contact with it for 1.5 s; its resources move to backup nodes"),
             .. held.Select(s => Assigned(s.Id, others[0], $"{s.Id} goes to {others[0]}, its first living eligible backup: {node} is down")),
         ]);
         foreach (var slot in held) Started(slot.Id);
