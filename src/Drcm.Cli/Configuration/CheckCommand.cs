@@ -44,9 +44,11 @@ internal static class CheckCommand
         if (asksNodes && file.Definition is not null) findings = findings.AddRange(ClusterCheck.Findings(path, here, findings));
         ImmutableArray<FenceMeans> fencing = file.Definition is { } definition ? FenceCheck.Means(definition, here, linux) : [];
         if (asJson)
-            Console.WriteLine(JsonSerializer.Serialize(CheckReport.Of(path, findings, file.Definition, fencing), ConfigJson.Default.CheckReport));
-        else
-            Print(path, findings, file.Definition, fencing, linux);
+        {
+            var report = CheckReport.Of(path, findings, file.Definition, fencing, linux);
+            Console.WriteLine(JsonSerializer.Serialize(report, ConfigJson.Default.CheckReport));
+        }
+        else Print(path, findings, file.Definition, fencing, linux);
         return ExitCodeOf(findings);
     }
 
@@ -66,8 +68,10 @@ internal static class CheckCommand
             Console.WriteLine("drcmd cannot start with this file.");
             return;
         }
-        IEnumerable<(string Label, string Text)> lines = ConfigSummary.Of(definition, fencing.All(f => f.EndsHost)).Lines().Concat(fencing.Select(f => ("fencing", f.Words)));
-        if (Losses.Worst(definition) is { Length: > 0 } loss) lines = lines.Append(("worst loss", $"{loss} (drcm simulate --config {path} --each)"));
+        var summary = ConfigSummary.On(host, definition, fencing.All(f => f.EndsHost));
+        var lines = summary.Lines().Concat(fencing.Select(f => ("fencing", f.Words)));
+        if (Losses.Worst(definition, host) is { Length: > 0 } loss)
+            lines = lines.Append(("worst loss", $"{loss} (drcm simulate --config {path} --each)"));
         if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrators) lines = lines.Append(("arbitrator", arbitrators));
         foreach (var (label, text) in lines)
         {

@@ -10,11 +10,14 @@ namespace Drcm.Cli.Configuration;
 internal sealed record CheckReport(
     string File, bool Ok, int Errors, int Warnings, ImmutableArray<FindingReport> Findings, SummaryReport? Summary)
 {
-    public static CheckReport Of(string path, ImmutableArray<Diagnostic> findings, ClusterDefinition? definition, ImmutableArray<FenceMeans> fencing)
+    public static CheckReport Of(
+        string path, ImmutableArray<Diagnostic> findings, ClusterDefinition? definition,
+        ImmutableArray<FenceMeans> fencing, IHostFacts host)
     {
         var errors = findings.Count(d => d.Severity == Severity.Error);
         return new CheckReport(path, errors == 0, errors, findings.Length - errors,
-            [.. findings.Select(FindingReport.Of)], definition is null ? null : SummaryReport.Of(definition, fencing));
+            [.. findings.Select(FindingReport.Of)],
+            definition is null ? null : SummaryReport.Of(definition, fencing, host));
     }
 }
 
@@ -56,9 +59,9 @@ internal sealed record SummaryReport(
     /// <summary>Rows for [CM_OPTIONS] with which drcm stops services that somebody starts on a node without their disk.</summary>
     public ImmutableArray<string> RecommendedRows { get; init; } = [];
 
-    public static SummaryReport Of(ClusterDefinition definition, ImmutableArray<FenceMeans> fencing)
+    public static SummaryReport Of(ClusterDefinition definition, ImmutableArray<FenceMeans> fencing, IHostFacts host)
     {
-        var summary = ConfigSummary.Of(definition, fencing.All(f => f.EndsHost));
+        var summary = ConfigSummary.On(host, definition, fencing.All(f => f.EndsHost));
         var survival = Survival.Of(summary);
         return new SummaryReport(
             ConfigDigest.Of(definition), TimingReport.Of(definition.Timing), Words(summary.Nodes.Select(n => n.Id)),
@@ -67,7 +70,7 @@ internal sealed record SummaryReport(
             [.. fencing.Select(f => f.Words)])
         {
             Takeovers = [.. summary.Takeovers()],
-            WorstLoss = Losses.Worst(definition),
+            WorstLoss = Losses.Worst(definition, host),
             CanLose = [.. summary.Databases.Select(d => $"{d.Database}, {d.Text}")],
             RecommendedRows = summary.RowsToStop,
             WithRows = [.. summary.MountWaits.Select(w => w.Row)],

@@ -74,7 +74,7 @@ internal static class StatusReport
             Wishes = WishLine.Of(seen.State, now),
             UpgradeWaitsFor = [.. seen.Behind.Select(b => new BehindLine(b.Node.Value, b.Release))],
             Recovery = Recovery(identity, seen),
-            Survival = Survival.Of(ConfigSummary.Of(definition, doAgentsEndHosts)),
+            Survival = SurvivalOf(definition, doAgentsEndHosts),
         };
         return ReplicaStatus.All.Aggregate(status, (before, kind) => kind.WithLines(before, seen.State, seen.View));
     }
@@ -189,9 +189,17 @@ internal static class StatusReport
             definition.ArbitratorWords, pair.Lost.IsFirst ? null : pair.Lost.Owner.Value)
         {
             WhyNotAlone = seen.WhyNotAlone,
-            LacksRouter = Arbitrators.AreAsked(definition) && definition.ArbitrationAddresses.IsEmpty
-                && DefaultGateways.Read().IsEmpty,
+            LacksRouter = LacksRouter(definition),
         };
+    }
+
+    private static bool LacksRouter(ClusterDefinition definition) =>
+        Arbitrators.AreAsked(definition) && definition.ArbitrationAddresses.IsEmpty && DefaultGateways.Read().IsEmpty;
+
+    private static Survival SurvivalOf(ClusterDefinition definition, bool doAgentsEndHosts)
+    {
+        var summary = ConfigSummary.Of(definition, doAgentsEndHosts);
+        return Survival.Of(LacksRouter(definition) ? summary with { Arbitrator = "" } : summary);
     }
 
     /// <summary>Whether a node's own file equals the configuration in force; null: unknown.</summary>

@@ -66,6 +66,13 @@ public sealed record ConfigSummary
     /// <summary>Voters that may be lost while the others still form a majority.</summary>
     public int LossesSurvived => (Voters.Length - 1) / 2;
 
+    /// <summary>Two nodes do not continue alone if their hosts have no router to ask.</summary>
+    public static ConfigSummary On(IHostFacts host, ClusterDefinition definition, bool doAgentsEndHosts = true)
+    {
+        var summary = Of(definition, doAgentsEndHosts);
+        return Arbitrators.AreMissing(definition, host) ? summary with { Arbitrator = "" } : summary;
+    }
+
     /// <param name="doAgentsEndHosts">False if a fence agent is missing, or is known to leave its node running.</param>
     public static ConfigSummary Of(ClusterDefinition definition, bool doAgentsEndHosts = true)
     {

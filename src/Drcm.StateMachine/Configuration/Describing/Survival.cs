@@ -8,30 +8,26 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
 {
     private const string AddWitness = "a small third machine, whose [CM_NODE] says witness = 1 (docs/two-nodes.md)";
 
-    /// <summary>Two nodes do not continue alone if their hosts have no router to ask.</summary>
-    public static Survival On(IHostFacts host, ClusterDefinition definition)
-    {
-        var summary = ConfigSummary.Of(definition);
-        return Of(Arbitrators.AreMissing(definition, host) ? summary with { Arbitrator = "" } : summary);
-    }
+    public static Survival On(IHostFacts host, ClusterDefinition definition) => Of(ConfigSummary.On(host, definition));
 
     public static Survival Of(ConfigSummary summary)
     {
-        var held = summary.Exclusive.IsEmpty ? "resources" : "what is exclusive";
+        var held = summary.Exclusive.IsEmpty ? "resources" : "exclusive resources";
         return summary.Voters.Length switch
         {
             1 => new(
                 [],
-                [$"the loss of {summary.Voters[0]}, by crash or planned: nothing is taken over, and nothing exclusive runs"],
+                [$"the loss of {summary.Voters[0]}, by crash or planned: nothing is taken over"],
                 "a second machine as a backup, and a third one, which may be small (witness = 1)"),
             2 when summary.Arbitrator.Length > 0 => OfPair(summary),
             2 when summary.IsFencedPair => OfFencedPair(summary),
             2 when summary.Nodes.FirstOrDefault(n => n.IsWitness && summary.Voters.Contains(n.Id)) is { } witness =>
                 BesideWitness(summary, witness.Id, held),
             2 => new(
-                ["a restart of drcmd that is shorter than its lease", "a resource that fails on one node: the other node runs it"],
+                ["a resource that fails on one node, but not the loss of a host", QuickRestart(summary)],
                 [
-                    $"the loss of {summary.Voters[0]} or {summary.Voters[1]}, by crash or planned: there is no majority, and {held} stops on the other node until both are back",
+                    $"the loss of {summary.Voters[0]} or {summary.Voters[1]}, by crash or planned: there is no "
+                        + $"majority, and {held} stop on the other node until both are back",
                     "a broken connection between them: both release their exclusive resources",
                 ],
                 AddWitness),
@@ -39,16 +35,19 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
         };
     }
 
+    private static string QuickRestart(ConfigSummary summary) =>
+        $"a restart of drcmd that takes less than {Words.Seconds(summary.Timing.Lease)}";
+
     /// <summary>One node runs everything, and a witness votes with it.</summary>
     private static Survival BesideWitness(ConfigSummary summary, NodeId witness, string held)
     {
         var worker = summary.Voters.First(v => v != witness);
         return new(
-            ["a restart of drcmd that is shorter than its lease"],
+            [$"{QuickRestart(summary)}, but not the loss of a host"],
             [
                 $"the loss of {worker}, by crash or planned: nothing is taken over",
                 $"the loss of {witness}, by crash or planned: there is no majority, "
-                    + $"and {held} stops on {worker} until both are back",
+                    + $"and {held} stop on {worker} until both are back",
             ],
             $"a second machine that runs resources, as a backup of {worker}");
     }

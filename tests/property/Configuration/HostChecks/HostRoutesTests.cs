@@ -1,3 +1,4 @@
+using Drcm.Cli.Configuration;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Xunit;
@@ -33,6 +34,21 @@ public sealed class HostRoutesTests
             ],
             Arbitrators.Check(definition, host).Select(d => d.What));
         Assert.Empty(Arbitrators.Check(CmConfigReader.Read(Text("198.51.100.1, 192.0.2.11", "198.51.100.2, 192.0.2.12")).Definition!, host));
+    }
+
+    [Fact]
+    public void Summary_PairWithoutGatewayOrArbitrator_PromisesNoTakeover()
+    {
+        var definition = CmConfigReader.Read(Text("192.0.2.11", "192.0.2.12")).Definition!;
+
+        var routed = SummaryReport.Of(definition, [], new FakeHost().WithText(DefaultGateway.RoutesV4Path, Routes));
+        var unrouted = SummaryReport.Of(definition, [], new FakeHost().WithText(DefaultGateway.RoutesV4Path, ""));
+
+        Assert.EndsWith("while it can reach the default gateway", routed.Survives[0], StringComparison.Ordinal);
+        Assert.NotEmpty(routed.WorstLoss);
+        Assert.Equal("a resource that fails on one node, but not the loss of a host", unrouted.Survives[0]);
+        Assert.StartsWith("the loss of n1 or n2", unrouted.StopsFor[0], StringComparison.Ordinal);
+        Assert.Empty(unrouted.WorstLoss);
     }
 
     private static string Text(string first, string second) => $"""
