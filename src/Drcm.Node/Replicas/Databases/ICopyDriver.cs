@@ -31,7 +31,8 @@ internal interface ICopyDriver : IAsyncDisposable
     /// <summary>Why the newest order is not carried out yet, and what helps; null: no problem is known.</summary>
     string? Problem { get; }
 
-    /// <summary>What has to be corrected in the settings, also while an order is carried out; null: nothing.</summary>
+    /// <summary>What has to be corrected, also while an order is carried out: settings, or the cause of crashes. Null:
+    /// nothing.</summary>
     string? Faults { get; }
 
     /// <summary>Why backups are at risk; null: nothing is known, or this is no primary.</summary>

@@ -36,6 +36,7 @@ internal sealed class CopyDriver : ICopyDriver
     private readonly ServerWatch _watch;
     private readonly IdleWatch _idle;
     private readonly LackingTablespace _tablespace;
+    private readonly StandbyCrashes _crashes;
     private readonly MaintenanceHold _hold = new();
     private readonly DatabaseServer _server;
     private readonly Upgrader _upgrader;
@@ -60,6 +61,7 @@ internal sealed class CopyDriver : ICopyDriver
         _watch = new ServerWatch(site);
         _idle = new IdleWatch(site, _hold);
         _tablespace = new LackingTablespace(site.Files);
+        _crashes = new StandbyCrashes(TimeProvider.System, site.Files.Log);
         _server = new DatabaseServer(site.Files);
         _care = new CopyCare(site, _hold);
         _upgrader = new Upgrader(site, () => _order is StayStopped && _done is StayStopped stop ? stop.Entry : null);
@@ -90,7 +92,7 @@ internal sealed class CopyDriver : ICopyDriver
         : (_state.Progress.IsReturning ? null : _tablespace.Problem)
             ?? WalRoom.WhyFull(_site.Files) ?? _idle.Problem ?? _state.Failure ?? _state.Trouble;
 
-    public string? Faults => _state.Faults;
+    public string? Faults => _state.Faults ?? _crashes.Problem;
 
     public string? ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : null;
 
@@ -125,6 +127,7 @@ internal sealed class CopyDriver : ICopyDriver
         _tls = tls;
         if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order))) return;
         if (!isSame) _unconnectedAt = 0;
+        else if (order is Follow && _hold is { IsOn: false, MayStart: false } && Server is null) _crashes.Count();
         _order = order;
         _cancel.Cancel();
         _cancel = new CancellationTokenSource();

@@ -175,7 +175,12 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
         public string SettingsProblem => _driver?.SettingsProblem ?? "";
 
+        public string? Faults => _driver?.Faults;
+
         public string ArchiveProblem => _driver?.ArchiveProblem ?? "";
+
+        /// <summary>As <c>drcm postgres restart</c> does.</summary>
+        public void EndServer() => _driver!.EndServer();
 
         public void Start(DatabaseTrio trio, CancellationToken cancellationToken)
         {

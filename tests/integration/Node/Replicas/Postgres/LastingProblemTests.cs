@@ -21,7 +21,7 @@ public sealed class LastingProblemTests
         Assert.Equal("-------eeeeeeeeeeeffffff11111111-", told);
     }
 
-    private sealed class Seconds : TimeProvider
+    internal sealed class Seconds : TimeProvider
     {
         public long Now { get; set; }
 

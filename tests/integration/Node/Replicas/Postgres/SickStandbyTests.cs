@@ -1,5 +1,6 @@
 using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine;
@@ -13,6 +14,9 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 [Calm]
 public sealed class SickStandbyTests
 {
+    /// <summary>SIGQUIT: the server ends without a checkpoint.</summary>
+    private const int Quit = 3;
+
     private static readonly NodeId Primary = new("a");
     private static readonly NodeId Sick = new("b");
 
@@ -60,6 +64,31 @@ public sealed class SickStandbyTests
 
         await Wait.UntilAsync(() => trio[Sick].Database.Server.Running is { IsReady: true } now && now.Id != before.Id, Test);
         await TakeOverAsync(trio);
+    }
+
+    [Fact]
+    public async Task Follow_ServerEndsAgainAndAgain_IsAFaultUnlessItWasPlanned()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var node = trio[Sick];
+
+        for (var i = 0; i < StandbyCrashes.CountMin; i++) await RestartedAsync(_ => node.EndServer());
+        Assert.Null(node.Faults);
+
+        await Wait.UntilAsync("the crashes are a fault", async limit =>
+        {
+            limit.ThrowIfCancellationRequested();
+            await RestartedAsync(server => Posix.Kill(server, Quit));
+            return node.Faults?.Contains("keeps ending unexpectedly", StringComparison.Ordinal) == true;
+        }, Test);
+
+        async Task RestartedAsync(Action<int> end)
+        {
+            var before = node.Database.Server.Running!.Id;
+            end(before);
+            await Wait.UntilAsync(() => node.Database.Server.Running is { IsReady: true } up && up.Id != before, Test);
+            await node.Database.UntilAsync("select status from pg_stat_wal_receiver", "streaming");
+        }
     }
 
     /// <summary>From PostgreSQL 15 on, each new session needs it.</summary>
