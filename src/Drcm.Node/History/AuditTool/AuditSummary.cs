@@ -1,3 +1,4 @@
+using Drcm.StateMachine;
 using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Node.History.AuditTool;
@@ -26,6 +27,8 @@ internal sealed record AuditSummary(
         var moves = known.SelectMany(s => history.Ownership(s, span)).Where(question.IsAbout).OrderBy(m => m.Token).ThenBy(m => m.Slot, StringComparer.Ordinal).ToArray();
         var movesOf = moves.ToLookup(m => m.Slot);
         var failures = events.Where(e => e is { Event: "resource.failed", IsEffective: true, Slot: not null }).ToLookup(e => e.Slot!);
+        DateTimeOffset[] promotions =
+            [.. known.Where(IsDatabase).SelectMany(s => history.Ownership(s, span)).Select(m => m.From)];
         var end = question.EndAt(now);
         var slots = known.Where(s => question.IsAbout(s) || movesOf.Contains(s)).ToArray();
         var outages = slots.Concat(felt.Groups).ToDictionary(s => s, felt.Of, StringComparer.Ordinal);
@@ -38,7 +41,8 @@ internal sealed record AuditSummary(
             [.. movesOf.Select(m => FlappingLine.Of(m.Key, [.. m])).OfType<FlappingLine>()])
         {
             Groups = groups,
-            FlappingByFaults = [.. movesOf.Select(m => FlappingLine.OfFaults(m.Key, [.. m])).OfType<FlappingLine>()],
+            FlappingByFaults =
+                [.. movesOf.Select(m => FlappingLine.OfFaults(m.Key, [.. m], promotions)).OfType<FlappingLine>()],
         };
 
         AvailabilityLine? Line(string subject, string[] members)
@@ -58,6 +62,8 @@ internal sealed record AuditSummary(
             return all.Zip(all.Skip(1)).Count(p => p.First.Owner != p.Second.Owner && question.IsAbout(p.Second));
         }
     }
+
+    private static bool IsDatabase(string slot) => SlotId.TryParse(slot, out var id) && id.Resource.Kind.IsDatabase();
 
     /// <summary>The outage that an assignment may have ended: the newest one that did not begin later. Searched in halves, because there are thousands in a year.</summary>
     private static OutageRow? Before(OutageRow[] outages, long token)
@@ -148,6 +154,9 @@ internal sealed record OutageLine(
 /// <param name="Moves">Assignments within the worst hour.</param>
 internal sealed record FlappingLine(string Slot, int Moves, DateTimeOffset From, DateTimeOffset To)
 {
+    /// <summary>Most time between the assignment of a database and a move by checks that notice its primary.</summary>
+    private static readonly TimeSpan Noticing = TimeSpan.FromSeconds(10);
+
     /// <summary>Null: the slot did not flap.</summary>
     public static FlappingLine? Of(string slot, IReadOnlyList<OwnershipRow> moves)
     {
@@ -161,10 +170,18 @@ internal sealed record FlappingLine(string Slot, int Moves, DateTimeOffset From,
     }
 
     /// <summary>Counts only the assignments that faults have caused, and their failbacks.</summary>
-    public static FlappingLine? OfFaults(string slot, IReadOnlyList<OwnershipRow> all) =>
-        Of(slot, [.. all.Where((row, i) => IsByFault(row.Cause == "failback" && i > 0 ? all[i - 1] : row))]);
+    /// <param name="promotions">When databases were assigned to a node.</param>
+    public static FlappingLine? OfFaults(string slot, IReadOnlyList<OwnershipRow> all, DateTimeOffset[] promotions) =>
+        Of(slot, [
+            .. all.Where((row, i) => IsByFault(row.Cause == "failback" && i > 0 ? all[i - 1] : row, promotions)),
+        ]);
 
-    /// <summary>"stopped": it has only followed what it needs.</summary>
-    private static bool IsByFault(OwnershipRow row) => row.Cause
-        is not ("first_start" or "operator" or "standby" or "shutdown" or "configuration" or "failback" or "stopped");
+    private static bool IsByFault(OwnershipRow row, DateTimeOffset[] promotions) => row.Cause switch
+    {
+        // "stopped": it has only followed what it needs.
+        "first_start" or "operator" or "standby" or "shutdown" or "configuration" or "failback" or "stopped" => false,
+        // An address for reading makes way for a new primary. If a fault has caused that, the database's move counts.
+        "check" => !promotions.Any(at => (row.From - at).Duration() <= Noticing),
+        _ => true,
+    };
 }

@@ -25,4 +25,21 @@ public sealed class OwnershipRowTests
 
         Assert.Equal(kind, OwnershipRow.Of(row).Kind);
     }
+
+    [Theory]
+    [InlineData(-2, null)]
+    [InlineData(2, null)]
+    [InlineData(30, 6)]
+    public void OfFaults_ChecksMoveAnAddress_NotCountedBesideANewPrimary(int secondsApart, int? counted)
+    {
+        OwnershipRow[] moves =
+        [
+            .. Enumerable.Range(0, 6).Select(i => new OwnershipRow(
+                "ip:reports@n3", i, i % 2 == 0 ? "n2" : "n3", "", i % 2 == 0 ? "check" : "failback", "",
+                ShopLog.Zero.AddMinutes(i), null, null, null, null)),
+        ];
+        DateTimeOffset[] promotions = [.. moves.Select(move => move.From.AddSeconds(secondsApart))];
+
+        Assert.Equal(counted, FlappingLine.OfFaults("ip:reports@n3", moves, promotions)?.Moves);
+    }
 }
