@@ -53,7 +53,8 @@ internal sealed class CommandForwarder
                     // A node of a pair that continues alone leads its own log. There, the confirmation frees the slots of the other node,
                     // and also replaces an arbitrator that does not answer (T4).
                     if (leader == _self && command is ConfirmFenced word) _ = await VouchedAsync(word, patience.Token);
-                    if (leader != _self && await WhyNotReadByAsync(leader, command, patience.Token) is { IsEmpty: false } reasons)
+                    if (leader != _self
+                        && await WhyNotReadByAsync(_loop, leader, command, patience.Token) is [_, ..] reasons)
                         return CommandAnswer.Refused(RefusalCode.NeedsUpgrade, reasons);
                     wasSent = true;
                     var answer = await SendAsync(leader, actor, request, command, patience.Token);
@@ -72,8 +73,12 @@ internal sealed class CommandForwarder
         }
     }
 
-    private async Task<ImmutableArray<string>> WhyNotReadByAsync(string leader, Command command, CancellationToken cancellationToken) =>
-        await _loop.AskAsync((core, now) => Upgrade.WhyNotReadBy(new NodeId(leader), core.State, command, core.Seen(now).Reports)).WaitAsync(cancellationToken);
+    /// <inheritdoc cref="Upgrade.WhyNotReadBy"/>
+    public static async Task<ImmutableArray<string>> WhyNotReadByAsync(
+        NodeLoop loop, string leader, Command command, CancellationToken cancellationToken) =>
+        await loop.AskAsync(
+                (core, now) => Upgrade.WhyNotReadBy(new NodeId(leader), core.State, command, core.Seen(now).Reports))
+            .WaitAsync(cancellationToken);
 
     /// <summary>Whether this node accepts the confirmation itself, as a node of a pair can (T4).</summary>
     private async Task<bool> VouchedAsync(ConfirmFenced command, CancellationToken cancellationToken) =>

@@ -48,6 +48,7 @@ public static class Upgrade
     {
         var report = reports.GetValueOrDefault(leader)?.Report;
         if (command is SwitchPartMaintenance or BeginDatabase or AcceptRowLoss or ReportDisk or AcceptLoss && report?.Level < FeatureLevel.Third) return [NeedsAll.Sentence];
+        if (command is SwitchCluster && report?.Level < FeatureLevel.Fourth) return [NeedsAll.Sentence];
         if (command is not Configure configure || DefinitionText.Read(configure.Definition, out _) is not { } read) return [];
         var level = Math.Max(state.Level, report?.Level ?? FeatureLevel.First);
         return

@@ -77,6 +77,20 @@ public sealed class FeatureTests
         Assert.Empty(Upgrade.WhyNotReadBy(N2, cluster.State, new EnterMaintenance(), reports));
     }
 
+    [Theory]
+    [InlineData(FeatureLevel.Third, true)]
+    [InlineData(FeatureLevel.Fourth, false)]
+    public void WhyNotReadBy_ClusterStop_NeedsALeaderOfTheFourthLevel(int level, bool isRefused)
+    {
+        var cluster = Running("three", N1);
+        var reports = cluster.View().Reports;
+        reports = reports.SetItem(N2, reports[N2] with { Report = reports[N2].Report with { Level = level } });
+
+        var whyNot = Upgrade.WhyNotReadBy(N2, cluster.State, new SwitchCluster(IsStop: true), reports);
+
+        Assert.Equal(isRefused, whyNot.Any(why => why.Contains("newer release on every", StringComparison.Ordinal)));
+    }
+
     /// <summary>The first release records a link-local address without its interface. The upgrade must neither restart the address nor lose its owner.</summary>
     [Fact]
     public void Upgrade_LinkLocalAddressIsHeld_StaysAndIsHeldForItsInterface()

@@ -43,9 +43,12 @@ internal sealed class ForecastHandler
     {
         if (_log.Leadership.Leader is not { } leader)
             return Refusal("there is no leader, so the cluster would do nothing now");
+        var asked = new ForwardedCommand(actor, request);
+        if (leader != _self && Read(asked).Command is { } command
+            && await CommandForwarder.WhyNotReadByAsync(_loop, leader, command, cancellationToken) is [var why, ..])
+            return Refusal(why);
         try
         {
-            var asked = new ForwardedCommand(actor, request);
             var answer = leader == _self
                 ? await AnswerAsync(_self, asked, cancellationToken)
                 : await Call.AskAsync(_peers, leader, asked, cancellationToken);
@@ -67,10 +70,12 @@ internal sealed class ForecastHandler
 
     private static ControlAnswer Refusal(string why) => ControlAnswer.Refused(why, "see drcm status", 1);
 
+    private static (Command? Command, ImmutableArray<string> WhyNot) Read(ForwardedCommand asked) =>
+        OperatorCommands.Read(asked.Actor, asked.Request with { Command = asked.Request.Type ?? "", Type = null });
+
     private async Task<ControlAnswer> AnswerAsync(string _, ForwardedCommand asked, CancellationToken cancellationToken)
     {
-        var request = asked.Request with { Command = asked.Request.Type ?? "", Type = null };
-        var (command, whyNot) = OperatorCommands.Read(asked.Actor, request);
+        var (command, whyNot) = Read(asked);
         if (command is null) return Refusal(string.Join("; ", whyNot));
         var (state, view) = await _loop.AskAsync((core, now) => (core.State, core.Seen(now)))
             .WaitAsync(cancellationToken);
