@@ -107,12 +107,12 @@ internal sealed partial class AlertDispatcher(
     private async Task DeliverAsync(
         TimeSpan now, NodeSnapshot seen, ClusterDefinition definition, CancellationToken cancellationToken)
     {
-        var state = seen.State;
+        var (state, rising) = (seen.State, _schedule.Rising(now));
         var mine = AlertState.Of(state).Incidents.Where(i => i.Value.By == identity.Id && i.Value.Incarnation == incarnation && !i.Value.Owed.IsEmpty).ToArray();
         foreach (var row in definition.Alerts)
         {
             if (!_rows.TryGetValue(row.Label, out var delivery)) _rows.Add(row.Label, delivery = new RowDelivery(identity.Id, new RowSender(sender)));
-            delivery.Causes = _schedule.Causes;
+            (delivery.Causes, delivery.Rising) = (_schedule.Causes, rising);
             ImmutableArray<(string Key, IncidentRecord Record)> owed = [.. mine.Where(i => i.Value.Owed.Contains(row.Label)).Select(i => (i.Key, i.Value))];
             if (await delivery.StepAsync(now, row, owed, cancellationToken) is not { } report) continue;
             LogDelivery(row.Label, report.Type!, report.Reason!);
@@ -143,7 +143,7 @@ internal sealed partial class AlertDispatcher(
         var voters = StatusReport.VotersOf(seen, definition);
         var heard = StatusReport.ConnectedOf(identity, seen, definition, voters);
         return $"{identity.Id} reaches {heard} of {voters.Count} voters (itself included), and {(log.Leadership.Leader is null ? "there is no leader" : $"{log.Leadership.Leader} was the last leader")}. "
-            + "Nothing exclusive runs here, and nothing is taken over.";
+            + "Floating addresses and other exclusive resources are stopped here, and nothing is taken over.";
     }
 
     [LoggerMessage(2600, LogLevel.Information, "alert to {Row}: {Outcome}: {Detail}")]

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
@@ -41,7 +42,7 @@ internal sealed record AlertMessage(string Id, ImmutableArray<AlertItem> Items)
             IdOf([row, .. parts.Order(StringComparer.Ordinal)]),
             [
                 .. items.OrderByDescending(i => i.Step != AlertStep.Recovered).ThenByDescending(i => i.Severity)
-                    .ThenBy(i => effects.Contains(i.Key)).ThenBy(i => i.Kind)
+                    .ThenBy(i => effects.Contains(i.Key)).ThenBy(i => i.Kind).ThenByDescending(IsOfDatabase)
                     .ThenBy(i => i.Key, StringComparer.Ordinal),
             ])
         {
@@ -51,6 +52,10 @@ internal sealed record AlertMessage(string Id, ImmutableArray<AlertItem> Items)
 
     /// <summary>For an incident that is not in the log.</summary>
     public static AlertMessage Of(AlertItem item) => new(IdOf([Guid.NewGuid().ToString()]), [item]);
+
+    /// <summary>A new leader does not know the causes, and a database is the likeliest one.</summary>
+    private static bool IsOfDatabase(AlertItem item) =>
+        SlotId.TryParse(item.Subject, out var slot) && slot.Resource.Kind.IsDatabase();
 
     private static string IdOf(ImmutableArray<string> parts) =>
         $"drcm-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts))).AsSpan(0, IdBytes))}";

@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Protocol;
@@ -16,6 +17,10 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
     /// <summary>For the key of each incident that follows from another one, the slot of that one.</summary>
     public IReadOnlyDictionary<string, string>? Causes { get; set; }
 
+    /// <summary>Keys of incidents that have just begun. If the end of an earlier one is still owed, it waits until
+    /// the new one replaces it in the log, or has passed.</summary>
+    public ImmutableSortedSet<string> Rising { get; set; } = [];
+
     public bool IsBusy => sender.IsBusy;
 
     public Task Running => sender.Running;
@@ -26,14 +31,20 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
     {
         var items = owed.ToDictionary(o => AlertItem.Of(o.Key, o.Record), o => o);
         Delivery? failure = null;
-        foreach (var delivery in await sender.StepAsync(now, row, items.ContainsKey, cancellationToken))
+        bool IsDue(AlertItem item) =>
+            items.ContainsKey(item) && !(item.Step == AlertStep.Recovered && Rising.Contains(item.Key));
+        foreach (var delivery in await sender.StepAsync(now, row, IsDue, cancellationToken))
         {
             if (delivery.Outcome == DeliveryOutcome.Failing) failure = delivery;
             else _ended.Add(delivery);
         }
         _ended.RemoveAll(d => d.Outcome != DeliveryOutcome.Disabled && !d.Message.Items.Any(items.ContainsKey));
         ImmutableArray<(string Key, IncidentRecord Record)> due =
-            [.. items.Where(i => !sender.Has(i.Key) && !_ended.Exists(d => d.Message.Items.Contains(i.Key))).Select(i => i.Value).OrderBy(o => o.Record.RaisedAt).ThenBy(o => o.Key, StringComparer.Ordinal)];
+        [
+            .. items.Where(i => IsDue(i.Key) && !sender.Has(i.Key))
+                .Where(i => !_ended.Exists(d => d.Message.Items.Contains(i.Key))).Select(i => i.Value)
+                .OrderBy(o => o.Record.RaisedAt).ThenBy(o => o.Key, StringComparer.Ordinal),
+        ];
         if (!due.IsEmpty) sender.TryBegin(now, row, AlertMessage.Of(row.Label, due, Causes), cancellationToken);
         return failure is not null ? Report(row, failure, UpTo(failure, items)) : Settled(row, items);
     }

@@ -19,6 +19,9 @@ public sealed class AlertSchedule
     /// <summary>Planned work that takes longer is reported like a fault: enough to patch and reboot a host.</summary>
     public static TimeSpan PlannedMax { get; } = TimeSpan.FromMinutes(15);
 
+    /// <summary>An incident that is to be reported is reported by then, even if it waits for its cause.</summary>
+    private static TimeSpan HoldMax { get; } = TimeSpan.FromSeconds(90);
+
     private readonly SortedDictionary<string, TimeSpan> _since = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, TimeSpan> _unplannedSince = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, TimeSpan> _goneSince = new(StringComparer.Ordinal);
@@ -27,6 +30,11 @@ public sealed class AlertSchedule
     /// <summary>For the key of each incident that follows from another one, the slot of that one. It is kept until
     /// the end of the incident has been sent.</summary>
     public IReadOnlyDictionary<string, string> Causes => _causes;
+
+    /// <summary>The keys of the incidents that have just begun, and may get an alert soon. The end of an earlier
+    /// incident with such a key is no longer true.</summary>
+    public ImmutableSortedSet<string> Rising(TimeSpan now) => _unplannedSince.Where(i => now - i.Value < HoldMax)
+        .Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
 
     /// <summary>Resets the measured durations, because the leadership has changed.</summary>
     public void Forget()

@@ -3,8 +3,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Views.Alerts;
 
-/// <summary>An incident that is over: what the log had of it, and what the state has now.</summary>
-internal sealed record IncidentEnd(ClusterState State, string Subject, IncidentRecord Record)
+/// <summary>An incident that is over: what the state has of its subject now.</summary>
+internal sealed record IncidentEnd(ClusterState State, string Subject)
 {
     public NodeState? Node { get; } = State.Nodes.GetValueOrDefault(new NodeId(Subject));
 
@@ -14,11 +14,11 @@ internal sealed record IncidentEnd(ClusterState State, string Subject, IncidentR
     public bool IsMissed => Node is { } node && State.Definition!.Nodes.Any(n => n.Id == node.Id && n.IsActive)
         && !RecoveryState.StillLost(State).Contains(node.Id);
 
-    /// <summary>Nothing more is known than that it is over.</summary>
-    public Ended AsItWas => new(Record.What);
+    /// <summary>Nothing more is known than that it is over. The words of the fault would read like a new one.</summary>
+    public Ended Passed => new($"the alert about {Subject} has ended");
 
     public Ended Gone =>
-        Node is not null || Slot is not null ? AsItWas
+        Node is not null || Slot is not null ? Passed
         : SlotId.TryParse(Subject, out var former) && State.SlotsOf(former.Resource).Any()
             ? new($"{former.Home} is no longer a home node of {former.Resource}")
         : new($"{Subject} has left the configuration");
@@ -38,7 +38,7 @@ internal sealed record IncidentEnd(ClusterState State, string Subject, IncidentR
 
     /// <param name="what">What is true of the resource now.</param>
     public Ended Of(string what) =>
-        Slot is { } slot ? new($"{slot.Id.Resource} {what}") : SlotId.TryParse(Subject, out _) ? Gone : AsItWas;
+        Slot is { } slot ? new($"{slot.Id.Resource} {what}") : SlotId.TryParse(Subject, out _) ? Gone : Passed;
 }
 
 /// <param name="What">A clause that can be the subject of a mail.</param>

@@ -34,7 +34,7 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
             n => new($"Free space on the disk of {n.Subject}, or repair it (df -h, dmesg). It takes its "
                 + "resources back by itself.",
                 [$"drcm why {n.Quoted}", $"ssh {n.Subject} drcm status"]),
-            e => e.Node is { } node ? new($"{e.Subject} has no trouble any more", node.Reason) : e.AsItWas),
+            e => e.Node is { } node ? new($"{e.Subject} has no trouble any more", node.Reason) : e.Passed),
         IncidentKind.NotRunning => new(Critical, 30,
             n => new("Do what the reason says, or correct what it names; log_dir has the output of scripts. "
                 + "After failures, let drcm try again.",
@@ -59,7 +59,7 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
             n => new($"Switch {n.Subject} off by hand, check that it is off, and confirm it. Then the other "
                 + "nodes take over.",
                 [$"drcm why {n.Quoted}", $"drcm node confirm-down {n.Quoted}"]),
-            e => e.AsItWas),
+            e => new($"the cluster no longer waits for the fencing of {e.Subject}")),
         IncidentKind.Flapping => new(Warning, 0,
             n => n.IsSlot
                 ? new("The history has the cause of each move. Put a node that keeps failing on standby.",
@@ -111,7 +111,7 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
         IncidentKind.LinkLost => new(Warning, Takeover,
             n => new("Check the cable, the card and the switch port. The addresses return by themselves when "
                 + "the link works again.", [$"drcm why {n.Quoted}", "drcm status"]),
-            e => e.Node is null ? e.AsItWas : new($"the links of {e.Subject} work again")),
+            e => e.Node is null ? e.Passed : new($"the links of {e.Subject} work again")),
         IncidentKind.Unreachable => new(Critical, 30,
             n => new("All nodes that can run this address have lost their link: check the switch. Nothing has "
                 + "to be done on the nodes.", [$"drcm why {n.Resource}", "drcm status"]),
@@ -119,11 +119,11 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
         IncidentKind.CheckBad => new(Warning, Takeover,
             n => new("Mend what the reason names. What needs a bad check runs on other nodes until then.",
                 ["drcm status", $"drcm events tail --node {n.Quoted} --since 1h"]),
-            e => e.Node is null ? e.AsItWas : new($"the checks of {e.Subject} are good again")),
+            e => e.Node is null ? e.Passed : new($"the checks of {e.Subject} are good again")),
         IncidentKind.ChecksBad => new(Critical, Takeover,
             n => new("Mend what the reason names. The resource goes to the first node where its checks are good.",
                 [$"drcm why {n.Resource}", "drcm status"]),
-            e => e.Of("is where its checks are good again")),
+            e => e.Of("has good checks again")),
         IncidentKind.Claimed => new(Critical, 5,
             n => new("Find the machine with that MAC address (the switch knows its port) and give it another IP "
                 + "address. Clients may reach either machine until then.",
@@ -138,10 +138,10 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
                 [$"drcm alerts test {n.Subject}", "drcm alerts list"]),
             e => new($"alerts to {e.Subject} arrive again")),
         IncidentKind.NoQuorum => new(Critical, 30,
-            _ => new("Bring hosts or links back: the cluster continues by itself within seconds. Nothing "
-                + "exclusive runs on a node that is cut off, and nothing is taken over.",
+            _ => new("Bring hosts or links back: the cluster continues by itself within seconds. A node that is cut "
+                + "off stops its floating addresses and other exclusive resources, and takes nothing over.",
                 ["drcm status", "drcm ping"]),
-            e => e.AsItWas),
-        IncidentKind.Test => new(Warning, 0, _ => new("Nothing.", ["drcm alerts list"]), e => e.AsItWas),
+            e => e.Passed),
+        IncidentKind.Test => new(Warning, 0, _ => new("Nothing.", ["drcm alerts list"]), e => e.Passed),
     };
 }

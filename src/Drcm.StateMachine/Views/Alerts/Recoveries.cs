@@ -16,8 +16,13 @@ public static class Recoveries
     internal static Incident Of(ClusterState state, string key, IncidentRecord record)
     {
         var (kind, subject) = IncidentKinds.Split(key);
-        var (what, why) = IncidentRow.Of(kind).Over(new IncidentEnd(state, subject, record));
+        var (what, why) = IncidentRow.Of(kind).Over(new IncidentEnd(state, subject));
         var now = why.Length == 0 ? "" : $" Now: {why}.";
-        return new Incident(kind, subject, record.Since, what, $"It was: {record.What}.{now}");
+        return new Incident(kind, subject, record.Since, Short(what), Short($"It was: {record.What}.{now}"));
+
+        // The home node only tells several slots of one resource apart.
+        string Short(string text) => SlotId.TryParse(subject, out var slot) && state.SlotsOf(slot.Resource).Count() == 1
+            ? text.Replace(subject, $"{slot.Resource}", StringComparison.Ordinal)
+            : text;
     }
 }

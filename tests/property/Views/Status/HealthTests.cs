@@ -377,9 +377,10 @@ public sealed partial class HealthTests
 
     /// <summary>One node of a pair has lost the other: the message explains why it does not continue alone, and which command to type.</summary>
     [Theory]
-    [InlineData(false, 0, "No quorum: nothing exclusive runs here, and it does not continue alone: because; do that.")]
+    [InlineData(false, 0, "No quorum: n1 stops its floating addresses and other exclusive resources, "
+        + "and it does not continue alone: because; do that.")]
     [InlineData(false, 700, "No quorum: n1 keeps its resources, and it does not continue alone: because; do that.")]
-    [InlineData(true, 0, "n1 is alone and runs nothing exclusive now: because; do that.")]
+    [InlineData(true, 0, "n1 is alone and runs no exclusive resource now: because; do that.")]
     public void Of_OneOfAPairThatMayStartNothing_SaysWhy(bool isAlone, double leaseMs, string sentence)
     {
         var pair = new PairLine(isAlone ? 1 : 0, isAlone ? "n1" : null, isAlone, MayGoAlone: true, "192.0.2.254") { WhyNotAlone = "because; do that" };

@@ -91,8 +91,8 @@ internal static class ClusterFindings
         return cluster switch
         {
             { HasQuorum: false, Pair.WhyNotAlone: { } whyNot } => new(Critical, "no-quorum", [],
-                $"No quorum: {(hasLease ? $"{self} keeps its resources" : "nothing exclusive runs here")}, and it does "
-                + $"not continue alone: {whyNot}"),
+                $"No quorum: {self} {(hasLease ? "keeps its" : "stops its floating addresses and other exclusive")} "
+                + $"resources, and it does not continue alone: {whyNot}"),
             _ when !status.Nodes.IsEmpty && status.Nodes.All(node => node.Name != self) =>
                 new(cluster.HasQuorum ? Degraded : Critical, "removed", [self],
                     $"The configuration in force does not name this node, {self}: it runs nothing and only copies the log",
@@ -103,7 +103,7 @@ internal static class ClusterFindings
                 "bring nodes or links back"
                 + (status.LogWaiting is null ? ". If most hosts are lost for good: drcm cluster recover" : "")),
             { Pair: { IsAlone: true, WhyNotAlone: { } stopped } } when !hasLease =>
-                new(Critical, "solo", [self], $"{self} is alone and runs nothing exclusive now: {stopped}")
+                new(Critical, "solo", [self], $"{self} is alone and runs no exclusive resource now: {stopped}")
                 {
                     Incidents = [Alone(status, self)],
                 },

@@ -39,10 +39,11 @@ internal static class RiskFindings
         where !status.Nodes.Any(n => n.Name == flap.Subject && n is { IsActive: true, DelaysFailback: true })
         let what = flap.IsNode ? "went down" : "changed its owner"
         let sentence = $"{flap.Subject} {what} {flap.Count} times within an hour"
+        let title = flap.IsNode ? $"{flap.Subject} comes and goes"
+            : $"{FindingWords.ResourceOf(flap.Subject)} moves again and again"
         select new Finding(Good, "flapping", [flap.Subject], sentence)
         {
-            Incidents =
-                [new(IncidentKind.Flapping, flap.Subject, flap.Since, $"{flap.Subject} comes and goes", sentence)],
+            Incidents = [new(IncidentKind.Flapping, flap.Subject, flap.Since, title, sentence)],
         };
 
     private static IEnumerable<Finding> LastOnes(ClusterStatus status)
@@ -94,7 +95,7 @@ internal static class RiskFindings
         if (missing.Count == 0 || up != (voters.Count / 2) + 1) return null;
         ImmutableArray<string> names = [.. missing.Select(node => node.Name)];
         var sentence = $"{up} of {voters.Count} voters are up, without {Incident.List(names)}: if one more of them "
-            + "fails, there is no majority, and nothing exclusive runs";
+            + "fails, there is no majority, and floating addresses and other exclusive resources stop";
         var since = missing.Max(node => node.Since);
         return new(Degraded, "no-spare-voter", [], sentence)
         {

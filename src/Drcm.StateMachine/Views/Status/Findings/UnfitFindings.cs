@@ -31,7 +31,7 @@ internal static class UnfitFindings
                     Unfit = line,
                     Incidents = line.Slots.Select(slot => new Incident(
                         IncidentKind.ChecksBad, slot, line.Since,
-                        $"{FindingWords.ResourceOf(slot)} is where it does not work",
+                        $"{FindingWords.ResourceOf(slot)} runs, but its checks are bad",
                         Incident.Sentences(problem, "No other node that can run it is better"))),
                 };
             }

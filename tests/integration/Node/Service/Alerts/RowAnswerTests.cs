@@ -62,6 +62,24 @@ public sealed class RowAnswerTests : IDisposable
     }
 
     [Fact]
+    public async Task End_FaultReturnsBeforeTheNextAttempt_WaitsUntilItHasPassed()
+    {
+        var (key, record) = Owed(7).Single();
+        ImmutableArray<(string Key, IncidentRecord Record)> over = [(key, record with { Step = AlertStep.Recovered })];
+        await AnswerAsync(500, over);
+        await UntilNextAsync(5, over);
+
+        _delivery.Rising = [key];
+        await LookAsync(over);
+        Assert.False(_delivery.IsBusy);
+
+        _delivery.Rising = [];
+        await AnswerAsync(204, over);
+        await LookAsync(over);
+        Assert.Equal("sent", _reports.Single().Type);
+    }
+
+    [Fact]
     public async Task Answer410_RowIsDisabledAtOnce()
     {
         await AnswerAsync(410, Owed(7));
