@@ -20,17 +20,22 @@ internal static class PostgresStatusCommand
         {
             var status = await client.StatusAsync(cancellationToken);
             var databases = Chosen(status, parsed.GetValue(nickname));
-            var isKnown = status.Cluster.HasQuorum || databases.IsEmpty;
             if (parsed.GetValue(json))
                 foreach (var line in databases) Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
-            else if (isKnown)
+            else if (IsKnown(status, databases))
                 Console.Out.Write(Screen.Fit(PostgresPage.Of(status, databases, parsed.GetValue(verbose))));
             else Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
-            if (databases.Any(d => d.WhyNoPrimary is not null || d.Failing(status) is not null))
-                return ExitCodes.Failed;
-            return isKnown ? ExitCodes.Success : ExitCodes.Unavailable;
+            return ExitCodeOf(status, databases);
         });
     }
+
+    internal static int ExitCodeOf(ClusterStatus status, ImmutableArray<DatabaseLine> databases) =>
+        databases.Any(d => d.WhyNoPrimary is not null || d.Failing(status) is not null) ? ExitCodes.Failed
+        : IsKnown(status, databases) ? ExitCodes.Success
+        : ExitCodes.Unavailable;
+
+    private static bool IsKnown(ClusterStatus status, ImmutableArray<DatabaseLine> databases) =>
+        status.Cluster.HasQuorum || databases.IsEmpty;
 
     private static ImmutableArray<DatabaseLine> Chosen(ClusterStatus status, string? nickname)
     {

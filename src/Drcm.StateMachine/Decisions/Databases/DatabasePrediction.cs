@@ -34,7 +34,14 @@ internal sealed class DatabasePrediction : ReplicaPrediction
         if (state.Databases.IsEmpty) return report;
         var begun = DatabasesOn(state.Definition!, report.Node)
             .Select(slot => state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname)).OfType<DatabaseState>();
-        return report with { Databases = [.. begun.Select(database => CopyOn(report.Node, database))] };
+        return report with { Databases = [.. begun.Select(Known)] };
+
+        // Other faults, such as those of settings, leave the server running.
+        CopyReport Known(DatabaseState database) =>
+            state.Nodes.GetValueOrDefault(report.Node)?.Unfit.GetValueOrDefault(database.FullName)?.Why
+                .StartsWith(DatabaseRemarks.DoesNotStart, StringComparison.Ordinal) == true
+                ? CopyOn(report.Node, database) with { Role = CopyRole.Down }
+                : CopyOn(report.Node, database);
     }
 
     public override HeardReport Following(HeardReport heard, ClusterState state)

@@ -10,6 +10,9 @@ public static class DatabaseRemarks
     /// <summary>Begins the reason why a copy would be a primary without standbys.</summary>
     public const string Unreachable = "no standby can connect to it";
 
+    /// <summary>Begins the reason why the server of a copy is down.</summary>
+    public const string DoesNotStart = "PostgreSQL does not start";
+
     /// <summary>Ends the refusal of a move that may leave a gap. A drill has another remedy.</summary>
     public const string AcceptGap = "and repeat the command. "
         + "Or add --accept-gap to drcm resource move or drcm node standby, and take a new backup afterwards";

@@ -8,6 +8,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Forecasts;
@@ -125,6 +126,71 @@ public sealed class DatabaseSiteTests
         forecast.Settle();
 
         Assert.Equal(SlotPhase.Free, forecast.State.Slots.Values.Single(s => s.Id.Resource.Nickname == "worker").Phase);
+    }
+
+    /// <summary>The page and <c>drcm simulate</c> have no reports of the nodes.</summary>
+    [Fact]
+    public void Forecast_FromTheLogWhileTheDatabaseStartsNowhere_PromisesNoStart()
+    {
+        BreakDatabase();
+
+        var steps = Nodes.SelectMany(node => FromTheLog().After(new WhatIf.NodeLost(_run.Node(node))).Steps);
+
+        Assert.DoesNotContain(
+            steps, s => s is { Kind: StepKind.Start, Fails: false, Slot.Resource.Nickname: "shop" or "worker" });
+    }
+
+    [Fact]
+    public void PredictedView_CopiesHaveFaultySettings_TheirServersRun()
+    {
+        Play([.. Nodes.Select(node => $"bad postgres:shop on {node} until then, PostgreSQL does not start again")]);
+
+        var reports = PredictedView.Of(_run.Cluster.State, _run.Cluster.Now).Reports.Values;
+
+        Assert.Equal(
+            [CopyRole.Primary, CopyRole.Standby, CopyRole.Standby],
+            reports.Select(heard => heard.Report.Databases.Single().Role));
+    }
+
+    [Fact]
+    public void PostgresStatus_PrimaryDoesNotStart_ExitsWithOne()
+    {
+        Assert.Equal(0, PostgresStatusCommand.ExitCodeOf(Status, Status.Databases));
+
+        BreakDatabase();
+
+        Assert.Equal(1, PostgresStatusCommand.ExitCodeOf(Status, Status.Databases));
+    }
+
+    [Fact]
+    public void Rising_FaultThatNoAlertReports_OnlyWhileAnAlertMayCome()
+    {
+        BreakDatabase();
+        var incidents = Health.Of(Status).Incidents;
+
+        _ = _schedule.Due(TimeSpan.Zero, _run.Cluster.Now, _run.Cluster.State, incidents);
+
+        Assert.Contains(Database, _schedule.Rising(TimeSpan.FromSeconds(60)));
+        Assert.Empty(_schedule.Rising(TimeSpan.FromMinutes(2)));
+    }
+
+    [Fact]
+    public void Alerts_EndsWhileNothingIsKnownOfTheResources_DatabaseFirstAndNoneReadsLikeAFault()
+    {
+        BreakDatabase();
+        var raised = Assert.Single(Messages(60)).Items;
+        var (cluster, leader, next) = (_run.Cluster, _run.Node("n1"), new AlertSchedule());
+
+        // A new leader, which no longer finds the incidents.
+        _ = next.Due(TimeSpan.Zero, cluster.Now, cluster.State, []);
+        var due = next.Due(AlertSchedule.RecoverAfter, cluster.Now, cluster.State, []);
+        cluster.Ask(new RaiseAlerts(leader, cluster.State.Nodes[leader].Incarnation, due));
+        var records = AlertState.Of(cluster.State).Incidents;
+        var ends = AlertMessage.Of("mail", [.. due.Select(n => (n.Key, records[n.Key]))], next.Causes).Items;
+
+        Assert.Equal(Database, ends[0].Key);
+        Assert.Contains(ends, end => end.What == "the alert about service:worker has ended");
+        Assert.Empty(ends.Select(end => end.What).Intersect(raised.Select(item => item.What)));
     }
 
     [Fact]
@@ -257,6 +323,9 @@ public sealed class DatabaseSiteTests
         _run.Cluster.Ask(new Configure(canonical) { Reports = _run.Cluster.View().Reports });
         Play();
     }
+
+    private Forecast FromTheLog() =>
+        new(_run.Cluster.State, PredictedView.Of(_run.Cluster.State, _run.Cluster.Now), RunTimes.None);
 
     private void MovePrimaryToN3()
     {

@@ -1,6 +1,7 @@
 using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
@@ -178,7 +179,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         catch (DatabaseException e)
         {
             var reason = log.Reason() ?? (settings is null ? await WhyNotReadAsync(cancellationToken) : null);
-            return reason is not null ? $"PostgreSQL does not start: {reason}"
+            return reason is not null ? $"{DatabaseRemarks.DoesNotStart}: {reason}"
                 : new ServerFolders(files).WhyNoLog() ?? e.Message;
         }
     }
