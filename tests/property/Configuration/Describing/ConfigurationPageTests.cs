@@ -85,8 +85,8 @@ public sealed class ConfigurationPageTests
         You need the node keys to give a service [several home nodes](checks.md#{Clone}).
         It is an error to use both `nodes=` and the node keys for the same resource.
 
-        `drcm config apply` accepts `nodes=` and shortened rows only if all nodes run a release with
-        [feature level](glossary.md#nodes) 4 or higher.
+        `drcm config apply` accepts `nodes=` and shortened rows only after all nodes have been
+        [upgraded](installing.md#upgrade) to a release that knows them. Until then, it refuses the file and says so.
         `drcm config show` prints the long form: node keys instead of `nodes=`, and rows with their scripts.
 
         """);
@@ -112,10 +112,17 @@ public sealed class ConfigurationPageTests
         if (!OfNodes.Contains(table) && table != KeyTable.Options) page.Append($"\n```\n{string.Join('\n', ExampleRows(table.Name.Trim('[', ']')))}\n```\n");
         if (table.Rows.IsEmpty) return;
         page.Append("\n| key | values | default | meaning | example | a change counts |\n| --- | --- | --- | --- | --- | --- |\n");
-        foreach (var key in table.Rows)
+        var idle = table.Rows.Where(key => key.Change == KeyChange.WithoutEffect).ToArray();
+        foreach (var key in table.Rows.Except(idle))
         {
             string[] cells = [$"`{key.Name}`", key.Limits.Length > 0 ? $"{key.TypeText}, {key.Limits}" : key.TypeText, key.DefaultText, key.Meaning, $"`{key.Example}`", key.ChangeText];
             page.Append($"| {string.Join(" | ", cells.Select(Cell))} |\n");
+        }
+        if (idle.Length > 0)
+        {
+            page.Append("\nThese keys are accepted, so that older files keep working. They have no effect:\n");
+            page.Append("\n| key | why |\n| --- | --- |\n");
+            foreach (var key in idle) page.Append($"| `{key.Name}` | {Cell(key.Meaning)} |\n");
         }
         if (table.Spellings.Count > 0) page.Append($"\nOther spellings: {string.Join(", ", table.Spellings.Select(s => $"`{s.Key}` for `{s.Value}`"))}.\n");
         if (table.Reserved.Count > 0) page.Append($"\nAccepted, but ignored: {Names(table.Reserved)}.\n");
