@@ -235,7 +235,7 @@ demote() {
         elif set_role secondary && look_at_drbd && [ "$role" = Secondary ]; then
             return 0
         else
-            why="is still primary here: $said; see by whom: fuser -v /dev/drbd${minors[0]:-0}"
+            why="is still primary here: $said; to list its users, run: fuser -v /dev/drbd${minors[0]:-0}"
             ! pid=$(holder) || why="is still mounted for $(name_of "$pid"); see: findmnt -N $pid"
         fi
         [ "$SECONDS" -lt "$end" ] || fail "$drbd ${why//$'\n'/ }"
@@ -274,7 +274,7 @@ why_busy() {
         loop=${loop#/sys/block/}
         echo "$target has the file of a loop device; detach that first: losetup -d /dev/${loop%%/*}"
     else
-        printf '%s is in use; see by whom: fuser -vm %q\n' "$target" "${disks[$target]:-$target}"
+        printf '%s is in use; to list its users, run: fuser -vm %q\n' "$target" "${disks[$target]:-$target}"
     fi
 }
 

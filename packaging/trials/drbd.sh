@@ -119,7 +119,7 @@ SCRIPT
 }
 
 install_on() {
-    # An emulator translates a program anew for each address that it is loaded at, so starts take ten times as long.
+    # With random load addresses, the emulator cannot reuse translated code, and programs start ten times more slowly.
     on "$1" sh -ec 'echo kernel.randomize_va_space=0 >/etc/sysctl.d/trial.conf; sysctl -qp /etc/sysctl.d/trial.conf'
     "$hosts" push "$1" "$work/plain.deb" /tmp/drcm.deb
     on "$1" dpkg -i /tmp/drcm.deb >/dev/null
