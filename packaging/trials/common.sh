@@ -7,8 +7,8 @@ trial=$(basename "$0")
 hosts=${DRCM_HOSTS:?$trial: DRCM_HOSTS is to name the program that makes hosts}
 work=$(mktemp -d)
 failures=0
-# Seconds between two questions of until_true.
-pause=0.2
+# Seconds between two questions of until_true. On a busy machine, set DRCM_PAUSE=1.
+pause=${DRCM_PAUSE:-0.2}
 # Processes that end with the trial.
 background=()
 
@@ -20,8 +20,13 @@ fail() {
     failures=$((failures + 1))
 }
 
-finish() {
+end_background() {
     ((${#background[@]} == 0)) || kill "${background[@]}" 2>/dev/null || true
+    background=()
+}
+
+finish() {
+    end_background
     [[ -n ${DRCM_KEEP_HOSTS-} ]] || "$hosts" down >/dev/null 2>&1 || true
     rm -rf "$work"
 }

@@ -35,7 +35,25 @@ edit() { on "$1" sed -i -E "$(printf '%s\n' "${@:3}")" "$2"; }
 is_on() { prints "\"slot\":\"$1@[^\"]*\",[^}]*\"owner\":\"$2\",\"phase\":\"started\"" on "$asked" drcm status --json; }
 until_on() { until_true $patience "$1 runs on $2" is_on "$@"; }
 until_healthy() { until_true $patience "health" on "$asked" drcm status --check; }
-until_served_by() { until_true $patience "clients reach $1" prints "^$1\$" "$hosts" client curl -fsm 1 "http://$net.50/"; }
+# until_served_by NODE [ADDRESS]
+until_served_by() {
+    until_true $patience "clients reach $1" prints "^$1\$" "$hosts" client curl -fsm 1 "http://${2:-$net.50}/"
+}
+
+# on_each COMMAND...: runs it for the three hosts at once, with the number of the host as its last argument.
+on_each() {
+    local k runs=()
+    for k in 1 2 3; do
+        without_failure "$@" $k &
+        runs+=($!)
+    done
+    for k in 1 2 3; do wait "${runs[k - 1]}" || fail "on n$k: $*"; done
+}
+without_failure() {
+    local failures=0
+    "$@"
+    ((failures == 0))
+}
 
 install_on() {
     "$hosts" push "$1" "$package" "/root/drcm_$(dpkg-deb --field "$package" Version)_amd64.deb"

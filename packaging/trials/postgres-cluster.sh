@@ -75,21 +75,6 @@ switch_to() {
     until_healthy
 }
 
-# on_each COMMAND...: runs it for the three hosts at once, with the number of the host as its last argument.
-on_each() {
-    local k runs=()
-    for k in 1 2 3; do
-        without_failure "$@" $k &
-        runs+=($!)
-    done
-    for k in 1 2 3; do wait "${runs[k - 1]}" || fail "on n$k: $*"; done
-}
-without_failure() {
-    local failures=0
-    "$@"
-    ((failures == 0))
-}
-
 # start_hosts N: $installed is the major version of PostgreSQL that they come with.
 start_hosts() {
     local k

@@ -1,14 +1,21 @@
 #!/usr/bin/env bash
-# recipes.sh PACKAGE.deb [RECIPE...]: follows the recipes of the manual, each on three new hosts, and takes their
-# listings from the pages. It prints each command with its answer, and fails if one has not the described effect.
-# The hosts (see manual.sh) have nginx, postgresql, mariadb-server, rsync, openssh-server, resource-agents, e2fsprogs
-# and sqlite3. Their program also knows "disk PATH", which gives hosts 1 and 2 the same empty disk under that name.
+# recipes.sh PACKAGE.deb [RECIPE...]: follows the recipes of the manual, each on new hosts, and takes their listings
+# from the pages. It prints each command with its answer, and fails if one has not the described effect.
+# Three hosts are nodes. The fourth is what a recipe needs beside them: a router, a cloud, a proxy.
+# The hosts (see manual.sh) have these packages, and their services are not enabled:
+#   nginx mariadb-server rsync resource-agents e2fsprogs sqlite3 fence-agents openipmi ipmitool awscli bird2 socat jq
+#   kmod iptables firewalld haproxy prometheus monitoring-plugins-basic keepalived sudo postgresql openssh-server
+# Their program also knows "disk PATH", which gives hosts 1 and 2 the same empty disk under that name.
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and recipes are called by name.
 set -euo pipefail
 package=$(readlink -f "${1:?recipes.sh PACKAGE.deb [RECIPE...]}")
 shift
 # shellcheck source=packaging/trials/manual.sh
 . "$(dirname "$0")/manual.sh"
+for file in "$root"/packaging/trials/recipes/*.sh; do
+    # shellcheck source=/dev/null
+    . "$file"
+done
 
 # put FILE K...: writes the standard input to that file of these hosts, executable.
 put() {
@@ -37,6 +44,24 @@ begin() {
     until_healthy
 }
 
+# Starts the cluster of README from a complete file.
+first_file() {
+    begin 1 2 3 <<<"$(echo '[CM_SERVER]'; first_rows; nodes)"
+    until_served_by n1
+}
+
+# change EXPRESSION...: what an editor does in drcm config edit.
+change() {
+    printf '%s\n' "$@" | put /root/change.sed 1
+    typed 1 'EDITOR="sed -Ei -f /root/change.sed" drcm config edit --yes' 'in force'
+}
+
+# Adds the rows of the standard input to cm.cfg.
+add() {
+    put /root/rows 1
+    change '$r /root/rows'
+}
+
 checks() {
     for k in 1 2 3; do typed $k 'systemctl enable --now nginx'; done
     shown docs/checks.md "A whole cluster" >"$work/cm.cfg"
@@ -50,12 +75,12 @@ checks() {
 }
 
 own_script() {
-    shown docs/scripts.md "Write your own" | put /etc/drcm/resources/shop.sh 1 2 3
+    shown docs/scripts.md "Write your own" | put /etc/drcm/resources/shop.sh 1
     printf '#!/bin/sh\nexec sleep infinity\n' | put /opt/shop/server 1 2
-    begin 1 2 3 <<<"[CM_SERVER]
-[CM_SERVICES]
-shop, shop, /etc/drcm/resources/shop.sh, nodes=n1 n2
-$(nodes)"
+    first_file
+    edit 1 /etc/drcm/cm.cfg '/^.CM_SERVICES/a shop, shop, /etc/drcm/resources/shop.sh, nodes=n1 n2'
+    typed 1 'drcm config apply /etc/drcm/cm.cfg --with-files' 'n2 has got'
+    until_on service:shop n1
     typed 1 'kill "$(cat /run/shop.pid)"'
     until_true $patience "it is started again" on 1 pgrep -fx 'sleep infinity'
     until_true $patience "its failure is cleared" on 1 drcm resource clear service:shop
@@ -65,34 +90,13 @@ $(nodes)"
     typed 2 'pgrep -fx "sleep infinity"'
 }
 
-# The management boards of the hosts are one small web server, and the agent asks it.
-power_strip() {
-    "$hosts" client python3 -c "
-import http.server, subprocess
-class Strip(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        subprocess.run(['$hosts', 'crash', self.path[-1]])
-        self.send_response(200)
-        self.end_headers()
-http.server.HTTPServer(('$net.2', 8080), Strip).serve_forever()" 2>/dev/null &
-    background+=($!)
-    put /usr/sbin/fence_ipmilan 1 2 3 <<AGENT
-#!/bin/sh
-while IFS='=' read -r key value; do case \$key in action) action=\$value ;; ip) board=\$value ;; esac; done
-case \$action in
-off) curl -fsS -m 20 "http://$net.2:8080/\$board" ;;
-status) ping -c 1 -W 1 "$net.\${board##*.}" >/dev/null || exit 2 ;;
-esac
-AGENT
-}
-
 shared_disk() {
     local disk=/dev/disk/by-id/scsi-360014 version
     version=$(on 1 ls /usr/lib/postgresql)
     sql() { "$hosts" client psql "host=$net.51 user=shop password=shop dbname=postgres connect_timeout=2" -Atc "$1"; }
     "$hosts" disk $disk
     on 1 mkfs.ext4 -q $disk
-    power_strip
+    own_fence_agent
     on 1 systemctl start "postgresql@$version-main"
     on 1 su - postgres -c "psql -qc \"create role shop login superuser password 'shop'; create table t (i int)\""
     for k in 1 2; do
@@ -111,11 +115,8 @@ shared_disk() {
 }
 
 scheduled_copies() {
-    for k in 1 2; do
-        on $k sh -ec 'systemctl start mariadb ssh; mkdir -p /srv/dump; ssh-keygen -qN "" -f /root/.ssh/id_rsa'
-        on $k cat /root/.ssh/id_rsa.pub | on $((3 - k)) sh -ec 'mkdir -p /root/.ssh; cat >>/root/.ssh/authorized_keys'
-    done
-    for k in 1 2; do on $k sh -c "ssh-keyscan $net.11 $net.12 >/root/.ssh/known_hosts 2>/dev/null"; done
+    ssh_keys /root/.ssh/id_rsa
+    for k in 1 2; do on $k sh -ec 'systemctl start mariadb; mkdir -p /srv/dump'; done
     on 1 mariadb -e 'create database shop; create table shop.t (i int); insert into shop.t values (42)'
     # Nobody waits five minutes for a trial.
     shown docs/databases.md "Scheduled copies" 2 | sed 's|^\*/5|*|' | put /etc/drcm/crontabs/dump 1 2 3
@@ -155,21 +156,71 @@ $(cat "$work/rows")"
     until_healthy
 
     job "With a witness"
-    { on 1 cat /etc/drcm/cm.cfg; shown docs/two-nodes.md "With a witness"; } >"$work/cm.cfg"
-    put /etc/drcm/cm.cfg 3 <"$work/cm.cfg"
-    put /root/new.cfg 1 <"$work/cm.cfg"
-    copy 1 3 .auth
-    typed 3 'systemctl enable --now drcm'
-    typed 1 'drcm config apply /root/new.cfg' 'in force'
+    join_with 3 "drcm node join $net.11 TOKEN --witness"
     until_true $patience "the witness votes" prints '3 of 3' on 1 drcm status
     until_healthy
     "$hosts" crash 1
     until_served_by n2
 }
 
+# Two clusters have the witness on host 3. Only the first one has resources.
+shared_witness() {
+    local name port=53901
+    asked=2
+    for name in shop plant; do
+        { printf '[CM_SERVER]\nudpport = %s\ntcpport = %s\nhttp_port = %s\n' $port $port $((port + 1))
+            [[ $name != shop ]] || first_rows; nodes; } | put "/etc/drcm/$name/cm.cfg" 1 2 3
+        typed 3 "drcm auth init --config /etc/drcm/$name/cm.cfg; systemctl enable --now drcm-witness@$name"
+        port=$((port + 2))
+    done
+    for k in 1 2; do
+        on 3 tar -C /etc/drcm/shop -c cm.cfg .auth | on $k tar -C /etc/drcm -x
+        typed $k 'systemctl enable --now drcm'
+    done
+    until_healthy
+    until_true $patience "the other witness answers" on 3 curl -fsm 2 "http://$net.13:53904/healthz"
+    "$hosts" crash 1
+    until_served_by n2
+}
+
+from_keepalived() {
+    for k in 1 2 3; do
+        put /etc/keepalived/keepalived.conf $k <<CONF
+vrrp_instance web {
+    interface eth0
+    virtual_router_id 50
+    priority $((200 - k))
+    unicast_src_ip $net.1$k
+    unicast_peer {
+$(printf '%s\n' "$net".1{1,2,3} | grep -v "$k\$")
+    }
+    virtual_ipaddress {
+        $net.50/24
+    }
+}
+CONF
+        on $k sh -ec 'chmod 644 /etc/keepalived/keepalived.conf; systemctl start nginx keepalived'
+        on $k cat /etc/keepalived/keepalived.conf | put "/root/n$k.conf" 3
+    done
+    until_served_by n1
+    typed 3 'drcm import keepalived n1=n1.conf n2=n2.conf n3=n3.conf --output imported.cfg' '' 02
+    for k in 1 2 3; do edit 3 /root/imported.cfg "s/^hostname = n$k\$/hostname = $(on $k uname -n)/"; done
+    # The check fails on a machine without an auth key.
+    typed 3 'drcm auth init'
+    typed 3 'cat imported.cfg; drcm config check --config imported.cfg' '' 02
+    typed 3 'drcm demo --config imported.cfg' 'takeover after'
+    typed 3 'drcm simulate --config imported.cfg --each' 'if n1 is lost: everything runs again'
+    for k in 1 2 3; do typed $k 'systemctl disable --now keepalived'; done
+    begin 1 2 3 <<<"$(on 3 cat /root/imported.cfg)"
+    until_served_by n1
+    "$hosts" crash 1
+    until_served_by n2
+}
+
 recovery() {
     asked=2
-    begin 1 2 3 <<<"$(echo '[CM_SERVER]'; first_rows; nodes)"
+    first_file
+    on 2 tar -C /etc -c drcm >"$work/backup.tar"
     typed 2 'sqlite3 /var/spool/drcm/audit.db ".backup /root/audit.db"'
     typed 2 'drcm audit --spool /root' 'service:web'
     "$hosts" crash 3
@@ -182,41 +233,46 @@ recovery() {
     for k in 1 3; do
         "$hosts" start $k --wipe >&2
         install_on $k
-        copy 2 $k cm.cfg .auth
+        typed 2 'drcm node invite >invitation'
+        typed $k "$(on 2 cat /root/invitation) --name n$k" 'has joined'
+    done
+    until_served_by n1
+    until_healthy
+
+    job "All hosts are lost"
+    for k in 1 2 3; do "$hosts" crash $k; done
+    for k in 1 2 3; do
+        "$hosts" start $k --wipe >&2
+        install_on $k
+        on $k tar -C /etc -x <"$work/backup.tar"
         typed $k 'systemctl enable --now drcm'
     done
     until_served_by n1
     until_healthy
 }
 
-agent_firewall_alert() {
-    printf '#!/bin/sh\necho "$DRCM_ALERT_TEXT" >>/root/alerts\n' | put /etc/drcm/my_cluster_conf/alert.sh 1 2 3
-    for k in 1 2 3; do shown docs/installing.md nftables | on $k nft -f -; done
-    for k in 1 2; do on $k systemctl start nginx; done
-    begin 1 2 3 <<<"[CM_SERVER]
-$(shown docs/scripts.md "OCF agents" | head -n 2), nodes=n1 n2
-$(shown docs/alerts.md Alerts | grep -E '^(\[|exec)')
-$(nodes)"
-    until_served_by n1
-    ! "$hosts" client curl -fsm 1 "http://$net.11:53898/metrics" >/dev/null || fail "the firewall lets a stranger in"
-    typed 1 'drcm agents show ocf:heartbeat:IPaddr2' 'cidr_netmask'
-    typed 1 'drcm alerts test && cat /root/alerts' 'test'
-    "$hosts" crash 1
-    until_served_by n2
-    alerts() { for k in 2 3; do on "$k" cat /root/alerts; done; }
-    until_true $patience "the alert is sent" prints 'n1 is down' alerts
-    typed 2 'drcm alerts list' 'n1'
-    typed 2 'drcm alerts silence n1 8h --reason "new disk"'
-}
-
-(($# > 0)) || set -- checks own_script shared_disk scheduled_copies two_nodes recovery agent_firewall_alert
+all=(checks own_script shared_disk scheduled_copies two_nodes shared_witness recovery from_keepalived
+    every_node relations arrival_script add_and_remove cluster_group crontab replicated_directory ocf_group
+    service_link link_local second_network firewall:{nftables,iptables,firewalld}
+    aws_address aws_route google azure hetzner bgp
+    fence:{ipmilan,redfish,vmware_rest,virsh,pve,aws,gce} two_nodes_fence confirm_down
+    recipients nagios prometheus reverse_proxy past_events
+    readers database_by_hand accept_loss)
+(($# > 0)) || set -- "${all[@]}"
 for recipe; do
-    job "$recipe"
+    [[ " ${all[*]} " == *" $recipe "* ]] || { say "there is no recipe '$recipe'; the recipes are: ${all[*]}"; exit 2; }
+done
+for recipe; do
+    job "$recipe, after $SECONDS s"
+    end_background
     "$hosts" down >/dev/null 2>&1 || true
-    "$hosts" up 3 >&2
-    for k in 1 2 3; do install_on $k; done
+    "$hosts" up 4 >&2
+    before=$failures
+    on_each install_on
     asked=3
-    "$recipe"
+    IFS=: read -ra call <<<"$recipe"
+    "${call[@]}"
+    ((failures == before)) || on "$asked" sh -c 'drcm status; drcm events tail -n 40' >&2 || true
 done
 
 printf '\nChecks that failed: %s.\n' "$failures"

@@ -1,0 +1,86 @@
+# shellcheck shell=bash disable=SC2016,SC2034,SC2154,SC2317
+# The links of docs/addresses.md, and the firewalls of docs/installing.md.
+
+# second_card K NAME: on the same cable as the first one.
+second_card() {
+    on "$1" sh -ec "sysctl -q net.ipv4.conf.all.arp_ignore=1; ip link add $2 link eth0 type macvlan; ip link set $2 up"
+}
+
+# The client is the router of both networks.
+service_link() {
+    local k card
+    "$hosts" client sh -ec "ip address add $net.1/24 dev eth0; ip address add 192.168.20.1/24 dev eth0"
+    for k in 1 2; do
+        second_card $k eth1
+        on $k sh -ec "ip address add 192.168.20.1$k/24 dev eth1; systemctl start nginx"
+    done
+    begin 1 2 3 <<<"$(shown docs/addresses.md "When a service link fails"
+        shown docs/addresses.md "Floating addresses"; nodes)"
+    until_served_by n1
+    until_served_by n2 192.168.20.25
+    # The card keeps its carrier, and nothing that it sends reaches the router.
+    card=$(on 2 cat /sys/class/net/eth1/address)
+    "$hosts" client nft -f - <<RULES
+table arp port { chain in { type filter hook input priority 0; arp saddr ether $card drop; }; }
+table inet port { chain in { type filter hook input priority 0; ether saddr $card drop; }; }
+RULES
+    until_served_by n1 192.168.20.25
+    typed 3 'drcm why ip:mail' eth1
+    "$hosts" client nft 'delete table arp port; delete table inet port'
+    until_served_by n2 192.168.20.25
+    until_healthy
+}
+
+link_local() {
+    local k card
+    for k in 1 2; do for card in eth0.10 eth0.20; do
+        on $k sh -ec "ip link add $card type veth peer name to${card#*.}; ip link set $card up
+            ip link set to${card#*.} up"
+    done; done
+    begin 1 2 3 <<<"$(echo '[CM_SERVER]'; shown docs/addresses.md IPv6; nodes)"
+    typed 1 'ip -brief address show to fe80::1 | sort' 'eth0.10.*eth0.20'
+    typed 3 'drcm node standby n1 --wait'
+    typed 1 'ip -brief address show to fe80::1' '^$'
+    typed 2 'ip -brief address show to fe80::1 | sort' 'eth0.10.*eth0.20'
+}
+
+second_network() {
+    local k
+    first_file
+    for k in 1 2 3; do
+        second_card $k eth1
+        on $k ip address add "10.0.0.$k/24" dev eth1
+    done
+    change 's/^keep_alive_ip = .*(.)$/&, 10.0.0.\1/'
+    until_healthy
+    on 1 nft -f - <<RULES
+table inet cable {
+    chain in { type filter hook input priority 0; ip saddr { $net.12, $net.13 } drop; }
+    chain out { type filter hook output priority 0; ip daddr { $net.12, $net.13 } drop; }
+}
+RULES
+    until_true "$patience" "status names both paths" prints 'to n2 is DEAD.*to n3 is DEAD' on 1 drcm status
+    typed 1 'drcm resource restart service:web --wait'
+    until_served_by n1
+    typed 3 'drcm events tail --since 1h --type node.down' '^$|[Nn]o event'
+}
+
+# firewall HEADING: the nodes work behind it, and only Prometheus reaches the HTTP port.
+firewall() {
+    local k
+    for k in 1 2 3; do
+        shown docs/installing.md "$1" | put /root/firewall $k
+        case $1 in
+        nftables) typed $k 'nft -f firewall' ;;
+        iptables) typed $k 'sh -e firewall' ;;
+        firewalld) typed $k 'systemctl start firewalld; firewall-cmd --permanent --add-service=http; sh -e firewall' ;;
+        esac
+    done
+    first_file
+    "$hosts" client ip address add "$net.20/24" dev eth0
+    metrics() { "$hosts" client curl -fsm 3 --interface "$1" "http://$net.11:53898/metrics" >/dev/null; }
+    metrics "$net.20" || fail "the firewall keeps Prometheus out"
+    ! metrics "$net.2" || fail "the firewall lets a stranger in"
+    "$hosts" crash 1
+    until_served_by n2
+}
