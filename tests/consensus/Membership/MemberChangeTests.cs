@@ -61,8 +61,10 @@ public sealed class MemberChangeTests
         await cluster.AllHaveAsync(version, limit.Token);
     }
 
-    [Fact]
-    public async Task Add_OnlyMemberRestartsBeforeTheSecondHasTheList_IsElectedAgain()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Add_OnlyMemberRestartsBeforeTheSecondHasTheList_IsElectedAgain(bool doBothRestart)
     {
         using var limit = new Limit();
         await using var cluster = new GrowingCluster("a", "b");
@@ -74,7 +76,8 @@ public sealed class MemberChangeTests
         cluster.Wipe("b");
 
         await cluster.StartToJoinAsync("b", "a", limit.Token);
-        await cluster.StartAsync(limit.Token, "a");
+        if (doBothRestart) await cluster.StopAsync("b");
+        await cluster.StartAsync(limit.Token, doBothRestart ? ["a", "b"] : ["a"]);
 
         var leader = await cluster.LeaderAsync(limit.Token);
         await cluster.AllHaveAsync(await leader.AppendNextAsync(0, "of two", limit.Token), limit.Token);

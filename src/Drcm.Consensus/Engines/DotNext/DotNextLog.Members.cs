@@ -49,10 +49,12 @@ public sealed partial class DotNextLog
 
     private bool IsOnlyMember => NewestList.Members is [var only] && only.Name == _options.Self;
 
-    /// <summary>Among more members, a node with an empty log could complete the majority of an outdated list.</summary>
-    private MemberList Inviter() => _options is { JoinFloor: not null, Members.Count: 2 }
-        ? MemberList.Of(_options.Members).Without(_options.Members[_options.Self])
-        : MemberList.Empty;
+    /// <summary>Among more members, a node with a short log could complete the majority of an outdated list. After a
+    /// restart, the members are those of cm.cfg; a log that reaches the floor refuses outdated candidates.</summary>
+    private MemberList Inviter(MembersFile file) => _options.Members.Count == 2 && file.Initial.Count == 0
+        && (_options.JoinFloor is not null || _store!.LastIndex >= file.Floor)
+            ? MemberList.Of(_options.Members).Without(_options.Members[_options.Self])
+            : MemberList.Empty;
 
     private IPEndPoint? PlaceOf(string member) => _options.PlaceOf is null ? null : member == _options.Self ? _options.Members[member] : _options.PlaceOf(member);
 
