@@ -27,7 +27,7 @@ internal static class ReplacedData
         foreach (var crontab in definition.Resources.OfType<CrontabDefinition>())
         {
             if (host.Stat(crontab.InstalledFile) is not null)
-                yield return $"{crontab.InstalledFile}, which belongs to {crontab.Id}; not kept";
+                yield return $"{crontab.InstalledFile}, which belongs to {crontab.Id}; kept under a hidden name";
         }
 
         bool MayRun(ResourceId resource) => ReleaseRules.MayRun(node, resource);

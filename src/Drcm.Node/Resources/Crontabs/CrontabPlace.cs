@@ -100,24 +100,35 @@ internal sealed partial class CrontabPlace(
         return seen;
     }
 
-    /// <summary>Whether the installed file is one that drcm has written: it has lease checks, or the expected text.
+    /// <summary>Whether the installed file may be one that drcm has written. Without lease checks, nothing shows that.
     /// </summary>
-    public bool IsOwn(CrontabDefinition crontab)
+    public bool MayBeOwn(CrontabDefinition crontab)
     {
         try
         {
-            return TextOf(crontab.InstalledFile) is { } text && IsOwn(crontab, text);
+            return !isGuarded
+                || (TextOf(crontab.InstalledFile) is { } text && (Jobs(text).Any(IsGuarded) || IsOwn(crontab, text)));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false;
+            return true;
         }
     }
 
+    /// <summary>drcm has written all jobs of the text.</summary>
     private bool IsOwn(CrontabDefinition crontab, byte[] text) =>
-        text.AsSpan().IndexOf(Encoding.ASCII.GetBytes($" {GuardProgram.Verb} ")) >= 0
+        (Jobs(text) is [_, ..] jobs && jobs.All(IsGuarded))
         || text.AsSpan().SequenceEqual(_installed.GetValueOrDefault(crontab.Id))
         || (TryContent(crontab, out var content, out _) && text.AsSpan().SequenceEqual(content));
+
+    /// <summary>The lines that begin with a time.</summary>
+    private static string[] Jobs(byte[] text) =>
+    [
+        .. Encoding.Latin1.GetString(text).Split('\n', StringSplitOptions.TrimEntries)
+            .Where(line => line is ['*' or '@' or '-' or '~' or (>= '0' and <= '9'), ..]),
+    ];
+
+    private static bool IsGuarded(string job) => job.Contains($" {GuardProgram.Verb} ", StringComparison.Ordinal);
 
     /// <returns>Null: there is no such file, or it is too large for a crontab.</returns>
     private static byte[]? TextOf(string path)
@@ -135,7 +146,9 @@ internal sealed partial class CrontabPlace(
         if (text.AsSpan().SequenceEqual(TextOf(crontab.TemplateFile))) return;
         // The name follows from the text, so a program that keeps putting its file back leaves one copy.
         var copy = $"{crontab.HiddenFile}-old-{Convert.ToHexStringLower(SHA256.HashData(text), 0, 4)}";
-        Replace(crontab.HiddenFile, copy, text, UserMode);
+        // A new name needs no room on the disk. An operator's script may need the file.
+        if (BuiltInScript.Is(crontab)) File.Move(crontab.InstalledFile, copy, overwrite: true);
+        else Replace(crontab.HiddenFile, copy, text, UserMode);
         LogKept(Logger, crontab.InstalledFile, copy);
     }
 

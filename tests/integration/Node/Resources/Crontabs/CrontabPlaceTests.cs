@@ -47,12 +47,35 @@ public sealed class CrontabPlaceTests : IDisposable
         for (var i = 0; i < 2; i++)
         {
             File.WriteAllText(crontab.InstalledFile, mine);
-            Assert.False(place.IsOwn(crontab));
+            Assert.False(place.MayBeOwn(crontab));
             Assert.Equal(WorkStep.Done, starts ? place.Start(crontab, CronHost.Token) : place.Stop(crontab));
         }
 
-        Assert.Equal(starts, place.IsOwn(crontab));
+        Assert.Equal(starts, place.MayBeOwn(crontab));
         Assert.Equal(mine, File.ReadAllText(Assert.Single(Directory.GetFiles(_host.Location, ".*"))));
+    }
+
+    [Fact]
+    public void Stop_SomebodyHasAddedAJob_KeepsTheFile()
+    {
+        var (crontab, place) = (_host.Crontab(Template), _host.Place());
+        Assert.Equal(WorkStep.Done, place.Start(crontab, CronHost.Token));
+        File.AppendAllText(crontab.InstalledFile, "5 5 * * * root mine\n");
+        Assert.True(place.MayBeOwn(crontab));
+
+        Assert.Equal(WorkStep.Done, place.Stop(crontab));
+
+        var kept = Assert.Single(Directory.GetFiles(_host.Location));
+        Assert.StartsWith(".", Path.GetFileName(kept), StringComparison.Ordinal);
+        Assert.EndsWith(" root mine\n", File.ReadAllText(kept), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void MayBeOwn_NoLeaseChecksAndAnEditedTemplate_Yes()
+    {
+        Assert.Equal(WorkStep.Done, _host.Place(isGuarded: false).Start(_host.Crontab(Template), CronHost.Token));
+
+        Assert.True(_host.Place(isGuarded: false).MayBeOwn(_host.Crontab("@daily root edited\n")));
     }
 
     [Fact]
