@@ -12,6 +12,10 @@ internal sealed class LastingProblem(TimeProvider time)
     /// lasted itself, and differs in more than figures.</summary>
     public string? Text { get; private set; }
 
+    /// <summary>It has been told for a while. Its cause may be repaired, and the attempt that shows this still under
+    /// way.</summary>
+    public bool IsOld => Text is not null && time.GetElapsedTime(_fineAt) >= 2 * Patience;
+
     /// <returns>Whether <see cref="Text"/> has changed.</returns>
     public bool See(string? problem)
     {

@@ -74,6 +74,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <summary>Why the copy does not do what the log orders, and what helps; null: no problem has lasted.</summary>
     public string? Problem => _problem.Text;
 
+    /// <inheritdoc cref="LastingProblem.IsOld"/>
+    public bool IsProblemOld => _problem.IsOld;
+
     /// <summary>That or the faults of its settings, and what is wrong around the copy.</summary>
     public IEnumerable<UnfitReport> Unfit => (((string What, string? Why)[])
     [

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
@@ -32,9 +33,11 @@ internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : R
             return action == ScriptAction.Stop ? WorkStep.Done : new WorkStep($"this node has no copy of {row.Id}");
         copy.HasRole = action == ScriptAction.Start;
         if (action == ScriptAction.Stop) await AwaitEndAsync(copy, cancellationToken);
+        // Otherwise a start right after a repair would count the old problem as a new failure.
+        var (began, grace) = (Stopwatch.GetTimestamp(), copy.IsProblemOld ? LastingProblem.Patience : TimeSpan.Zero);
         while (copy is { HasRole: true, IsPrimary: false })
         {
-            if (copy.Problem is not null) return new WorkStep(copy.Problem);
+            if (copy.Problem is { } problem && Stopwatch.GetElapsedTime(began) >= grace) return new WorkStep(problem);
             // Otherwise the group would follow the primary only after the time limit of this start.
             if (copy.IsPassedOver) return new WorkStep($"another node has become the primary of {row.Id}");
             try

@@ -21,6 +21,22 @@ public sealed class LastingProblemTests
         Assert.Equal("-------eeeeeeeeeeeffffff11111111-", told);
     }
 
+    [Fact]
+    public void IsOld_ProblemLasts_OnlyAWhileAfterItWasTold()
+    {
+        var clock = new Seconds();
+        var problem = new LastingProblem(clock);
+
+        var ages = string.Concat("aaaaaaaaaaa-".Select(seen =>
+        {
+            clock.Now++;
+            _ = problem.See(seen == '-' ? null : "it is wrong");
+            return problem.IsOld ? 'o' : problem.Text is null ? '-' : 'n';
+        }));
+
+        Assert.Equal("----nnnnnoo-", ages);
+    }
+
     internal sealed class Seconds : TimeProvider
     {
         public long Now { get; set; }
