@@ -54,7 +54,7 @@ public partial class NodeCore
         _pair = pair;
         _held = new HeldLease(options, lease.View, effects, pair, reconciler, now);
         _generations = new GenerationChange(options, effects, lease);
-        _recovery = new RecoveryRules(options, lease, pair, _generations, now);
+        _recovery = new RecoveryRules(options, lease, pair, _generations, now, () => IsLeading);
         _fencing = new FenceRuns(lease.View, effects, pair, now);
         _file = new OwnConfiguration(options, effects);
         _trouble = new OwnTrouble(options, effects);

@@ -6,7 +6,9 @@ using Drcm.StateMachine.State;
 namespace Drcm.StateMachine.Nodes;
 
 /// <summary>Whether an operator may let the remaining nodes continue without a majority that is lost for good (docs/internals/adr/0011-recovery.md).</summary>
-internal sealed class RecoveryRules(NodeCoreOptions options, LeaseCore lease, PairCore pair, GenerationChange generations, TimeSpan beganAt)
+internal sealed class RecoveryRules(
+    NodeCoreOptions options, LeaseCore lease, PairCore pair, GenerationChange generations, TimeSpan beganAt,
+    Func<bool> isLeading)
 {
     /// <summary>Lost and remaining nodes, and whether an operator may let the rest continue.</summary>
     public RecoveryOutlook OutlookAt(TimeSpan now, ClusterState state)
@@ -44,7 +46,7 @@ internal sealed class RecoveryRules(NodeCoreOptions options, LeaseCore lease, Pa
         if (pair.Source != LeaseSource.Majority && pair.Peer is { } peer)
             return ($"{options.Self} and {peer} are two nodes of which either may continue alone", $"once you have seen that {peer} is off: drcm node confirm-down {ShellWords.Quoted(peer)}");
         var connected = state.Voters.Where(remaining.Contains).ToArray();
-        if (connected.Length * 2 > state.Voters.Count)
+        if (connected.Length * 2 > state.Voters.Count && !LacksSecondMember(state, lost))
         {
             return RecoveryState.StillLost(state).ToArray() is { Length: > 0 } gone
                 ? ($"the cluster was recovered already, without {Words.List([.. gone])}", "drcm status says what is left to do")
@@ -54,6 +56,12 @@ internal sealed class RecoveryRules(NodeCoreOptions options, LeaseCore lease, Pa
         if (now - beganAt < lease.View.Timing.DeadAfter) return ("this daemon has just started, and may not have received the keep-alives of others yet", $"ask again in {Words.Seconds(lease.View.Timing.DeadAfter)}");
         return Voices(state, heard, lost, remaining);
     }
+
+    /// <summary>A node becomes a member of the log before it votes, and stays one a moment longer. If the second member
+    /// is lost just then, the only voter is never elected again.</summary>
+    private bool LacksSecondMember(ClusterState state, ImmutableArray<LostNode> lost) =>
+        state.Voters.Count == 1 && !isLeading() && lease.LeaderHint is null
+        && !lost.Select(l => l.Node).All(RecoveryState.StillLost(state).Contains);
 
     /// <summary>A node from which any node still receives messages may still act, so recovery is refused.</summary>
     private (string WhyNot, string Remedy)? Voices(

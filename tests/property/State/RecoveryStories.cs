@@ -104,6 +104,23 @@ public sealed class RecoveryStories
         Refused(world, N4, "n5 does not count n3 as dead yet");
     }
 
+    /// <summary>The only voter has made the second node a member of the log, which needs both from then on.</summary>
+    [Fact]
+    public void SecondNodeIsLostBeforeItVotes_TheFirstCanRecover()
+    {
+        var world = Settled(3);
+        Lose(world, N1, N2);
+        Recover(world, N3, N1, N2);
+        world.Hosts[N1].Erase();
+        Assert.True(world.RunUntil(() => world.Hosts[N3].Log.Members.Count == 2, Soon), world.Story);
+        Lose(world, N1);
+        Assert.Equal([N3], world.Truth.Voters);
+
+        world.Hosts[N3].Recover(new RecoveryOrder([N1, N2], "operator ada", DateTimeOffset.UnixEpoch));
+
+        Assert.True(world.RunUntil(() => world.Hosts[N3].Core!.IsLeading && RunsAll(world, N3), Soon), world.Story);
+    }
+
     [Fact]
     public void Recover_APair_IsToldOfConfirmDown()
     {
