@@ -165,6 +165,8 @@ public partial class NodeCore
         }
         if (_lease.View.Histories.Newer is not { } newer || _generations.IsUnderWay) return;
         _held.EndInherited();
+        // A discarded node gets no other log, and without one it would never look.
+        if (_isDiscarded && _reconciler.WaitsToLook) return;
         if (!_reconciler.HoldsExclusive && !_reconciler.IsActing) _generations.TakeOver(newer);
     }
 
@@ -183,8 +185,13 @@ public partial class NodeCore
         // The order is given twice. Before the step: no start begins under an order that is older than its lease. After the step: the order shows whether a
         // start or monitor of something exclusive is still running.
         _held.GiveOrder(now);
-        _reconciler.Step(
-            new ReconcilerInput(now, State, _held.End, _pair.MayStart(now), _leaving.IsClosing, IsRemoved || _lease.View.Histories.IsDiscarded, _host.IsGuarded) { Mounted = _host.Mounts.Mounted(State), MissingLinks = _host.Links.Missing }, _effects);
+        var isDiscarded = _lease.View.Histories.IsDiscarded;
+        var input = new ReconcilerInput(
+            now, State, _held.End, _pair.MayStart(now), _leaving.IsClosing, IsRemoved || isDiscarded, _host.IsGuarded)
+        {
+            Mounted = _host.Mounts.Mounted(State), MissingLinks = _host.Links.Missing, IsDiscarded = isDiscarded,
+        };
+        _reconciler.Step(input, _effects);
         _held.GiveOrder(now);
     }
 

@@ -10,18 +10,22 @@ public partial class Reconciler
     private TimeSpan? _goesByOwnFileAt;
     private bool _hasComeUp;
 
+    /// <summary>The host may have an address or a crontab that this daemon has not looked for yet.</summary>
+    public bool WaitsToLook { get; private set; }
+
     /// <summary>A row of the old log, or of this node's cm.cfg, may have been removed while the node was away. What the
-    /// host has under that row is then no longer drcm's. File systems are only reported, so they need not wait.
-    /// </summary>
+    /// host has under that row is then no longer drcm's. File systems and databases do not wait: their data must
+    /// not be in use unnoticed.</summary>
     private void LookForUnrecorded(ReconcilerInput input)
     {
         if (_hasComeUp || input.State.Definition is not { } definition) return;
         _hasComeUp = IsIntroduced(input.State);
         var at = _goesByOwnFileAt ??= input.Now + IntroductionWaitMax;
-        if (!_hasComeUp && input.Now < at) WakeAt(at);
+        WaitsToLook = !_hasComeUp && !input.IsDiscarded && input.Now < at;
+        if (WaitsToLook) WakeAt(at);
         foreach (var row in definition.Resources)
         {
-            var isDue = input.Now >= at || row.Id.Kind == ResourceKind.Filesystem;
+            var isDue = !WaitsToLook || row.Id.Kind == ResourceKind.Filesystem || row.Id.Kind.IsDatabase();
             if (!_hasComeUp && !(isDue && _ownRows.GetValueOrDefault(row.Id)?.IsAnotherThan(row) == false)) continue;
             var local = _resources[row.Id];
             local.LookOnce();

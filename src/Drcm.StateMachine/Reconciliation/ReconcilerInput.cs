@@ -18,6 +18,9 @@ public readonly record struct ReconcilerInput(
     /// <summary>Interfaces (<see cref="IpAddressDefinition.Link"/>) that do not exist now. Their addresses start as soon as the interface exists.</summary>
     public ImmutableArray<string> MissingLinks { get; init; } = [];
 
+    /// <summary>The cluster was recovered without this node, so no newer configuration will arrive.</summary>
+    public bool IsDiscarded { get; init; }
+
     public bool HoldsLease => LeaseEnd is { } end && Now < end;
 }
 

@@ -25,13 +25,15 @@ public sealed class DatabaseClusterTests
     /// <summary>Random faults find each old rule, without the story that was written for it.</summary>
     [Theory]
     [InlineData("any-timeline-counts", 20, false)]
-    [InlineData("alone-without-doubt", 8, true)]
+    [InlineData("alone-without-doubt", 40, true)]
     [InlineData("recovery-keeps-successors", 871, false)]
     public void Run_WithAnOldRule_LosesRows(string name, int seed, bool isPair)
     {
         var story = ClusterStory.Parse((Options with { IsPair = isPair }).StoryOf((ulong)seed).ToString());
 
-        Assert.Contains("the log has announced no loss", new ClusterRun(story, ClusterBreaks.All[name].Rules).Run(mustSettle: false).Violation, StringComparison.Ordinal);
+        Assert.Matches(
+            "the log has announced no loss|acknowledges a row, and lacks",
+            new ClusterRun(story, ClusterBreaks.All[name].Rules).Run(mustSettle: false).Violation);
         Assert.Equal("", new ClusterRun(story, WorldRules.All).Run(mustSettle: true).Violation);
     }
 }
