@@ -67,7 +67,7 @@ public sealed class MemberChangeTests
     public async Task Add_OnlyMemberRestartsBeforeTheSecondHasTheList_IsElectedAgain(bool doBothRestart)
     {
         using var limit = new Limit();
-        await using var cluster = new GrowingCluster("a", "b");
+        await using var cluster = new GrowingCluster("a", "b", "lost");
         await cluster.StartAsync(limit.Token, "a");
         await cluster.StartToJoinAsync("b", "a", limit.Token);
         await cluster.AddAsync("b", limit.Token);
@@ -76,8 +76,13 @@ public sealed class MemberChangeTests
         cluster.Wipe("b");
 
         await cluster.StartToJoinAsync("b", "a", limit.Token);
-        if (doBothRestart) await cluster.StopAsync("b");
-        await cluster.StartAsync(limit.Token, doBothRestart ? ["a", "b"] : ["a"]);
+        if (doBothRestart)
+        {
+            await cluster.StopAsync("b");
+            await cluster.RestartAsync("b", limit.Token);
+        }
+
+        await cluster.StartAsync(limit.Token, "a");
 
         var leader = await cluster.LeaderAsync(limit.Token);
         await cluster.AllHaveAsync(await leader.AppendNextAsync(0, "of two", limit.Token), limit.Token);

@@ -20,6 +20,10 @@ internal sealed class GrowingCluster(params string[] names) : LogNodes<DotNextLo
     public Task StartToJoinAsync(string name, string only, CancellationToken cancellationToken) =>
         StartAsync(name, [only, name], 0, cancellationToken);
 
+    /// <summary>Starts a node again, as a daemon does whose cm.cfg has all nodes.</summary>
+    public Task RestartAsync(string name, CancellationToken cancellationToken) =>
+        StartAsync(name, Names, null, cancellationToken);
+
     private Task StartAsync(string name, IEnumerable<string> members, long? floor, CancellationToken cancellationToken)
     {
         DotNextLog log = new(

@@ -49,10 +49,11 @@ public sealed partial class DotNextLog
 
     private bool IsOnlyMember => NewestList.Members is [var only] && only.Name == _options.Self;
 
-    /// <summary>Among more members, a node with a short log could complete the majority of an outdated list. After a
-    /// restart, the members are those of cm.cfg; a log that reaches the floor refuses outdated candidates.</summary>
-    private MemberList Inviter(MembersFile file) => _options.Members.Count == 2 && file.Initial.Count == 0
-        && (_options.JoinFloor is not null || _store!.LastIndex >= file.Floor)
+    /// <summary>A node with a short log could complete the majority of an outdated list, unless the log has only one
+    /// member. A log that reaches the floor refuses outdated candidates, so after a restart all nodes of cm.cfg count.
+    /// </summary>
+    private MemberList Inviters(MembersFile file) => file.Initial.Count == 0
+        && (_options.JoinFloor is null ? _store!.LastIndex >= file.Floor : _options.Members.Count == 2)
             ? MemberList.Of(_options.Members).Without(_options.Members[_options.Self])
             : MemberList.Empty;
 

@@ -119,7 +119,7 @@ public sealed partial class DotNextLog : IReplicatedLog
                 _store.SaveVote(_options.FirstTerm, null);
             }
 
-            _members = new(members, _store, PlaceOf) { Changed = OnMembersChanged, Inviter = Inviter(members) };
+            _members = new(members, _store, PlaceOf) { Changed = OnMembersChanged, Inviters = Inviters(members) };
             _log = new(directory, _store, _committed) { ListsChanged = _members.Refresh, RequestTime = _options.Times.Request, SnapshotOffered = OnSnapshotOffered, Contradicted = OnContradicted };
             _requests.Serve(RequestKinds.Snapshot, OnSnapshotAsync);
             await ((IPersistentState)_log).InitializeAsync(cancellationToken);

@@ -20,10 +20,9 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
     /// <summary>Called after each change of the list in force.</summary>
     public Action? Changed { get; set; }
 
-    /// <summary>The only member of the log that this node is joining; empty in all other cases. The engine gives no
-    /// vote to a node that it does not know. That member needs the vote as soon as it has written the new list.
-    /// </summary>
-    public MemberList Inviter { get; init; } = MemberList.Empty;
+    /// <summary>Nodes that may have this node's vote while it joins, and has no list. The engine gives no vote to a
+    /// node that it does not know, and an only member needs it as soon as it has written the new list.</summary>
+    public MemberList Inviters { get; init; } = MemberList.Empty;
 
     /// <summary>The list in force, and its index in the log; 0 for the initial list.</summary>
     public (long Index, MemberList List) InForce
@@ -94,7 +93,7 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
         // The store owns the files.
     }
 
-    private EngineConfiguration ForEngine(MemberList list) => new(this, list.Count > 0 ? list : Inviter);
+    private EngineConfiguration ForEngine(MemberList list) => new(this, list.Count > 0 ? list : Inviters);
 
     private static (long Index, MemberList List) Read(MembersFile file, Func<string, IPEndPoint?> placeOf, (long Index, ReadOnlyMemory<byte> Bytes) stored) =>
         stored.Index == 0 ? (0, Placed(file.Initial, placeOf))
