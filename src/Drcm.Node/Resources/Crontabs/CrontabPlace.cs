@@ -115,10 +115,11 @@ internal sealed partial class CrontabPlace(
         }
     }
 
-    /// <summary>drcm has written all jobs of the text.</summary>
+    /// <summary>drcm has written all jobs of the text. A new daemon can judge only by their lease checks.</summary>
     private bool IsOwn(CrontabDefinition crontab, byte[] text) =>
-        (Jobs(text) is [_, ..] jobs && jobs.All(IsGuarded))
-        || text.AsSpan().SequenceEqual(_installed.GetValueOrDefault(crontab.Id))
+        (_installed.TryGetValue(crontab.Id, out var known)
+            ? text.AsSpan().SequenceEqual(known)
+            : Jobs(text) is [_, ..] jobs && jobs.All(IsGuarded))
         || (TryContent(crontab, out var content, out _) && text.AsSpan().SequenceEqual(content));
 
     /// <summary>The lines that begin with a time.</summary>

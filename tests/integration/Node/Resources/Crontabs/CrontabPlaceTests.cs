@@ -71,6 +71,20 @@ public sealed class CrontabPlaceTests : IDisposable
     }
 
     [Fact]
+    public void Stop_SomebodyHasChangedAJob_KeepsTheFile()
+    {
+        var (crontab, place) = (_host.Crontab(Template), _host.Place());
+        Assert.Equal(WorkStep.Done, place.Start(crontab, CronHost.Token));
+        Assert.Equal(ProbeState.Active, place.Probe(crontab).State);
+        var changed = File.ReadAllText(crontab.InstalledFile).Replace("echo a", "echo b", StringComparison.Ordinal);
+        File.WriteAllText(crontab.InstalledFile, changed);
+
+        Assert.Equal(WorkStep.Done, place.Stop(crontab));
+
+        Assert.Equal(changed, File.ReadAllText(Assert.Single(Directory.GetFiles(_host.Location, ".*"))));
+    }
+
+    [Fact]
     public void MayBeOwn_NoLeaseChecksAndAnEditedTemplate_Yes()
     {
         Assert.Equal(WorkStep.Done, _host.Place(isGuarded: false).Start(_host.Crontab(Template), CronHost.Token));
