@@ -97,12 +97,13 @@ crontab() {
     typed 2 'drcm config apply /etc/drcm/cm.cfg --with-files' 'n1 has got'
     until_true 160 "cron runs the new text" on 1 grep new /root/runs
     typed 2 'ls runs /etc/cron.d/apps' 'runs.: No such.*apps.: No such' 2
-    # Without a quorum, no node has the crontab when the next minute begins.
-    "$hosts" crash 3
+    # With n2 on standby, no node has the crontab when the next minute begins.
+    typed 2 'drcm node standby n2 --wait'
     "$hosts" crash 1
+    until_true "$patience" "n1 is down" prints 'node.down' on 2 drcm events tail --json --type node.down
     minute=$(date +%M)
     until_true "$patience" "the next minute" eval '[[ $(date +%M) != "$minute" ]]'
-    "$hosts" start 3 >&2
+    typed 2 'drcm node activate n2'
     until_true "$patience" "n2 catches up" prints 'cron.caught_up' on 2 drcm events tail --json --type cron.caught_up
     typed 2 'cat runs' '^new'
 }
