@@ -58,11 +58,10 @@ internal static class RemoveNodeCommand
                 $"{name} cannot remove itself",
                 status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm");
         }
-        if (WhyItHasData(name, status) is { } data)
+        if (OnlyCopies.On(name, status) is { } data)
         {
             throw ControlException.Invalid(
-                $"{name} may have data that no other node has, so nothing was changed: {data}",
-                "repeat this when another node has them, or when you have accepted their loss");
+                $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
         }
         if (status.Cluster.FeatureLevel < FeatureLevel.Fourth
             && status.Slots.FirstOrDefault(s => s.Home == name && s.StoppedWith is not null) is { } stopped)
@@ -84,18 +83,6 @@ internal static class RemoveNodeCommand
         throw ControlException.Invalid(
             $"{name} is still needed, nothing was changed", "change these lines first with drcm config edit");
     }
-
-    /// <summary>A removed node does not come back with its data by itself.</summary>
-    /// <returns>Null: the others can continue without it.</returns>
-    private static string? WhyItHasData(string name, ClusterStatus status) => status.Databases
-        .Where(database => !database.IsNew && database.Copies.Any(copy => copy.Node == name))
-        .Select(database => database.Primary == name
-            ? database.WhyNoSuccessor is { } why ? $"no node can take {database.Database} over: {why}" : null
-            : database.WhyNoPrimary)
-        .Concat(status.Disks
-            .Where(disk => disk.NeedsAcceptLoss is { } heir && heir != name && disk.Copies.Any(c => c.Node == name))
-            .Select(disk => $"it has the newest copy of the disk {disk.Disk}"))
-        .FirstOrDefault(why => why is not null);
 
     private static string WhatIsLeft(string text)
     {

@@ -38,6 +38,20 @@ public sealed class RemovedNodeStories
             (await ShopCluster.RunAsync(shop[3], "server"), (await shop.EventsAsync("resource.stopped")).Length);
     }
 
+    [Fact]
+    public async Task Remove_ClusterIsStopped_IsRefusedAndTheStartBringsTheDatabaseBack()
+    {
+        await using var shop = await StartAsync();
+        await ShopCluster.RunAsync(shop[2], "drcm cluster stop");
+
+        var refusal = await ShopCluster.RunAsync(shop[2], "! drcm node remove node1 --yes 2>&1");
+        await ShopCluster.RunAsync(shop[2], "drcm cluster start --wait=false");
+
+        Assert.Contains("node1 may have data that no other node has", refusal, StringComparison.Ordinal);
+        await shop.UntilRowAsync();
+        await shop.NoRowIsLostAsync();
+    }
+
     private static async Task<ShopCluster> StartAsync()
     {
         var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);

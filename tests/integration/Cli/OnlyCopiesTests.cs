@@ -1,0 +1,39 @@
+using Drcm.Cli.Changing;
+using Drcm.StateMachine.Views.Status;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Cli;
+
+/// <summary>Which nodes <c>drcm node remove</c> keeps for their data.</summary>
+public sealed class OnlyCopiesTests
+{
+    [Theory]
+    [InlineData("n1", true)]
+    [InlineData("n2", true)]
+    [InlineData("n3", false)]
+    public void On_DatabaseIsStopped_EachOfItsNodesIsKept(string node, bool isKept)
+    {
+        var shop = FakeDaemon.Status.Slots[0] with
+        {
+            Kind = "postgres", Nickname = "shop", Home = "n1", Backups = ["n2"], StoppedWith = "postgres:shop@n1",
+        };
+
+        Assert.Equal(
+            isKept ? "postgres:shop is stopped, so its copies cannot be compared" : null,
+            OnlyCopies.On(node, FakeDaemon.Status with { Slots = [shop] })?.Why);
+    }
+
+    [Theory]
+    [InlineData("n1", "its copy is outdated", "no node can take the disk r0 over: its copy is outdated")]
+    [InlineData("n1", null, null)]
+    [InlineData("n2", "its copy is outdated", null)]
+    [InlineData("n3", "its copy is outdated", null)]
+    public void On_DiskOfTwoNodes_TheOnlyCurrentCopyIsKept(string node, string? whyNotSecond, string? expected)
+    {
+        var first = new DiskCopyLine("n1", "UpToDate", "Connecting", true, null, null, null);
+        var disk = new DiskLine(
+            "r0", "filesystem:srv@n1", "n1", null, [first, first with { Node = "n2", WhyNot = whyNotSecond }]);
+
+        Assert.Equal(expected, OnlyCopies.On(node, FakeDaemon.Status with { Disks = [disk] })?.Why);
+    }
+}
