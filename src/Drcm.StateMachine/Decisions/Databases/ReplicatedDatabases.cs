@@ -118,10 +118,11 @@ internal static class ReplicatedDatabases
     {
         var name = slot.Id.Resource.Nickname;
         var database = state.Databases.GetValueOrDefault(name);
+        ImmutableArray<NodeId> listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
         return new DatabaseOutlook(
-            slot.Id, database, view, [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)],
+            slot.Id, database, view, listed,
             database is not null && IsDecidableWithout(state, database.Last.Node),
-            database is null ? BeginDatabaseCommand.Missing(name) : WhyNoPrimary.Of(database, view));
+            database is null ? BeginDatabaseCommand.Missing(name) : WhyNoPrimary.Of(database, view, listed));
     }
 
     private static bool IsDecidableWithout(ClusterState state, NodeId node) => Pairs.IsArmed(state)

@@ -5,6 +5,15 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// <summary>Explains to an operator why no node takes over a database.</summary>
 internal static class WhyNoPrimary
 {
+    /// <summary>Begins with the way back if cm.cfg has dropped a node that is still needed.</summary>
+    /// <param name="listed">The nodes of the database.</param>
+    public static string? Of(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> listed)
+    {
+        var (why, last) = (Of(database, view), database.Last.Node);
+        return why is null || listed.Contains(last) || Succession.IsEnough(database, view.Copies.Where(view.IsUp)) ? why
+            : $"cm.cfg no longer lists {last} for {database.FullName}, which drcm config rollback can undo; {why}";
+    }
+
     /// <summary>A sentence with what would help; null: a primary serves, or appears without help.</summary>
     public static string? Of(DatabaseState database, DatabaseView view)
     {
