@@ -186,6 +186,30 @@ public sealed class WaitingTests
             await waiting.MissedAsync(Index, Test));
     }
 
+    [Theory]
+    [InlineData(ControlProtocol.ClusterStart, false)]
+    [InlineData(ControlProtocol.ClusterStart, true)]
+    [InlineData(ControlProtocol.ResourceStart, false)]
+    public async Task Start_ForecastHasNoStep_IsMissedUnlessAnOperatorKeepsItStopped(string command, bool isKept)
+    {
+        await using var served = await ServedSocket.StartAsync();
+        var stopped = Running with { Phase = SlotPhase.Free, Owner = null, StoppedWith = Web };
+        var stop = new WishLine(WishKind.Stop, "", null, "root", null, null);
+        served.Source.Shown = Showing(stopped) with
+        {
+            Wishes = command == ControlProtocol.ResourceStart ? [stop with { Subject = Web }]
+                : isKept ? [stop, stop with { Subject = Web }] : [stop],
+        };
+        served.Source.Forecast = served.Source.Forecast with { Steps = [] };
+        var start = Asked() with { Command = command, Resource = Web };
+        var waiting = await Waiting.BeginAsync(served.Client, start, Test, new Hurry());
+        served.Source.Shown = Showing(isKept ? stopped : stopped with { StoppedWith = null, Lacks = "postgres:shop" });
+
+        Assert.Equal(
+            isKept ? [] : [$"{Web} does not run: postgres:shop has to run first; drcm why {Web} says more"],
+            await waiting.MissedAsync(Index, Test));
+    }
+
     [Fact]
     public async Task Clear_OfAFailedStop_NamesTheOptionThatCannotBeGiven()
     {

@@ -119,7 +119,8 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
     {
         var open = view.NotAway;
         if (standstill.After(view) > Stuck)
-            _problems.AddRange(open.Select(m => $"{new Goal(m.Slot, m.After, 0).WhyMissed(view.Now(m))}."));
+            _problems.AddRange(
+                open.Select(m => $"{new Goal(m.Slot, m.After, 0).WhyMissed(view.Now(m), view.Status)}."));
         return open.IsEmpty;
     }
 

@@ -178,7 +178,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
         .Select(n => $"{n.Name} is on standby; drcm node activate {ShellWords.Quoted(n.Name)} ends that.");
 
     private string WhyNotBack(DrillView view, ForecastOwnerLine moving) =>
-        new Goal(moving.Slot, moving.Before, 0).WhyMissed(view.Now(moving))
+        new Goal(moving.Slot, moving.Before, 0).WhyMissed(view.Now(moving), view.Status)
         + (_refusals.TryGetValue(moving.Slot, out var why)
             ? $". Its move was refused: {GapRefusal.AfterDrill(why)}."
             : ".");

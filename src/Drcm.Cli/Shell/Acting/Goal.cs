@@ -11,6 +11,9 @@ internal sealed record Goal(string Slot, string? Node, long Former)
     /// <summary>It has to run, on whichever node.</summary>
     public bool IsAnywhere { get; init; }
 
+    /// <summary>It may also stay stopped with one of these slots.</summary>
+    public ImmutableArray<string> Excuses { get; init; } = [];
+
     /// <summary>The goals of all slots that the command stops, starts or moves, or that it names.</summary>
     public static ImmutableArray<Goal> Of(ControlRequest request, ForecastAnswer forecast, ClusterStatus before)
     {
@@ -34,10 +37,13 @@ internal sealed record Goal(string Slot, string? Node, long Former)
             if (Wanted(request, slot) is { } node) goals[slot.Slot] = new Goal(slot.Slot, node, 0);
             else if (request.Command == ControlProtocol.ClusterStop) goals[slot.Slot] = new Goal(slot.Slot, null, 0);
         }
-        return [.. goals.Values];
+        return request.Command is ControlProtocol.ClusterStart or ControlProtocol.ResourceStart
+            ? [.. goals.Values, .. WithoutStep(named, goals, before)]
+            : [.. goals.Values];
     }
 
-    public bool IsReached(SlotLine? now) => IsAnywhere ? now is { IsRunning: true }
+    public bool IsReached(SlotLine? now) =>
+        IsAnywhere ? now is { IsRunning: true } || (now?.StoppedWith is { } stopped && Excuses.Contains(stopped))
         : Node is null ? now is null or { Owner: null }
         : now is { IsRunning: true } && now.Owner == Node && now.Token > Former;
 
@@ -49,7 +55,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
     public static string Trace(SlotLine? now) => now is null ? ""
         : $"{now.Slot} {now.Phase} {now.Owner} {now.Token} {now.IsFailing} {now.Failures.Sum(f => f.Count)}";
 
-    public string WhyMissed(SlotLine? now)
+    public string WhyMissed(SlotLine? now, ClusterStatus status)
     {
         if (now is { IsRunning: true } && now.Owner == Node)
             return $"{Slot} was not restarted and goes on running; drcm why {ShellWords.Quoted(Slot)} says why";
@@ -59,9 +65,23 @@ internal sealed record Goal(string Slot, string? Node, long Former)
             null => "it has left the configuration",
             { IsFailing: true } or { Phase: SlotPhase.Unknown } => now.LastFailure,
             _ when now.Failures.Any(f => f.Node == Node) => now.LastFailure,
-            _ => now.Reason,
+            { Lacks: { } first } => $"{first} has to run first",
+            _ => status.Databases.FirstOrDefault(d => d.Database == now.Resource)?.WhyNoPrimary ?? now.Reason,
         };
         return $"{Slot} {wanted}: {why}; drcm why {ShellWords.Quoted(Slot)} says more";
+    }
+
+    /// <summary>What a start names has to run, even if the forecast finds no node for it. The start of the cluster
+    /// leaves out what an operator has stopped separately.</summary>
+    private static IEnumerable<Goal> WithoutStep(SlotLine[] named, Dictionary<string, Goal> goals, ClusterStatus before)
+    {
+        var wishes = before.Wishes.Where(w => w.Kind == WishKind.Stop && before.ClusterStop is not null);
+        var kept = before.Slots.Where(s => wishes.Any(w => w.Subject == s.Slot || w.Subject == s.Group));
+        ImmutableArray<string> excuses = [.. kept.Select(s => s.Slot)];
+        return named.GroupBy(s => s.Resource)
+            .Where(copies => !copies.Any(s => goals.ContainsKey(s.Slot) || s.IsRunning)).SelectMany(copies => copies)
+            .Where(s => s is { IsRetired: false, LeftTo: null, MaintainedWith: null } && !before.Cluster.InMaintenance)
+            .Select(s => new Goal(s.Slot, null, 0) { IsAnywhere = true, Excuses = excuses });
     }
 
     private static bool IsNamed(ControlRequest request, SlotLine slot) =>

@@ -101,7 +101,8 @@ internal sealed class Waiting
             ];
             var now = string.Join('\n', open.Select(o => Goal.Trace(o.Now)).Concat(handovers));
             if (now != seen || open.Any(o => Goal.IsUnderWay(o.Now))) (seen, since) = (now, _clock.GetTimestamp());
-            if (handovers is [] && _clock.GetElapsedTime(since) > Quiet) return [.. open.Select(o => o.Goal.WhyMissed(o.Now))];
+            if (handovers is [] && _clock.GetElapsedTime(since) > Quiet)
+                return [.. open.Select(o => o.Goal.WhyMissed(o.Now, status))];
             if (_clock.GetElapsedTime(since) > HandoverPatience) return [.. handovers];
             await Task.Delay(Pause, _clock, cancellationToken);
         }
