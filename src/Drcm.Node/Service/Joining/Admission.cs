@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Loop;
 using Drcm.Node.Peers.Datagrams;
@@ -20,6 +21,8 @@ namespace Drcm.Node.Service.Joining;
 internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandForwarder commands, KeyRing keys)
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
+
+    private static readonly TimeSpan VisitPause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A daemon that has just started may need some seconds on a busy host.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(8);
@@ -100,21 +103,31 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
             + (isRestored ? "" : $". drcm status on a node shows whether cm.cfg still has {node}"));
     }
 
-    /// <summary>Makes sure that the new daemon runs with the key, and that the log can reach it.</summary>
+    /// <summary>Makes sure that the new daemon runs with the key, and that the log can reach it. In a recovered
+    /// cluster, it closes its port once, to set its first log aside.</summary>
     private async Task VisitAsync(JoinPlan plan, CancellationToken cancellationToken)
     {
         var (name, endPoint) = (plan.Node.Id.Value, NodeAddresses.Of(plan.Node, plan.Definition).Log);
-        await using var asking = new PeerAsking(
-            keys.Transport, new Dictionary<string, IPEndPoint> { [name] = endPoint }, ConnectTimeout);
-        try
+        var began = Stopwatch.GetTimestamp();
+        while (true)
         {
-            await asking.AskAsync(name, PeerKind.Status, cancellationToken);
-        }
-        catch (PeerUnreachableException e)
-        {
-            throw new JoinRefusedException(
-                $"{identity.Id} cannot reach the new daemon at {endPoint}: {e.Message}; "
-                + $"open TCP port {endPoint.Port} between all nodes");
+            await using var asking = new PeerAsking(
+                keys.Transport, new Dictionary<string, IPEndPoint> { [name] = endPoint }, ConnectTimeout);
+            try
+            {
+                await asking.AskAsync(name, PeerKind.Status, cancellationToken);
+                return;
+            }
+            catch (PeerUnreachableException) when (Stopwatch.GetElapsedTime(began) < ConnectTimeout)
+            {
+                await Task.Delay(VisitPause, cancellationToken);
+            }
+            catch (PeerUnreachableException e)
+            {
+                throw new JoinRefusedException(
+                    $"{identity.Id} cannot reach the new daemon at {endPoint}: {e.Message}; "
+                    + $"open TCP port {endPoint.Port} between all nodes");
+            }
         }
     }
 

@@ -216,6 +216,18 @@ public sealed class JoinStories
         await site.UntilVotersAsync("node1", "node2");
     }
 
+    /// <summary>As after a recovery, when the new daemon sets its first log aside.</summary>
+    [Fact]
+    public async Task Join_NewDaemonResetsTheFirstConnection_Joins()
+    {
+        await using var site = await JoinSite.StartAsync(2, JoinSite.File);
+        await site.MustAsync(2, Firewall("tcp dport 53897 limit rate 1/day burst 1 packets reject with tcp reset"));
+
+        await site.MustAsync(2, await site.InviteAsync());
+
+        await site.UntilVotersAsync("node1", "node2");
+    }
+
     [Timed]
     [Fact]
     public async Task Join_NewDaemonReachesNoNode_TheClusterDropsTheNodeAgain()
