@@ -94,7 +94,7 @@ public sealed class KernelGateTests
     [InlineData("(echo flush ruleset; cat $0) | nft -f -", true)]
     [InlineData("(echo flush ruleset; cat $0) | nft -f -", false)]
     [InlineData("nft -f $0", false)]
-    [InlineData($"nft flush table inet {Table}; nft flush table arp {Table}", false)]
+    [InlineData($"nft 'flush table inet {Table}; flush table arp {Table}'", false)]
     public async Task Order_FirewallHasChangedTheTables_TheNextOneRepairsThem(string change, bool isOwner)
     {
         await using var network = await CreateAsync();
