@@ -5,6 +5,7 @@
 # The hosts (see manual.sh) have these packages, and their services are not enabled:
 #   nginx mariadb-server rsync resource-agents e2fsprogs sqlite3 fence-agents openipmi ipmitool awscli bird2 socat jq
 #   kmod iptables firewalld haproxy prometheus monitoring-plugins-basic keepalived sudo postgresql openssh-server
+#   fence-virt fence-virtd python3-azure python3-novaclient patroni python3-etcd etcd-server
 # Their program also knows "disk PATH", which gives hosts 1 and 2 the same empty disk under that name.
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and recipes are called by name.
 set -euo pipefail
@@ -33,14 +34,19 @@ nodes() {
     echo 'witness = 1'
 }
 
-# begin K...: starts a cluster on these hosts, with the cm.cfg of the standard input.
-begin() {
+# start K...: starts a cluster on these hosts, with the cm.cfg of the standard input.
+start() {
     local k
     put /etc/drcm/cm.cfg "$@"
     typed 1 'chmod 600 /etc/drcm/cm.cfg; drcm auth init'
     for k in "${@:2}"; do copy 1 "$k" .auth cm.cfg; done
     typed 1 'drcm config check' 'survives' 02
     for k; do typed "$k" 'systemctl enable --now drcm'; done
+}
+
+# begin K...: the same, and waits until it is healthy.
+begin() {
+    start "$@"
     until_healthy
 }
 
@@ -251,11 +257,14 @@ recovery() {
     until_healthy
 }
 
-all=(checks own_script shared_disk scheduled_copies two_nodes shared_witness recovery from_keepalived
+all=(checks own_script shared_disk scheduled_copies two_nodes shared_witness recovery
+    from_{keepalived,patroni}
     every_node relations arrival_script add_and_remove cluster_group crontab replicated_directory ocf_group
     service_link link_local second_network firewall:{nftables,iptables,firewalld}
+    network_manager:systemd-networkd
     aws_address aws_route google azure hetzner bgp
-    fence:{ipmilan,redfish,vmware_rest,virsh,pve,aws,gce} two_nodes_fence confirm_down
+    fence:{ipmilan,redfish,vmware_rest,vmware_soap,virsh,xvm,pve,aws,gce,azure_arm,openstack}
+    two_nodes_fence confirm_down
     recipients nagios prometheus reverse_proxy past_events
     readers database_by_hand accept_loss)
 (($# > 0)) || set -- "${all[@]}"

@@ -55,12 +55,36 @@ SCRIPT
     done
 }
 
+# Host 4 runs fence_virtd with libvirt's test driver. Host 1 loses power when the daemon destroys its machine.
+multicast_hypervisor() {
+    head -c 512 /dev/urandom | put /etc/cluster/fence_xvm.key 1 2 3 4
+    put /root/machines.xml 4 <<'XML'
+<node><domain type="test"><name>db1</name><memory>1024</memory><os><type>hvm</type></os></domain></node>
+XML
+    put /etc/fence_virt.conf 4 <<'CONF'
+fence_virtd { listener = "multicast"; backend = "libvirt"; }
+listeners { multicast { interface = "eth0"; key_file = "/etc/cluster/fence_xvm.key"; } }
+backends { libvirt { uri = "test:///root/machines.xml"; } }
+CONF
+    on 4 systemd-run --quiet --unit=hypervisor sh -c 'stdbuf -oL fence_virtd -F -d 2 | while read -r line; do
+        case $$line in *virDomainDestroy*db1*) curl -fsS -d "" http://localhost/power/off ;; esac; done'
+}
+
+account() {
+    put /etc/openstack/clouds.yaml 1 2 3 <<'YAML'
+clouds:
+  shop:
+    auth: { auth_url: "https://openstack.example.com/v3", username: drcm, password: secret, project_name: shop,
+      user_domain_name: Default, project_domain_name: Default }
+YAML
+}
+
 # fence AGENT: n1 has the line that the manual shows for this agent. It is cut off, and must be off before n2 serves.
 fence() {
     local line
     line=$(grep -o "| \`fence_$1, [^\`]*" "$root/docs/fencing.md" | cut -c 4-)
     provider
-    case $1 in ipmilan) board ;; virsh) hypervisor ;; esac
+    case $1 in ipmilan) board ;; virsh) hypervisor ;; xvm) multicast_hypervisor ;; openstack) account ;; esac
     typed 2 "printf '%s\n' $(cut -d , -f 2- <<<"$line" | tr -d ,) action=status | fence_$1" 'Status: ON'
     begin 1 2 3 <<<"$(echo '[CM_SERVER]'; exclusive_rows; nodes | sed "/^nodename = n1/a fence = $line")"
     until_served_by n1

@@ -84,3 +84,22 @@ firewall() {
     "$hosts" crash 1
     until_served_by n2
 }
+
+# removals LINE: runs the line on n1, and prints each removal of the floating address in the next seconds.
+removals() { echo "timeout 8 ip -4 monitor address | grep 'Deleted.* $net.50/' & sleep 1; $1 >/dev/null && wait"; }
+keeps_address() { typed 1 "$(removals "$1")" '^$'; }
+
+# network_manager PROGRAM: it removes the floating address of n1, until it has the setting that the manual shows.
+network_manager() {
+    local row file=/etc/systemd/network/10-eth0.network again='networkctl reload && networkctl reconfigure eth0'
+    row=$(grep "^| $1 " "$root/docs/addresses.md")
+    printf '[Match]\nName=eth0\n[Network]\nAddress=%s/24\n' "$net.11" | put $file 1
+    on 1 systemctl start systemd-networkd
+    first_file
+    typed 1 "$(removals "$again")" Deleted
+    until_served_by n1
+    typed 3 'drcm events tail --type address.disturbed' 'removed from eth0'
+    typed 1 "mkdir -p ${file%/*}; printf '%s\n' '[Network]' $(cut -d '`' -f 2 <<<"$row") >>$file"
+    keeps_address "$again"
+    until_served_by n1
+}

@@ -232,6 +232,103 @@ route("GET", PROXMOX + "/101/status/current")(lambda _request: {"data": {"status
 route("POST", PROXMOX + "/101/status/stop")(switch_off)
 
 
+# ESXi
+
+ESXI_TYPES = {
+    "Content": "sessionManager:Ref viewManager:Ref rootFolder:Ref propertyCollector:Ref searchIndex:Ref",
+    "TraversalSpec": "name type path skip",
+    "ObjectSpec": "obj:Ref skip selectSet:TraversalSpec*",
+    "PropertySpec": "type all pathSet*",
+    "PropertyFilterSpec": "propSet:PropertySpec* objectSet:ObjectSpec*",
+    "Property": "name val",
+    "Machine": "obj:Ref propSet:Property*",
+    "Machines": "objects:Machine*",
+}
+# The parameters of each call beside _this, and the type of its result.
+ESXI_CALLS = {
+    "RetrieveServiceContent": ("", "Content"),
+    "Login": ("userName password", "Ref"),
+    "Logout": ("", "Ref"),
+    "CreateContainerView": ("container:Ref type* recursive", "Ref"),
+    "RetrievePropertiesEx": ("specSet:PropertyFilterSpec", "Machines"),
+    "FindByUuid": ("uuid vmSearch", "Ref"),
+    "PowerOffVM_Task": ("", "Ref"),
+}
+
+
+def sequence(fields):
+    """Fields are NAME or NAME:TYPE, with a star for a list."""
+    return "<s:sequence>" + "".join(
+        f'<s:element name="{name}" type="{f"v:{kind}" if kind else "s:string"}" minOccurs="0" '
+        f'maxOccurs="{"unbounded" if star else 1}"/>'
+        for name, kind, star in re.findall(r"(\w+):?(\w*)(\*?)", fields)) + "</s:sequence>"
+
+
+@route("GET", "/sdk/vimService.wsdl")
+def esxi_description(_request):
+    def each(text):
+        return "".join(text.format(call=call, takes=sequence(f"_this:Ref {takes}"), gives=sequence(f"result:{gives}"))
+                       for call, (takes, gives) in ESXI_CALLS.items())
+    types = "".join(f'<s:complexType name="{name}">{sequence(fields)}</s:complexType>'
+                    for name, fields in ESXI_TYPES.items())
+    schema = types + each("""
+        <s:element name="{call}"><s:complexType>{takes}</s:complexType></s:element>
+        <s:element name="{call}Response"><s:complexType>{gives}</s:complexType></s:element>""")
+    return """<definitions xmlns="http://schemas.xmlsoap.org/wsdl/" xmlns:soap="http://schemas.xmlsoap.org/wsdl/soap/"
+            xmlns:s="http://www.w3.org/2001/XMLSchema" xmlns:v="urn:vim25" targetNamespace="urn:vim25">
+        <types><s:schema targetNamespace="urn:vim25" elementFormDefault="qualified">
+        <s:complexType name="Ref"><s:simpleContent><s:extension base="s:string">
+            <s:attribute name="type" type="s:string"/></s:extension></s:simpleContent></s:complexType>""" + schema + """
+        </s:schema></types>""" + each("""
+        <message name="{call}"><part name="parameters" element="v:{call}"/></message>
+        <message name="{call}Response"><part name="parameters" element="v:{call}Response"/></message>""") + """
+        <portType name="Port">""" + each("""
+        <operation name="{call}"><input message="v:{call}"/><output message="v:{call}Response"/></operation>""") + """
+        </portType><binding name="Binding" type="v:Port"><soap:binding style="document"/>""" + each("""
+        <operation name="{call}"><soap:operation soapAction="vim25"/>
+            <input><soap:body use="literal"/></input><output><soap:body use="literal"/></output></operation>""") + """
+        </binding><service name="Vim"><port name="Port" binding="v:Binding"><soap:address location="/sdk"/></port>
+        </service></definitions>"""
+
+
+@route("POST", "/sdk")
+def esxi(request):
+    call = re.search(r"Body><\w+:(\w+)", request.body)[1]
+    result = '<result type="Any">vm-1</result>'
+    if call == "Login" and ">secret<" not in request.body:
+        return None
+    if call == "RetrieveServiceContent":
+        parts = "".join(f'<{name} type="Any">1</{name}>' for name in re.findall(r"(\w+):", ESXI_TYPES["Content"]))
+        result = f"<result>{parts}</result>"
+    elif call == "RetrievePropertiesEx":
+        machine = {"name": "db1", "config.uuid": "1", "summary.runtime.powerState": power("poweredOn", "poweredOff")}
+        parts = "".join(f"<propSet><name>{name}</name><val>{value}</val></propSet>" for name, value in machine.items())
+        result = f'<result><objects><obj type="VirtualMachine">vm-1</obj>{parts}</objects></result>'
+    elif call == "PowerOffVM_Task":
+        switch_off()
+    return ('<e:Envelope xmlns:e="http://schemas.xmlsoap.org/soap/envelope/">'
+            f'<e:Body><{call}Response xmlns="urn:vim25">{result}</{call}Response></e:Body></e:Envelope>')
+
+
+# Azure and OpenStack
+
+AZURE = "/subscriptions/[0-]+/resourceGroups/shop/providers/Microsoft.Compute/virtualMachines/db1"
+route("GET", "/metadata/identity/oauth2/token")(lambda _request: {
+    "access_token": "trial", "expires_in": 3600, "resource": "https://management.azure.com"})
+route("GET", AZURE)(lambda _request: {
+    "properties": {"instanceView": {"statuses": [{"code": power("PowerState/running", "PowerState/stopped")}]}}})
+route("POST", AZURE + "/powerOff")(switch_off)
+
+SERVER = "3f6b0c1e-5d0a-4e7c-9a53-7e0f1c6a2b44"
+NOVA = {"type": "compute", "endpoints": [{"interface": "public", "url": "https://openstack.example.com/v2.1"}]}
+route("POST", "/v3/auth/tokens")(lambda request: {
+    "token": {"expires_at": "2999-01-01T00:00:00Z", "catalog": [NOVA]}} if '"secret"' in request.body else None)
+route("GET", "/v2.1/?")(lambda _request: {"version": {"id": "v2.1"}})
+route("GET", f"/v2.1/servers/{SERVER}")(lambda _request: {
+    "server": {"id": SERVER, "name": "db1", "status": power("ACTIVE", "SHUTOFF")}})
+route("POST", f"/v2.1/servers/{SERVER}/action")(lambda request: switch_off() if "os-stop" in request.body else None)
+
+
 @route("POST", "/drcm")
 def webhook(request):
     with open("/root/webhooks", "a", encoding="utf-8") as file:
@@ -253,6 +350,7 @@ class Request(http.server.BaseHTTPRequestHandler):
         self.send_header("Content-Type", "text/plain" if is_text else "application/json")
         self.send_header("Content-Length", len(text))
         self.send_header("Metadata-Flavor", "Google")
+        self.send_header("X-Subject-Token", "trial")
         self.end_headers()
         self.wfile.write(text)
 
