@@ -29,6 +29,7 @@ internal static class OnlyCopies
         if (!disk.Copies.Any(copy => copy.Node == node) || disk.NeedsAcceptLoss == node) return null;
         if (disk.NeedsAcceptLoss is not null) return $"it has the newest copy of the disk {disk.Disk}";
         string?[] others = [.. disk.Copies.Where(copy => copy.Node != node).Select(copy => copy.WhyNot)];
-        return others.Contains(null) ? null : $"no node can take the disk {disk.Disk} over: {string.Join(", ", others)}";
+        return others.Contains(null) ? null
+            : $"no node can take the disk {disk.Disk} over: {string.Join(", ", others)}";
     }
 }
