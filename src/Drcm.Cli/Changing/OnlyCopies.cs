@@ -10,7 +10,8 @@ internal static class OnlyCopies
     {
         // Its servers report nothing.
         var stopped = status.Slots.FirstOrDefault(slot => slot.StoppedWith is not null
-            && slot.Kind == ResourceKind.Postgres.Word() && (slot.Home == node || slot.Backups.Contains(node)));
+            && ResourceKinds.TryParse(slot.Kind, out var kind) && kind.IsDatabase()
+            && (slot.Home == node || slot.Backups.Contains(node)));
         if (stopped is not null)
             return ($"{stopped.Resource} is stopped, so its copies cannot be compared", "start it, and repeat this");
         var reasons = status.Databases.Select(d => WhyNeeded(node, d))
@@ -20,6 +21,7 @@ internal static class OnlyCopies
 
     private static string? WhyNeeded(string node, DatabaseLine database) =>
         database.IsNew || !database.Copies.Any(copy => copy.Node == node) ? null
+        : database.Primary is null ? database.WhyNoPrimary ?? $"{database.Database} has no primary yet"
         : database.Primary != node ? database.WhyNoPrimary
         : database.WhyNoSuccessor is { } why ? $"no node can take {database.Database} over: {why}"
         : null;

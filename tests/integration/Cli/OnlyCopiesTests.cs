@@ -1,4 +1,5 @@
 using Drcm.Cli.Changing;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
@@ -21,6 +22,18 @@ public sealed class OnlyCopiesTests
         Assert.Equal(
             isKept ? "postgres:shop is stopped, so its copies cannot be compared" : null,
             OnlyCopies.On(node, FakeDaemon.Status with { Slots = [shop] })?.Why);
+    }
+
+    [Theory]
+    [InlineData(null, "postgres:shop has no primary yet")]
+    [InlineData("n2", null)]
+    public void On_DatabaseStarts_ItsNodeIsKeptUntilAnotherOneServes(string? primary, string? expected)
+    {
+        var copy = new CopyLine("n1", null, null, false, "", null, 0, null, null, "");
+        var shop = new DatabaseLine(
+            "postgres:shop", primary, SyncMode.Available, 1, 1, true, [], 0, null, null, [copy]);
+
+        Assert.Equal(expected, OnlyCopies.On("n1", FakeDaemon.Status with { Databases = [shop] })?.Why);
     }
 
     [Theory]
