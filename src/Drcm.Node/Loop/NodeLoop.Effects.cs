@@ -113,7 +113,8 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.Meter.Applied(now, _core.State, events, isNews, node => _core.HeardAgo(now, node));
         foreach (var applied in events)
         {
-            if (applied is { IsEffective: true, Event.Event: ClusterConfigured configured }) Keep(index, batch, configured);
+            if (applied is { IsEffective: true, Event.Event: ClusterConfigured configured })
+                Keep(index, batch.At, batch.Actor, configured);
             var name = EventNames.Of(applied.Event.Event);
             if (applied.WhyNot is { } whyNot) LogIgnored(index.Value, name, whyNot);
             else if (isNews && applied.Event.Event is QuorumConflict) LogConflict(index.Value, applied.Event.Reason);
@@ -122,14 +123,15 @@ internal sealed partial class NodeLoop : INodeEffects
         }
     }
 
-    private void Keep(LogIndex index, EventBatch batch, ClusterConfigured configured) => _keeping = StoreAsync(
-        _keeping,
-        () =>
-        {
-            _parts.Versions.Keep(index, batch.At, batch.Actor, configured);
-            return true;
-        },
-        _ => { });
+    private void Keep(LogIndex index, DateTimeOffset? at, string actor, ClusterConfigured configured) =>
+        _keeping = StoreAsync(
+            _keeping,
+            () =>
+            {
+                _parts.Versions.Keep(index, at, actor, configured);
+                return true;
+            },
+            _ => { });
 
     void INodeEffects.Restored(LogIndex from, ClusterState state)
     {
@@ -137,6 +139,9 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.History.Restored(state);
         _parts.Meter.Restored(state);
         _parts.Compaction.Restored();
+        // Otherwise this node could not undo the next change.
+        if (state.Definition is not null)
+            Keep(state.ConfiguredAt, null, "", new ClusterConfigured(state.DefinitionText, state.ConfigurationFile));
         // The snapshot may contain the start of this daemon. Then all later events are new.
         if (state.Nodes.TryGetValue(_parts.Options.Self, out var self) && self.Incarnation == _parts.Options.Incarnation) _isCaughtUp = true;
         LogRestored(from.Value, state.Version.Value);

@@ -18,7 +18,8 @@ internal sealed partial class ConfigurationVersions(string configFile, string sp
     private readonly string _directory = Path.Combine(spoolDir, ConfigurationVersion.Folder);
 
     /// <summary>Stores a version once: a restarted daemon reads old entries again.</summary>
-    public void Keep(LogIndex index, DateTimeOffset at, string actor, ClusterConfigured configured) => BestEffort.Do(
+    /// <param name="at">Null: it has come with a snapshot.</param>
+    public void Keep(LogIndex index, DateTimeOffset? at, string actor, ClusterConfigured configured) => BestEffort.Do(
         () =>
         {
             var version = new ConfigurationVersion(index, at, NameOf(actor, configured.On), TextOf(configured));

@@ -281,6 +281,32 @@ public sealed class JoinStories
         Assert.All([1, 3], n => Assert.Equal(file, site.Read(n, "cm.cfg")));
     }
 
+    /// <summary>The log of a recovered cluster begins with a snapshot.</summary>
+    [Timed]
+    [Fact]
+    public async Task Join_AfterARecovery_TheHostKeepsTheConfigurationInForce()
+    {
+        await using var site = await JoinSite.StartAsync(3, Quick);
+        await site.MustAsync(2, await site.InviteAsync());
+        await site.MustAsync(3, await site.InviteAsync());
+        await site.MustAsync(3, "/etc/init.d/drcm stop");
+        await site.MustAsync(2, "/etc/init.d/drcm stop");
+        await site.Cluster.UntilAsync(
+            "node1 has given the others up",
+            async limit => (await site.Cluster.Daemons[0].Control.RecoveryAsync(limit)).WhyNot.Length == 0,
+            Test);
+        await site.MustAsync(1, "drcm cluster recover --yes");
+        await site.UntilAsync(1, "it has a quorum", s => s.Cluster.HasQuorum);
+        await site.WipeAsync(2);
+
+        await site.MustAsync(2, await site.InviteAsync());
+
+        await site.Cluster.UntilAsync(
+            "node2 has a version", async _ => (await site.RunAsync(2, "drcm config history")).ExitCode == 0, Test);
+        var history = await site.MustAsync(2, "drcm config history");
+        Assert.Contains("at an unknown time", history, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Join_HostThatWasRemoved_BeginsWithAnEmptySpool()
     {

@@ -18,7 +18,7 @@ public sealed class UnlistedPrimaryTests
         Play("config postgres-without-n1");
 
         Assert.StartsWith(
-            "cm.cfg no longer lists n1 for postgres:shop, which drcm config rollback can undo; postgres:shop waits",
+            "cm.cfg no longer lists n1 for postgres:shop, so list it again or use drcm config rollback; postgres",
             WhyNoPrimary(), StringComparison.Ordinal);
     }
 

@@ -11,7 +11,8 @@ internal static class WhyNoPrimary
     {
         var (why, last) = (Of(database, view), database.Last.Node);
         return why is null || listed.Contains(last) || Succession.IsEnough(database, view.Copies.Where(view.IsUp)) ? why
-            : $"cm.cfg no longer lists {last} for {database.FullName}, which drcm config rollback can undo; {why}";
+            : $"cm.cfg no longer lists {last} for {database.FullName}, "
+                + $"so list it again or use drcm config rollback; {why}";
     }
 
     /// <summary>A sentence with what would help; null: a primary serves, or appears without help.</summary>
