@@ -35,7 +35,12 @@ internal static class RemoveNodeCommand
             var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
             var name = parsed.GetRequiredValue(node);
             var text = Without(name, file, await client.StatusAsync(cancellationToken));
-            choices = choices with { Basis = file, Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}" };
+            choices = choices with
+            {
+                Basis = file,
+                Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}",
+                LastCheck = status => RequireOtherCopies(name, status),
+            };
             var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
             return exit != ExitCodes.Success || choices.IsDryRun
                 ? exit
@@ -58,11 +63,7 @@ internal static class RemoveNodeCommand
                 $"{name} cannot remove itself",
                 status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm");
         }
-        if (OnlyCopies.On(name, status) is { } data)
-        {
-            throw ControlException.Invalid(
-                $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
-        }
+        RequireOtherCopies(name, status);
         if (status.Cluster.FeatureLevel < FeatureLevel.Fourth
             && status.Slots.FirstOrDefault(s => s.Home == name && s.StoppedWith is not null) is { } stopped)
         {
@@ -82,6 +83,13 @@ internal static class RemoveNodeCommand
         foreach (var obstacle in removal.Obstacles) Console.Error.WriteLine(obstacle.Render(file.Path));
         throw ControlException.Invalid(
             $"{name} is still needed, nothing was changed", "change these lines first with drcm config edit");
+    }
+
+    private static void RequireOtherCopies(string name, ClusterStatus status)
+    {
+        if (OnlyCopies.On(name, status) is not { } data) return;
+        throw ControlException.Invalid(
+            $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
     }
 
     private static string WhatIsLeft(string text)

@@ -73,6 +73,7 @@ internal static class ApplyCommand
         var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
         if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
             Confirmation.Ask("config apply", "With this file, not everything that stops starts again.", "yes", "that it is to stay down", "");
+        if (choices.LastCheck is { } check) check(await client.StatusAsync(cancellationToken));
         if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit) return exit;
         var waiting = waits ? await Waiting.BeginAsync(client, request, cancellationToken) : null;
         var answer = await client.CommandAsync(request, cancellationToken);

@@ -50,5 +50,8 @@ internal sealed class ApplyOptions(bool alwaysAsks = false)
 
         /// <summary>Sentences before that question.</summary>
         public string Warning { get; init; } = "";
+
+        /// <summary>Gets a new status after all questions, and throws if the change is no longer safe.</summary>
+        public Action<ClusterStatus>? LastCheck { get; init; }
     }
 }

@@ -52,6 +52,24 @@ public sealed class RemovedNodeStories
         await shop.NoRowIsLostAsync();
     }
 
+    [Fact]
+    public async Task Remove_ClusterStopsWhileTheQuestionIsOpen_IsRefused()
+    {
+        await using var shop = await StartAsync();
+
+        var said = await ShopCluster.RunAsync(shop[2], """
+            export -f drcm
+            mkfifo /run/answer
+            SHELL=/bin/bash script -qfc 'drcm node remove node1' /dev/null <>/run/answer | while read -r line; do
+                echo "$line"
+                case $line in *'leaves the cluster'*) drcm cluster stop </dev/null; echo yes >/run/answer ;; esac
+            done
+            """);
+
+        Assert.Contains("an operator stops the cluster", said, StringComparison.Ordinal);
+        Assert.Contains("node1 may have data that no other node has", said, StringComparison.Ordinal);
+    }
+
     private static async Task<ShopCluster> StartAsync()
     {
         var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
