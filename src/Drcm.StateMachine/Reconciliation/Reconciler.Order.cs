@@ -172,7 +172,13 @@ public partial class Reconciler
     private bool IsLeftAlone(LocalResource resource, ReconcilerInput input, bool isBarred)
     {
         if (!resource.IsFound || resource.Id.Kind != ResourceKind.Filesystem) return false;
-        if (isBarred) return true;
+        if (isBarred)
+        {
+            // While it counts as mounted, this node cannot join a newer generation, and so stays barred.
+            if (input.Now < resource.NextAsk) WakeAt(resource.NextAsk);
+            else Begin(resource, ActionKind.Look, resource.Slot, LogIndex.None, "is it still mounted?");
+            return true;
+        }
         resource.IsFound = false;
         // A leader of an earlier release does not read the report, and would have it mounted elsewhere.
         if (input.State.Level >= FeatureLevel.Second && !input.State.Slots.Values.Any(s => s.Id.Resource == resource.Id && s.Owner == _self && !s.IsOccupied)) resource.BeGone();

@@ -159,6 +159,13 @@ public partial class Reconciler
             FinishAsk(resource, now, result, effects);
             return;
         }
+        resource.NextAsk = now + FoundLookInterval;
+        if (resource is { IsFound: true, Id.Kind: ResourceKind.Filesystem })
+        {
+            if (result.Outcome != ActionOutcome.Failed) return;
+            resource.IsFound = false;
+            resource.BeGone();
+        }
         if (result.Outcome == ActionOutcome.Failed) return;
         resource.Phase = LocalPhase.Starting;
         resource.IsFound = true;

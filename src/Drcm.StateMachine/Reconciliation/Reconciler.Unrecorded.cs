@@ -7,6 +7,9 @@ public partial class Reconciler
     /// that reaches the cluster needs about a second.</summary>
     internal static readonly TimeSpan IntroductionWaitMax = TimeSpan.FromSeconds(10);
 
+    /// <summary>Time between two looks at a file system that was found mounted, while the log is not read.</summary>
+    private static readonly TimeSpan FoundLookInterval = TimeSpan.FromSeconds(5);
+
     private TimeSpan? _goesByOwnFileAt;
     private bool _hasComeUp;
 
