@@ -245,11 +245,18 @@ internal sealed class WorldLog
     {
         _entries.Add((index, batch));
         _committedAt.Add(_world.Now);
+        var before = State;
         State = _world.Rules.Decisions.Apply(State, index, batch).State;
         _states.Add(State);
         foreach (var slot in State.Slots.Values)
         {
-            if (slot.Token == index && slot.Owner is { } owner) _assigned.Add((slot.Id, index, owner));
+            if (slot.Owner is { } owner && (slot.Token == index || IsRenamed(slot, before)))
+                _assigned.Add((slot.Id, slot.Token, owner));
         }
     }
+
+    /// <summary>The slot has replaced one of its resource with another home, and has its owner and its token.</summary>
+    private bool IsRenamed(SlotState slot, ClusterState before) =>
+        !before.Slots.ContainsKey(slot.Id) && before.SlotsOf(slot.Id.Resource).Any(
+            former => former.Token == slot.Token && former.Owner == slot.Owner && !State.Slots.ContainsKey(former.Id));
 }
