@@ -6,6 +6,7 @@ using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Announcements;
 using Drcm.Node.Resources.Probes;
 using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Addresses;
@@ -17,6 +18,11 @@ internal sealed class AddressHolder
     private const string EndedBefore = "ended before it was put there";
 
     private readonly ConcurrentDictionary<PlacedAddress, (Task<byte[]?> Answer, TimeSpan At)> _asked = new();
+
+    /// <summary>Rows without an interface, as they were placed, until their stop. A network manager may remove the
+    /// host's own address for a moment, together with the floating one.</summary>
+    private readonly ConcurrentDictionary<ResourceId, IpAddressDefinition> _found = new();
+
     private readonly Lock _lock = new();
     private readonly AddressTurns _turns;
     private readonly OwnRemovals _own = new();
@@ -102,6 +108,7 @@ internal sealed class AddressHolder
     /// <returns>Null: the address is on none of them. Otherwise the reason why it still is.</returns>
     public async Task<string?> StopAsync(IpAddressDefinition ip)
     {
+        _found.TryRemove(ip.Id, out _);
         try
         {
             return await _turns.TakeAsync<string?>(turn =>
@@ -193,9 +200,10 @@ internal sealed class AddressHolder
         AddressTurn turn, IpAddressDefinition ip, CancellationToken cancellationToken)
     {
         var networks = ip.IsAuto ? turn.All.Select(a => a.Network) : [];
-        if (ip.IsAuto && ip.FaultIn(networks) is var (what, remedy))
+        var row = ip.In(networks) ?? _found.GetValueOrDefault(ip.Id, ip);
+        if (ip.IsAuto && row.FaultIn(networks) is var (what, remedy))
             return () => (null, Task.FromResult<byte[]?>(null), $"{what}; {remedy}");
-        var place = AddressPlace.Of(turn.Link, ip.In(networks)!, out var link, out var problem);
+        var place = AddressPlace.Of(turn.Link, row, out var link, out var problem);
         if (place is { } found) Secondaries.Keep(link!.Name, found.Address);
         var isAsked = place is { } there && link is { IsLoopback: false } && !turn.Of(ip).Any(a => a.Link == there.Link);
         var answer = isAsked ? AnswerAsync(link!, place!.Value, cancellationToken) : Task.FromResult<byte[]?>(null);
@@ -207,7 +215,11 @@ internal sealed class AddressHolder
     {
         if (cancellationToken.IsCancellationRequested) return () => EndedBefore;
         if (IsLeaseOver(out var rest)) return () => $"the lease ended before {place.Address} was put there";
-        if (ip.IsAuto) Found(ip, place.Link);
+        if (ip.IsAuto)
+        {
+            Found(ip, place.Link);
+            if (ip.In(turn.All.Select(a => a.Network)) is { } row) _found[ip.Id] = row;
+        }
         var isHere = false;
         foreach (var held in turn.Of(ip))
         {

@@ -10,9 +10,11 @@ internal static class NetworkPrograms
     internal static string Hint(string device, string root = "")
     {
         var index = NetlinkAddresses.IndexOf(device);
-        if (Value($"{root}/run/systemd/netif/links/{index}", "ADMIN_STATE=configur") is not null)
+        var link = $"{root}/run/systemd/netif/links/{index}";
+        // While networkd removes addresses, the state is "initialized" or still the former one, which may be "failed".
+        if (Value(link, "ADMIN_STATE=") is "initialized" or "configuring" or "configured" or "failed")
         {
-            var file = Path.GetFileName(Value($"{root}/run/systemd/netif/links/{index}", "NETWORK_FILE=/")) is { Length: > 0 } name ? name : "NAME.network";
+            var file = Path.GetFileName(Value(link, "NETWORK_FILE=/")) is { Length: > 0 } name ? name : "NAME.network";
             return $", probably by systemd-networkd; prevent it with KeepConfiguration=static under [Network] in /etc/systemd/network/{file}.d/drcm.conf";
         }
         if (File.Exists($"{root}/run/NetworkManager/devices/{index}") && Value($"{root}/run/NetworkManager/devices/{index}", "managed=") != "false")

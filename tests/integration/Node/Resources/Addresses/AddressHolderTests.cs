@@ -54,6 +54,24 @@ public sealed class AddressHolderTests
         Assert.Equal("eth0", Assert.Single(held).Interface);
     }
 
+    [Fact]
+    public async Task Start_TheHostsOwnAddressWasRemovedWithIt_ReturnsToItsInterfaceUntilTheStop()
+    {
+        await using var network = await CreateAsync();
+        var (host, holder) = (network.Hosts[0], Leased());
+        var web = Sample.Ip("10.88.0.100", IpAddressDefinition.Auto, IpAddressDefinition.Auto);
+        Assert.Null(await StartAsync(host, holder, web));
+        await host.RunAsync(["ip", "-4", "address", "flush", "dev", "eth0"], Test);
+
+        Assert.Null(await StartAsync(host, holder, web));
+
+        var shown = (await host.RunAsync(["ip", "address", "show", "dev", "eth0"], Test)).Output;
+        Assert.Contains("inet 10.88.0.100/24 ", shown, StringComparison.Ordinal);
+        await host.RunAsync(["ip", "-4", "address", "flush", "dev", "eth0"], Test);
+        Assert.Null(await host.Within(() => holder.StopAsync(web)));
+        Assert.StartsWith("this host has no address", await StartAsync(host, holder, web), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("255.0.255.0", "eth0", "netmask 255.0.255.0 is not valid for 10.88.0.100; correct its row in cm.cfg")]
     [InlineData("33", "eth0", "netmask 33 is not valid for 10.88.0.100; correct its row in cm.cfg")]
