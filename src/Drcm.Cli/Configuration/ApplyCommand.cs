@@ -44,6 +44,8 @@ internal static class ApplyCommand
         if (basis is not null) await basis.RequireAsync(client, cancellationToken);
         var onlyTells = isSure || isDryRun || basis is not null;
         Ask(preview.Dropped, onlyTells);
+        if (OnlyCopies.LeftBehind(definition, status) is { IsEmpty: false } data)
+            Ask(string.Join('\n', data), "that the file is to be applied all the same", onlyTells);
         var files = choices.WithFiles ? await FileCopies.PlanAsync(client, file, cancellationToken) : FileCopies.None;
         ImmutableArray<string> lacks = choices.Config is not { } config ? [] :
         [
@@ -152,8 +154,7 @@ internal static class ApplyCommand
     {
         if (dropped.IsEmpty) return;
         var list = $"With this file, no node runs these any more:\n{string.Join('\n', dropped.Select(d => $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"))}";
-        if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(list);
-        else Confirmation.Ask("config apply", list, "yes", "that they are to stop", "");
+        Ask(list, "that they are to stop", isSure);
     }
 
     /// <summary>Lists what nodes lack for the file. Asks for confirmation if there is a terminal.</summary>
@@ -162,8 +163,13 @@ internal static class ApplyCommand
     {
         if (lacks.IsEmpty) return;
         var list = $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\nThe plan does not know that: a start that needs any of it will fail.";
-        if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(list);
-        else Confirmation.Ask("config apply", list, "yes", "that the file is to be applied all the same", "");
+        Ask(list, "that the file is to be applied all the same", isSure);
+    }
+
+    private static void Ask(string warning, string agreed, bool isSure)
+    {
+        if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(warning);
+        else Confirmation.Ask("config apply", warning, "yes", agreed, "");
     }
 
     private static void Print(string path, CommandAnswer answer, ImmutableArray<FoundOption> found, AssumedRows uses)

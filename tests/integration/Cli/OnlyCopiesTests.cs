@@ -1,11 +1,12 @@
-using Drcm.Cli.Changing;
+using Drcm.Cli.Configuration;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
-/// <summary>Which nodes <c>drcm node remove</c> keeps for their data.</summary>
+/// <summary>Which nodes <c>drcm node remove</c> keeps for their data, and <c>drcm config apply</c> warns of.</summary>
 public sealed class OnlyCopiesTests
 {
     [Theory]
@@ -22,6 +23,29 @@ public sealed class OnlyCopiesTests
         Assert.Equal(
             isKept ? "postgres:shop is stopped, so its copies cannot be compared" : null,
             OnlyCopies.On(node, FakeDaemon.Status with { Slots = [shop] })?.Why);
+    }
+
+    [Theory]
+    [InlineData("shop, 17/main, nodes=n2 n3", "n1")]
+    [InlineData("shop, 17/main, nodes=n1 n3", "n2")]
+    [InlineData("shop, 17/main, nodes=n2 n1", null)]
+    [InlineData("other, 17/main, nodes=n3", null)]
+    public void LeftBehind_DatabaseIsStopped_NamesTheNodesThatItsRowLoses(string row, string? expected)
+    {
+        string[] names = ["n1", "n2", "n3"];
+        var nodes = names.Select(n => $"[CM_NODE]\nnodename = {n}\nhostname = {n}\nkeep_alive_ip = 10.0.0.{n[1]}\n");
+        var next = CmConfigReader.Read($"[CM_SERVER]\n[CM_POSTGRES]\n{row}\n{string.Concat(nodes)}").Definition!;
+        var shop = FakeDaemon.Status.Slots[0] with
+        {
+            Slot = "postgres:shop@n1", Kind = "postgres", Nickname = "shop", Home = "n1", Backups = ["n2"],
+            StoppedWith = "postgres:shop@n1",
+        };
+        var status = FakeDaemon.Status with
+        {
+            Slots = [shop], Nodes = [.. names.Select(name => FakeDaemon.Status.Nodes[0] with { Name = name })],
+        };
+
+        Assert.Equal(expected, OnlyCopies.LeftBehind(next, status).SingleOrDefault()?.Split(' ')[0]);
     }
 
     [Theory]

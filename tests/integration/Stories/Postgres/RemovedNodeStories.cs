@@ -53,6 +53,19 @@ public sealed class RemovedNodeStories
     }
 
     [Fact]
+    public async Task Edit_ClusterIsStoppedAndTheDatabaseLosesANode_Warns()
+    {
+        await using var shop = await StartAsync();
+        await ShopCluster.RunAsync(shop[2], "drcm cluster stop");
+
+        var said = await ShopCluster.RunAsync(shop[2], """
+            EDITOR="sed -i '/^nodename *= *node3/a node_is_active = 0'" drcm config edit --dry-run 2>&1
+            """);
+
+        Assert.Contains("node3 may have data that no other node has", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Remove_ClusterStopsWhileTheQuestionIsOpen_IsRefused()
     {
         await using var shop = await StartAsync();
