@@ -26,6 +26,10 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
 
     public bool IsSynchronising { get; private set; }
 
+    /// <summary>DRBD has not heard that the peer's resynchronisation has ended. A reboot of the peer does not end it.
+    /// </summary>
+    public bool IsSyncSource { get; private set; }
+
     public bool HasDisk { get; private set; } = true;
 
     /// <summary>What the metadata say against this copy; empty: nothing.</summary>
@@ -101,6 +105,7 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     {
         if (!IsSynchronising || IsMisled || !Peer.HasDisk) return false;
         (Lacks, IsSynchronising, Mark) = (Peer.Lacks, false, "");
+        Peer.IsSyncSource = false;
         return true;
     }
 
@@ -149,12 +154,13 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     private void Compare()
     {
         IsSynchronising = HasDisk && Peer.HasDisk && (Lacks > 0 || Mark.Length > 0);
+        Peer.IsSyncSource = IsSynchronising;
         if (IsSynchronising && marksCopies) Mark = DrbdState.Inconsistent;
     }
 
     private void Disconnect()
     {
-        (IsConnected, IsAlone, IsSynchronising) = (false, false, false);
+        (IsConnected, IsAlone, IsSynchronising, IsSyncSource) = (false, false, false, false);
         Connection++;
     }
 }

@@ -113,7 +113,7 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
         });
     }
 
-    private bool IsCurrent => Kernel.IsUp && Kernel.IsPrimary && Kernel.IsConnected && !Peer.Kernel.IsSynchronising && Kernel.Reaches;
+    private bool IsCurrent => Kernel is { IsUp: true, IsPrimary: true, IsConnected: true, IsSyncSource: false };
 
     public void Crash()
     {

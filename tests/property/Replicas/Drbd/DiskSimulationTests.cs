@@ -21,6 +21,10 @@ public sealed class DiskSimulationTests
     }
 
     [Fact]
+    public void Run_PeerRebootsUnnoticedWhileItIsSynchronised_LosesNoAcknowledgedWrite() =>
+        Assert.Empty(new DiskRun(8605458, DiskRules.All).Run());
+
+    [Fact]
     public void Run_OfTwoNodesWithoutAWitness_LosesNoAcknowledgedWrite()
     {
         for (ulong seed = 1; seed <= Seeds; seed++)
