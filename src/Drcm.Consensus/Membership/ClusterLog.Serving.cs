@@ -60,7 +60,7 @@ public sealed partial class ClusterLog
                 () => NewVoter(join.Members.Members.ToDictionary(m => m.Name, m => m.EndPoint, StringComparer.Ordinal), join.Floor), _stop.Token);
         }
 
-        return JoinRequest.WriteAnswer(((DotNextLog)Current).LastIndex);
+        return JoinRequest.WriteAnswer(((DotNextLog)Current).JoinedIndex);
     }
 
     private ValueTask<ReadOnlyMemory<byte>> OnFollowAsync(PeerRequest request, CancellationToken cancellationToken) =>

@@ -192,6 +192,7 @@ internal sealed partial class NodeLoop : INodeEffects
     private async Task ChangeMembersAsync(LogStep step, ClusterDefinition? definition)
     {
         string? whyNot;
+        _memberChanges++;
         try
         {
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
@@ -204,6 +205,7 @@ internal sealed partial class NodeLoop : INodeEffects
         }
         Post(now =>
         {
+            _memberChanges--;
             _core.LogMembersChanged(now, MemberNames());
             _core.MembersChanged(now, whyNot);
         });

@@ -52,6 +52,7 @@ internal sealed partial class NodeLoop : IDisposable
     private bool _isCaughtUp;
     private string? _lastLeader;
     private long _leaderChanges;
+    private int _memberChanges;
 
     public NodeLoop(NodeLoopParts parts, ILogger<NodeLoop> logger)
     {
@@ -250,7 +251,8 @@ internal sealed partial class NodeLoop : IDisposable
     private void Tick()
     {
         // Cheap compared with a tick, and only the core of the leader reads the members.
-        if (_core.IsLeading) Step(now => _core.LogMembersChanged(now, MemberNames()));
+        // A new member must not become a voter before its change has ended.
+        if (_core.IsLeading && _memberChanges == 0) Step(now => _core.LogMembersChanged(now, MemberNames()));
         Step(TickCore);
         LeaveWord();
         LookForTrouble();

@@ -35,6 +35,21 @@ public sealed class MemberChangeTests
     }
 
     [Fact]
+    public async Task Add_SecondMember_EndsWhenItsEngineUsesTheList()
+    {
+        using var limit = new Limit();
+        await using var cluster = new GrowingCluster("a", "b");
+        await cluster.StartAsync(limit.Token, "a");
+        var leader = await cluster.LeaderAsync(limit.Token);
+        await cluster.StartToJoinAsync("b", "a", limit.Token);
+
+        var outcome = await leader.AddMemberAsync(cluster.Member("b"), limit.Token);
+
+        Assert.Equal(AppendStatus.Committed, outcome.Status);
+        Assert.True(cluster["b"].JoinedIndex >= outcome.Index || !leader.Leadership.IsSelf, "b lacks the list");
+    }
+
+    [Fact]
     public async Task Restart_AfterChanges_StoredMembersCountAndNotTheGivenOnes()
     {
         using var limit = new Limit();

@@ -23,6 +23,10 @@ public sealed partial class DotNextLog
     /// <summary>Index of the newest entry in this member's log, committed or not.</summary>
     internal long LastIndex => _store?.LastIndex ?? 0;
 
+    /// <summary>The answer to a join request: <see cref="LastIndex"/>, but the list that adds this member counts only
+    /// when the engine uses it.</summary>
+    internal long JoinedIndex => IsInForce && _engine?.IsMember != true ? NewestListIndex - 1 : LastIndex;
+
     /// <summary>Index of the newest member list that is known to be committed; 0 for the initial list.</summary>
     internal long CommittedListIndex => _store?.ListAt(_store.CommitIndex).Index ?? 0;
 
@@ -175,6 +179,11 @@ public sealed partial class DotNextLog
 
                 if (await ChangeAsync(before, c => _engine!.AddMemberAsync(member.EndPoint, c), cancellationToken) is { } outcome)
                 {
+                    if (outcome.Status == AppendStatus.Committed && NewestList.Count == 2)
+                    {
+                        await UntilFollowsAsync(member, request, cancellationToken);
+                    }
+
                     return outcome;
                 }
 
@@ -196,6 +205,30 @@ public sealed partial class DotNextLog
             }
 
             await Task.Delay(CatchUpPause, cancellationToken);
+        }
+    }
+
+    /// <summary>A node may answer nothing for a second while its engine makes it a member. If it were the second voter
+    /// by then, it would not learn that, and the first one would lose its lease.</summary>
+    private async Task UntilFollowsAsync(LogMember member, byte[] request, CancellationToken cancellationToken)
+    {
+        var (listIndex, since, hasList) = (NewestListIndex, TimeProvider.System.GetTimestamp(), false);
+        while (Leadership.IsSelf && TimeProvider.System.GetElapsedTime(since) < NoProgressMax)
+        {
+            // With two members, a round needs the answer of the new one.
+            await _engine!.HurryAsync(cancellationToken);
+            if (hasList) return;
+            try
+            {
+                var answer = await _requests.AskAsync(member.Name, RequestKinds.Join, request, cancellationToken);
+                hasList = JoinRequest.ReadAnswer(answer.Span) >= listIndex;
+            }
+            catch (PeerUnreachableException)
+            {
+                // If that lasts, the leadership ends.
+            }
+
+            if (!hasList) await Task.Delay(CatchUpPause, cancellationToken);
         }
     }
 
