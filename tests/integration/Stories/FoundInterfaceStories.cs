@@ -93,6 +93,31 @@ public sealed class FoundInterfaceStories
         Assert.DoesNotContain(" 10.99.0.50/", await AddressesAsync(home, "eth0"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("web, 10.99.0.50, nodes=node1")]
+    [InlineData("web, 10.99.0.50, 24, eth0, nodes=node1")]
+    public async Task Address_OwnersOwnAddressIsAddedAfterIt_ConnectionsComeFromTheOwnOne(string row)
+    {
+        await using var cluster = await StartAsync(row);
+        var home = cluster.Daemons[0];
+        await ClusterOfHosts.RunSiteAsync(home.Host, "ip address add 10.99.0.1/24 dev eth0", Test);
+        await cluster.UntilAllAsync("node1 runs it", s => s.Slots is [{ IsRunning: true }], Test);
+
+        await ClusterOfHosts.RunSiteAsync(
+            home.Host, "ip address del 10.99.0.1/24 dev eth0 && ip address add 10.99.0.1/24 dev eth0", Test);
+
+        await cluster.WithinPatienceAsync("the floating address is the second one", UntilSecondAsync, Test);
+        var route = await home.Host.RunAsync(["ip", "route", "get", "10.99.0.2"], Test);
+        Assert.Contains(" src 10.99.0.1 ", route.Output, StringComparison.Ordinal);
+
+        async Task<bool> UntilSecondAsync(CancellationToken cancellationToken)
+        {
+            string[] second = ["ip", "address", "show", "secondary", "to", "10.99.0.50"];
+            while ((await home.Host.RunAsync(second, cancellationToken)).Output.Length == 0) { }
+            return true;
+        }
+    }
+
     private static async Task<string> AddressesAsync(HostDaemon on, string device) =>
         (await on.Host.RunAsync(["ip", "-o", "address", "show", "dev", device], Test)).Output;
 

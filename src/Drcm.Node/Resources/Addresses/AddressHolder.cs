@@ -195,6 +195,30 @@ internal sealed class AddressHolder
         return () => true;
     });
 
+    /// <summary>Outgoing connections use the first IPv4 address of a network. If the host's own one was added after
+    /// floating ones, these are removed and added again.</summary>
+    /// <param name="held">Rows whose addresses drcm adds itself.</param>
+    /// <exception cref="IOException">The task fails with it if the kernel did not answer.</exception>
+    public Task PutBehindAsync(InterfaceAddress own, IEnumerable<IpAddressDefinition> held) =>
+        _turns.TakeAsync<bool>(turn =>
+        {
+            var rows = held.SelectMany(ip => turn.Of(ip).Select(a => (Row: ip, Held: a))).ToLookup(p => p.Held);
+            var network = turn.All.FindAll(a => a.Link == own.Link && a.Placed.Network == own.Placed.Network);
+            // A stop in the same batch must not be undone.
+            var first = network.TakeWhile(rows.Contains).ExceptBy(turn.Removed, a => a.Address).ToArray();
+            if (first.Length == 0 || network.TrueForAll(rows.Contains)) return () => false;
+            if (IsLeaseOver(out var rest) || !Secondaries.Keep(own.Interface, own.Address)) return () => false;
+            foreach (var address in first)
+            {
+                var row = rows[address].First().Row.In([own.Network]);
+                if (row is null || AddressPlace.Of(turn.Link, row, out _, out _) is not { } place) continue;
+                if (place.Link != address.Link) continue;
+                Remove(turn, address, _ => { });
+                turn.Change(AddressChange.Add(place, LifetimeOf(place.Scoped, rest)), _ => { });
+            }
+            return () => true;
+        });
+
     /// <returns>The place for the address, and the answer of the neighbours. They are not asked for an address on loopback or one that is already here.</returns>
     private Func<(PlacedAddress? Place, Task<byte[]?> Answer, string? Problem)> Plan(
         AddressTurn turn, IpAddressDefinition ip, CancellationToken cancellationToken)

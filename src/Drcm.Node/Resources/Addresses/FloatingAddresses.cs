@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Network;
+using Drcm.Node.Host.Scripts;
 using Drcm.Node.Protection.Gate;
 using Drcm.Node.Resources.Announcements;
 using Drcm.Node.Spool.Storage;
@@ -221,11 +223,18 @@ internal sealed class FloatingAddresses : IDisposable
     private void Added(InterfaceAddress added)
     {
         IpAddressDefinition? row;
+        Rows assigned;
         lock (_lock)
         {
+            assigned = _assigned;
             if (_held.Of(added.Address).Any(ip => _holder.IsOf(ip, added))) return;
             row = _listed.Of(added.Address).FirstOrDefault(ip => _holder.IsOf(ip, added));
             if (row is null && _listed.Of(added.Address).Any()) _monitor.ListAgain();
+        }
+        if (row is null && added.Address.AddressFamily == AddressFamily.InterNetwork)
+        {
+            var near = assigned.All.Where(ip => added.Placed.Network.Contains(ip.Address)).Select(ip => ip.Row);
+            if (near.Where(BuiltInScript.Is).ToArray() is [_, ..] rows) _ = _holder.PutBehindAsync(added, rows);
         }
         // drcm may have removed the address since this report.
         if (row is null || !IsStillThere(added)) return;

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Network;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -19,12 +20,17 @@ internal sealed partial class LinkMonitor : IDisposable
     /// <summary>Interval without neighbours to ask. The kernel reports every change, so this only bounds the effect of a mistake.</summary>
     private static readonly TimeSpan QuietInterval = TimeSpan.FromSeconds(3);
 
+    /// <summary>The return of the host's own address is no change of a link, and has to be seen before the link counts
+    /// as lost. Reports of addresses would wake this thread for each floating one.</summary>
+    private static readonly TimeSpan MissingInterval = TimeSpan.FromMilliseconds(200);
+
     private readonly NodeId _self;
     private readonly ILogger _logger;
     private readonly Thread _thread;
     private readonly LinkQuestions _questions = new();
     private volatile Needs _needs;
     private ImmutableArray<SeenLink> _told = [];
+    private TimeSpan _missingUntil;
     private string? _lastProblem;
     private volatile bool _isEnding;
 
@@ -50,6 +56,9 @@ internal sealed partial class LinkMonitor : IDisposable
     /// <summary>Does not wait for the thread, which ends within <see cref="QuietInterval"/>.</summary>
     public void Dispose() => _isEnding = true;
 
+    private TimeSpan Pause => MonotonicClock.Now < _missingUntil ? MissingInterval
+        : _needs.Neighbours.IsEmpty ? QuietInterval : Interval;
+
     private void Run()
     {
         NetlinkSocket? news = null;
@@ -59,7 +68,7 @@ internal sealed partial class LinkMonitor : IDisposable
             {
                 news ??= NetlinkSocket.Open(Group);
                 Tell();
-                if (news.Wait(_needs.Neighbours.IsEmpty ? QuietInterval : Interval)) news.Receive();
+                if (news.Wait(Pause)) news.Receive();
             }
             catch (IOException e)
             {
@@ -77,6 +86,7 @@ internal sealed partial class LinkMonitor : IDisposable
         var seen = ReadLinks(_needs, mayAsk: true);
         if (seen.AsSpan().SequenceEqual(_told.AsSpan())) return;
         _told = seen;
+        if (seen.Any(link => link.Fault == LinkFault.Missing)) _missingUntil = MonotonicClock.Now + QuietInterval;
         Changed?.Invoke(seen);
     }
 

@@ -9,13 +9,17 @@ internal static class Secondaries
     private const string On = "1";
 
     /// <summary>Does nothing where <c>/proc/sys</c> cannot be written, as in many containers.</summary>
-    public static void Keep(string link, IPAddress address)
+    /// <returns>Whether the setting is on.</returns>
+    public static bool Keep(string link, IPAddress address)
     {
-        if (address.AddressFamily != AddressFamily.InterNetwork) return;
+        if (address.AddressFamily != AddressFamily.InterNetwork) return false;
         var path = $"/proc/sys/net/ipv4/conf/{link}/promote_secondaries";
-        BestEffort.Do(() =>
-        {
-            if (File.ReadAllText(path).Trim() != On) File.WriteAllText(path, On);
-        });
+        return BestEffort.Read(
+            () =>
+            {
+                if (File.ReadAllText(path).Trim() != On) File.WriteAllText(path, On);
+                return true;
+            },
+            false);
     }
 }
