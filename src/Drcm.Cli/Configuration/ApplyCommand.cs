@@ -44,8 +44,8 @@ internal static class ApplyCommand
         if (basis is not null) await basis.RequireAsync(client, cancellationToken);
         var onlyTells = isSure || isDryRun || basis is not null;
         Ask(preview.Dropped, onlyTells);
-        if (OnlyCopies.LeftBehind(definition, status) is { IsEmpty: false } data)
-            Ask(string.Join('\n', data), "that the file is to be applied all the same", onlyTells);
+        var leftBehind = OnlyCopies.LeftBehind(definition, status);
+        AskAboutData(leftBehind, onlyTells);
         var files = choices.WithFiles ? await FileCopies.PlanAsync(client, file, cancellationToken) : FileCopies.None;
         ImmutableArray<string> lacks = choices.Config is not { } config ? [] :
         [
@@ -75,7 +75,13 @@ internal static class ApplyCommand
         var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
         if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
             Confirmation.Ask("config apply", "With this file, not everything that stops starts again.", "yes", "that it is to stay down", "");
-        if (choices.LastCheck is { } check) check(await client.StatusAsync(cancellationToken));
+        if (choices.LastCheck is not null || (!isSure && !Console.IsInputRedirected))
+        {
+            // A question may have been open for a long time.
+            status = await client.StatusAsync(cancellationToken);
+            choices.LastCheck?.Invoke(status);
+            AskAboutData(OnlyCopies.LeftBehind(definition, status).RemoveRange(leftBehind), isSure);
+        }
         if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit) return exit;
         var waiting = waits ? await Waiting.BeginAsync(client, request, cancellationToken) : null;
         var answer = await client.CommandAsync(request, cancellationToken);
@@ -164,6 +170,12 @@ internal static class ApplyCommand
         if (lacks.IsEmpty) return;
         var list = $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\nThe plan does not know that: a start that needs any of it will fail.";
         Ask(list, "that the file is to be applied all the same", isSure);
+    }
+
+    private static void AskAboutData(ImmutableArray<string> leftBehind, bool isSure)
+    {
+        if (leftBehind.IsEmpty) return;
+        Ask(string.Join('\n', leftBehind), "that the file is to be applied all the same", isSure);
     }
 
     private static void Ask(string warning, string agreed, bool isSure)

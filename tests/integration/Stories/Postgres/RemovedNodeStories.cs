@@ -53,16 +53,25 @@ public sealed class RemovedNodeStories
     }
 
     [Fact]
-    public async Task Edit_ClusterIsStoppedAndTheDatabaseLosesANode_Warns()
+    public async Task Edit_DropsANodeAndTheClusterStopsWhileTheQuestionIsOpen_AsksAgain()
     {
         await using var shop = await StartAsync();
-        await ShopCluster.RunAsync(shop[2], "drcm cluster stop");
 
         var said = await ShopCluster.RunAsync(shop[2], """
-            EDITOR="sed -i '/^nodename *= *node3/a node_is_active = 0'" drcm config edit --dry-run 2>&1
+            export -f drcm
+            export NO_COLOR=1 EDITOR="sed -i '/^nodename *= *node3/a node_is_active = 0'"
+            mkfifo /run/answer
+            SHELL=/bin/bash script -qfc 'drcm config edit' /dev/null <>/run/answer | while read -r line; do
+                echo "$line"
+                case $line in
+                +*node_is_active*) drcm cluster stop </dev/null; echo yes >/run/answer ;;
+                *'may have data'*) echo no >/run/answer ;;
+                esac
+            done
             """);
 
         Assert.Contains("node3 may have data that no other node has", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("is in force", said, StringComparison.Ordinal);
     }
 
     [Fact]
