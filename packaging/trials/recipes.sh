@@ -5,7 +5,9 @@
 # The hosts (see manual.sh) have these packages, and their services are not enabled:
 #   nginx mariadb-server rsync resource-agents e2fsprogs sqlite3 fence-agents openipmi ipmitool awscli bird2 socat jq
 #   kmod iptables firewalld haproxy prometheus monitoring-plugins-basic keepalived sudo postgresql openssh-server
-#   fence-virt fence-virtd python3-azure python3-novaclient patroni python3-etcd etcd-server
+#   fence-virt fence-virtd python3-azure python3-novaclient patroni python3-etcd etcd-server pacemaker
+#   pacemaker-cli-utils heartbeat repmgr postgresql-15-auto-failover netplan.io network-manager icinga2
+#   nagios-nrpe-server nagios-nrpe-plugin zabbix-server-pgsql zabbix-frontend-php php-pgsql
 # Their program also knows "disk PATH", which gives hosts 1 and 2 the same empty disk under that name.
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and recipes are called by name.
 set -euo pipefail
@@ -258,14 +260,14 @@ recovery() {
 }
 
 all=(checks own_script shared_disk scheduled_copies two_nodes shared_witness recovery
-    from_{keepalived,patroni}
+    from_{keepalived,pacemaker,heartbeat,patroni,repmgr,pg_auto_failover}
     every_node relations arrival_script add_and_remove cluster_group crontab replicated_directory ocf_group
     service_link link_local second_network firewall:{nftables,iptables,firewalld}
-    network_manager:systemd-networkd
-    aws_address aws_route google azure hetzner bgp
+    network_manager:{systemd-networkd,netplan} nmcli_script
+    aws_address aws_route google azure openstack hetzner bgp
     fence:{ipmilan,redfish,vmware_rest,vmware_soap,virsh,xvm,pve,aws,gce,azure_arm,openstack}
     two_nodes_fence confirm_down
-    recipients nagios prometheus reverse_proxy past_events
+    recipients nagios icinga nrpe zabbix prometheus reverse_proxy past_events
     readers database_by_hand accept_loss)
 (($# > 0)) || set -- "${all[@]}"
 for recipe; do

@@ -38,6 +38,15 @@ google() {
     routed 10.0.1.50
 }
 
+# Nothing stands in for the security of ports, so the command that allows the address is not run.
+openstack() {
+    local k
+    for k in 1 2 3; do on $k ip address add "10.0.1.1$k/24" dev eth0; done
+    "$hosts" client ip address add 10.0.1.2/24 dev eth0
+    cloud OpenStack
+    routed 10.0.1.50
+}
+
 hetzner() {
     provider
     begin 1 2 3 <<<"$(echo '[CM_SERVER]'; nodes)"

@@ -13,6 +13,74 @@ import_on() {
     on "$1" cat /root/report >"$work/report"
 }
 
+from_pacemaker() {
+    local k first members=''
+    first=$(on 1 uname -n)
+    own_fence_agent
+    for k in 1 2 3; do
+        members+=$(printf '\nnode {\nname: %s\nnodeid: %s\nring0_addr: %s\n}' "$(on $k uname -n)" $k "$net.1$k")
+    done
+    printf '%s\n' 'totem {' 'version: 2' 'cluster_name: shop' '}' 'quorum {' 'provider: corosync_votequorum' '}' \
+        "nodelist {$members" '}' | put /etc/corosync/corosync.conf 1 2 3
+    for k in 1 2 3; do on $k systemctl enable --quiet --now corosync pacemaker; done
+    until_true "$patience" "Pacemaker has a quorum" prints 'partition with quorum' on 3 crm_mon -1
+    on 3 crm_attribute --name stonith-action --update off
+    on 3 cibadmin --modify --xml-pipe <<CIB
+<configuration>
+  <resources>
+    <primitive id="board" class="stonith" type="fence_ipmilan"><instance_attributes id="board-a">
+      <nvpair id="board-ip" name="ip" value="192.168.20.11"/>
+      <nvpair id="board-host" name="pcmk_host_list" value="$first"/>
+    </instance_attributes></primitive>
+    <group id="web">
+      <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="address-a">
+        <nvpair id="address-ip" name="ip" value="$net.50"/><nvpair id="address-mask" name="cidr_netmask" value="24"/>
+      </instance_attributes></primitive>
+      <primitive id="nginx" class="systemd" type="nginx"/>
+    </group>
+  </resources>
+  <constraints>
+    <rsc_location id="home" rsc="web" node="$first" score="100"/>
+    <rsc_location id="never" rsc="web" node="$(on 3 uname -n)" score="-INFINITY"/>
+  </constraints>
+</configuration>
+CIB
+    until_served_by n1
+    import_on 3 "$(import_line Pacemaker)"
+    for k in 3 2 1; do typed $k 'systemctl disable --now pacemaker corosync nginx'; done
+    begin 1 2 3 <"$work/imported.cfg"
+    until_served_by n1
+    "$hosts" cut 1
+    until_served_by n2
+    until_true "$patience" "the imported device has switched n1 off" is_off 1
+}
+
+from_heartbeat() {
+    local k first
+    asked=2
+    first=$(on 1 uname -n)
+    put /etc/ha.d/ha.cf 1 2 <<CONF
+keepalive 1
+deadtime 10
+initdead 20
+ucast eth0 $net.11
+ucast eth0 $net.12
+ping $net.2
+auto_failback on
+node $first $(on 2 uname -n)
+CONF
+    put /etc/ha.d/haresources 1 2 <<<"$first IPaddr2::$net.50/24/eth0 nginx"
+    printf 'auth 1\n1 sha1 trial\n' | put /etc/ha.d/authkeys 1 2
+    for k in 1 2; do on $k sh -ec 'chmod 600 /etc/ha.d/authkeys; systemctl enable --quiet --now heartbeat'; done
+    until_served_by n1
+    import_on 2 "$(import_line Heartbeat)"
+    for k in 2 1; do typed $k 'systemctl disable --now heartbeat nginx'; done
+    begin 1 2 <"$work/imported.cfg"
+    until_served_by n1
+    "$hosts" crash 1
+    until_served_by n2
+}
+
 as_postgres() { on "$1" su - postgres -c "$2"; }
 # query K STATEMENT [DATABASE]: as the superuser.
 query() { as_postgres "$1" "psql -XAtq -v ON_ERROR_STOP=1 ${3-}" <<<"$2"; }
@@ -66,4 +134,60 @@ ETCD_ENABLE_V2=true"
         until_true "$patience" "Patroni runs on n$k" on $k curl -fsm 2 "http://$net.1$k:8008/health"
     done
     from_replicas patroni "/etc/patroni/$version-main.yml"
+}
+
+from_repmgr() {
+    local k version
+    version=$(on 1 ls /usr/lib/postgresql)
+    let_go() { for k in 3 2 1; do typed $k 'systemctl disable --now repmgrd'; done; }
+    for k in 1 2 3; do
+        put /etc/repmgr.conf $k <<CONF
+node_id=$k
+node_name='n$k'
+conninfo='host=$net.1$k user=repmgr dbname=repmgr'
+data_directory='/var/lib/postgresql/$version/main'
+use_replication_slots=yes
+failover=automatic
+promote_command='repmgr standby promote'
+follow_command='repmgr standby follow'
+CONF
+        edit $k /etc/default/repmgrd '$a REPMGRD_ENABLED=yes' '$a REPMGRD_CONF=/etc/repmgr.conf'
+        edit $k "/etc/postgresql/$version/main/postgresql.conf" "\$a listen_addresses = '*'" \
+            '$a shared_preload_libraries = repmgr'
+        edit $k "/etc/postgresql/$version/main/pg_hba.conf" "\$a host repmgr,replication repmgr $net.0/24 trust" \
+            "\$a host shop app $net.0/24 scram-sha-256"
+    done
+    on 1 systemctl restart "postgresql@$version-main"
+    as_postgres 1 'createuser -s repmgr && createdb repmgr && repmgr primary register'
+    for k in 2 3; do
+        on $k systemctl stop "postgresql@$version-main"
+        as_postgres $k "rm -r $version/main && repmgr -h $net.11 -U repmgr -d repmgr standby clone --fast-checkpoint"
+        on $k systemctl start "postgresql@$version-main"
+        as_postgres $k 'repmgr standby register'
+    done
+    for k in 1 2 3; do typed $k 'systemctl enable repmgrd; systemctl restart repmgrd; pgrep -x repmgrd'; done
+    from_replicas repmgr /etc/repmgr.conf
+}
+
+from_pg_auto_failover() {
+    local k version data=/var/lib/postgresql/shop monitor=postgres://autoctl_node@$net.14/pg_auto_failover
+    version=$(on 1 ls /usr/lib/postgresql)
+    let_go() {
+        for k in 3 2 1; do typed $k 'systemctl disable --now pgautofailover'; done
+        typed 1 "$1"
+    }
+    # create K KIND OPTION...
+    create() {
+        on "$1" pg_dropcluster --stop "$version" main
+        as_postgres "$1" "pg_autoctl -q create ${*:2} --pgctl /usr/lib/postgresql/$version/bin/pg_ctl --pgdata $data \
+            --hostname $net.1$1 --auth trust --no-ssl"
+        edit "$1" $data/pg_hba.conf "\$a host all all $net.0/24 trust"
+        as_postgres "$1" "pg_autoctl -q show systemd --pgdata $data" |
+            put /etc/systemd/system/pgautofailover.service "$1"
+        on "$1" systemctl enable --quiet --now pgautofailover
+        until_true "$patience" "host $1 runs PostgreSQL" on "$1" pg_isready
+    }
+    create 4 monitor
+    for k in 1 2 3; do create $k postgres --name n$k --monitor "$monitor"; done
+    from_replicas pg_auto_failover "/var/lib/postgresql/.config/pg_autoctl$data/pg_autoctl.cfg"
 }

@@ -93,13 +93,42 @@ keeps_address() { typed 1 "$(removals "$1")" '^$'; }
 network_manager() {
     local row file=/etc/systemd/network/10-eth0.network again='networkctl reload && networkctl reconfigure eth0'
     row=$(grep "^| $1 " "$root/docs/addresses.md")
-    printf '[Match]\nName=eth0\n[Network]\nAddress=%s/24\n' "$net.11" | put $file 1
-    on 1 systemctl start systemd-networkd
+    if [[ $1 = netplan ]]; then
+        put /etc/netplan/eth0.yaml 1 <<<"network: { version: 2, ethernets: { eth0: { addresses: [$net.11/24] } } }"
+        on 1 sh -ec 'chmod 600 /etc/netplan/eth0.yaml; netplan generate'
+        # netplan apply does the same, and also writes to /sys, which a container may not.
+        file=$(cut -d '`' -f 6 <<<"${row//eth1/eth0}") again="netplan generate && $again"
+    else
+        printf '[Match]\nName=eth0\n[Network]\nAddress=%s/24\n' "$net.11" | put $file 1
+    fi
+    on 1 systemctl --quiet enable --now systemd-networkd
     first_file
     typed 1 "$(removals "$again")" Deleted
     until_served_by n1
-    typed 3 'drcm events tail --type address.disturbed' 'removed from eth0'
+    typed 3 'drcm events tail --type address.disturbed' 'removed from eth0.*KeepConfiguration'
+    typed 3 'drcm events tail --json --type resource.failed' '^$'
     typed 1 "mkdir -p ${file%/*}; printf '%s\n' '[Network]' $(cut -d '`' -f 2 <<<"$row") >>$file"
     keeps_address "$again"
     until_served_by n1
+}
+
+nmcli_script() {
+    local k script
+    script=$(grep '^| NetworkManager ' "$root/docs/addresses.md" | cut -d '`' -f 2)
+    for k in 1 2; do
+        on $k systemctl start NetworkManager nginx
+        typed $k "nmcli connection add con-name lan type ethernet ifname eth0 ip4 $net.1$k/24 ipv6.method ignore"
+        typed $k 'nmcli device set eth0 managed yes; nmcli connection up lan'
+    done
+    begin 1 2 3 <<<"[CM_SERVER]
+[CM_IPADDRS]
+web, $net.50, 24, eth0, /etc/drcm/resources/$script, nodes=all
+$(nodes)"
+    until_served_by n1
+    keeps_address 'nmcli connection modify --temporary lan ipv4.route-metric 50 && nmcli device reapply eth0'
+    typed 1 'nmcli -g ipv4.addresses connection show lan' "$net.50"
+    typed 1 "grep -r $net.50 /etc/NetworkManager" '^$' 1
+    typed 3 'drcm node standby n1 --wait'
+    until_served_by n2
+    typed 1 "nmcli device reapply eth0 >/dev/null && ip -brief address show to $net.50" '^$'
 }
