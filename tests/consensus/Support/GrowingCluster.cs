@@ -37,7 +37,9 @@ internal sealed class GrowingCluster(params string[] names) : LogNodes<DotNextLo
                 Directory = DirectoryOf(name),
             },
             NullLogger.Instance);
-        log.Requests.Serve(RequestKinds.Join, (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(log.JoinedIndex)));
+        log.Requests.Serve(
+            RequestKinds.Join,
+            (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(log.JoinedIndex)));
         return StartAsync(name, log, cancellationToken);
     }
 }
