@@ -161,7 +161,8 @@ CONF
     as_postgres 1 'createuser -s repmgr && createdb repmgr && repmgr primary register'
     for k in 2 3; do
         on $k systemctl stop "postgresql@$version-main"
-        as_postgres $k "rm -r $version/main && repmgr -h $net.11 -U repmgr -d repmgr standby clone --fast-checkpoint"
+        as_postgres $k "mv $version/main packaged"
+        as_postgres $k "repmgr -h $net.11 -U repmgr -d repmgr standby clone --fast-checkpoint"
         on $k systemctl start "postgresql@$version-main"
         as_postgres $k 'repmgr standby register'
     done
