@@ -78,6 +78,9 @@ public sealed partial class ClusterLog : IReplicatedLog
 
     public IReadOnlyList<LogMember> Members => Current.Members;
 
+    /// <summary>The members of which a leader needs a majority: the newest list, committed or not.</summary>
+    public IReadOnlyList<LogMember> NewestMembers => Current is DotNextLog voter ? voter.NewestList.Members : Members;
+
     private IReplicatedLog Current => Volatile.Read(ref _log);
 
     /// <summary>Replaces the list of nodes. Members of the log can be reached even if they are not in the list.</summary>

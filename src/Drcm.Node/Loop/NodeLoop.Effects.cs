@@ -234,7 +234,8 @@ internal sealed partial class NodeLoop : INodeEffects
     private static string? Why(AppendOutcome outcome) =>
         outcome.Status == AppendStatus.Committed ? null : outcome.Reason;
 
-    private ImmutableSortedSet<NodeId> MemberNames() => [.. _parts.Log.Members.Select(m => new NodeId(m.Name))];
+    private ImmutableSortedSet<NodeId> MemberNames() =>
+        [.. (_core.IsLeading ? _parts.Log.Members : _parts.Log.NewestMembers).Select(m => new NodeId(m.Name))];
 
     private async Task AppendAsync(LogIndex expectedVersion, byte[] payload)
     {

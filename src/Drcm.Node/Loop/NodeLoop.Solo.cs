@@ -83,6 +83,8 @@ internal sealed partial class NodeLoop
                     _core.GenerationBegun(now, state);
                 });
             });
+        // Until the new log is open, its members would be those of the old one.
+        _memberChanges++;
         await storing;
         try
         {
@@ -96,6 +98,7 @@ internal sealed partial class NodeLoop
         {
             // The daemon ends.
         }
+        Post(_ => _memberChanges--);
     }
 
     /// <summary>The projection plus all later entries of this node's own log, committed or not.</summary>

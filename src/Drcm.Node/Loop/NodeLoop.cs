@@ -250,9 +250,10 @@ internal sealed partial class NodeLoop : IDisposable
 
     private void Tick()
     {
-        // Cheap compared with a tick, and only the core of the leader reads the members.
+        // Cheap compared with a tick, and only the leader and the nodes of a pair read the members.
         // A new member must not become a voter before its change has ended.
-        if (_core.IsLeading && _memberChanges == 0) Step(now => _core.LogMembersChanged(now, MemberNames()));
+        if ((_core.IsLeading || _core.Peer is not null) && _memberChanges == 0)
+            Step(now => _core.LogMembersChanged(now, MemberNames()));
         Step(TickCore);
         LeaveWord();
         LookForTrouble();

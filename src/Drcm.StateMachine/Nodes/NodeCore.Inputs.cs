@@ -131,7 +131,8 @@ public partial class NodeCore
     /// <param name="fate">After any result except <see cref="ProposalFate.Committed"/>, the next decision finds out what is in force.</param>
     public void ProposalEnded(TimeSpan now, ProposalFate fate, LogIndex index) => Take(now, () => _leader.ProposalEnded(now, fate, index));
 
-    /// <summary>The members of the log as this node's engine knows them; asked for by the leader's decisions.</summary>
+    /// <summary>The members of the log as this node's engine knows them. The leader's decisions need them,
+    /// and so does a node of a pair that does not lead.</summary>
     public void LogMembersChanged(TimeSpan now, ImmutableSortedSet<NodeId> members)
     {
         if (_leader.Members.Follow(members)) Take(now, _leader.LookAgain);
@@ -164,7 +165,8 @@ public partial class NodeCore
     {
         var isAlone = _pair.Source == LeaseSource.Solo;
         if (Peer != node || !(isAlone || (_pair.Source == LeaseSource.Pair && !IsLeading))) return $"{node} is not the other node of a pair that may continue alone";
-        if (isAlone && _pair.MayStart(now)) return $"this node already continues without {node}: there is nothing to confirm";
+        if (isAlone && _pair.MayStart(now) && !IsPeerJoining)
+            return $"this node already continues without {node}: there is nothing to confirm";
         if (_lease.View.VoiceAt(node) is { } at && now - at < _lease.View.Timing.DeadAfter) return $"{node} is reachable: it may still act; switch it off, then confirm";
         if (_originals.Seen.Contains(node)) return $"{node} still runs the DataReel Cluster Manager: stop it there (systemctl stop drcm_server), then confirm";
         Take(now, () =>
@@ -199,6 +201,7 @@ public partial class NodeCore
             Project(now, state);
             _lease.SendNow(now, _leaseOutputs);
             _pair.Flushed(now);
+            _leader.Members.Follow([_options.Self]);
             _generations.Tell(state.Version);
             _leader.Follow(now, State);
         });

@@ -39,7 +39,8 @@ public partial class NodeCore
 
     /// <summary>Why this node may start nothing although it belongs to such a pair: a clause for people, with the
     /// remedy. Null: it may, or there is no such pair.</summary>
-    public string? WhyNotAlone(TimeSpan now) => Peer is not { } peer || _pair.MayStart(now)
+    public string? WhyNotAlone(TimeSpan now) =>
+        Peer is not { } peer || (_pair.MayStart(now) && !(IsPeerJoining && _lease.LeaderHint is null))
         ? null
         : SoloObstacles.Words(_pair.Source == LeaseSource.Majority ? SoloObstacle.NotArmed : ObstacleAt(now), peer, State.Definition!.ArbitratorWords, _pair.RowNeeded);
 

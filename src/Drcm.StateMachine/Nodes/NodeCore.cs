@@ -138,10 +138,16 @@ public partial class NodeCore
         if (_pair.BeginSample(now) is { } sample) _effects.Sample(sample);
         _fencing.FencePeer(now, State, peer,
             isStaying: !_leaving.HasBegun && _trouble.What is null && !_generations.IsBeginning);
-        if (_pair.Source == LeaseSource.Pair && ObstacleAt(now) == SoloObstacle.None) GoAlone(_pair.HasWatched);
+        var needsPeer = _pair.Source == LeaseSource.Pair || IsPeerJoining;
+        if (needsPeer && ObstacleAt(now) == SoloObstacle.None) GoAlone(_pair.HasWatched);
         else if (_pair.Source == LeaseSource.Solo && HasNewLoss && !_generations.MustWait(now) && _lease.View is { TakesPart: true, Promises.IsFlushed: true })
             _generations.Begin($"an operator has given up the rows of {peer}", Pairs.Renew);
     }
+
+    /// <summary>This node is the only voter, but its log already needs the other node. If that node is lost again now,
+    /// only a new generation lets this one continue.</summary>
+    private bool IsPeerJoining => _pair is { Source: LeaseSource.Solo, Peer: { } peer }
+        && _lease.View.KnowsVoters && _leader.Members.Members?.Contains(peer) == true;
 
     private protected virtual bool HasNewLoss => Pairs.HasNewLoss(State);
 

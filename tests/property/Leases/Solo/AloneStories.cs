@@ -3,6 +3,7 @@ using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Leases.Solo;
@@ -153,14 +154,73 @@ public sealed class AloneStories
         }
     }
 
-    private static World Pair(string shape, ulong seed = 1)
+    /// <summary>The log needs a returning node before that node votes. It is lost again at each moment from then until
+    /// either node may continue alone.</summary>
+    [Theory]
+    [InlineData("plain-pair")]
+    [InlineData("fenced-pair")]
+    [InlineData("plain-database-pair")]
+    public void Returned_IsLostAgainBeforeItVotes_TheSurvivorContinuesAlone(string shape)
     {
-        var world = new World(seed, new ClusterStory(seed, 2, 0, [], shape).Definition, WorldRules.All);
-        Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Pair is { ArmedAt.Value: > 0 }, Soon), world.Story);
+        for (var steps = 0; ; steps++)
+        {
+            var world = Returning(shape);
+            world.RunFor(World.Step * steps);
+            if (world.Truth.Pair is { IsSolo: false }) break;
+            var next = world.Truth.Pair!.Generation.Number + 1;
+
+            world.Hosts[N2].PowerOff(Long);
+
+            Assert.True(world.RunUntil(() => IsAloneIn(world, next), Soon), world.Story);
+            var since = world.Now;
+            if (world.Database is { Rows: var rows })
+                Assert.True(world.RunUntil(() => rows.NewestAt > since, Soon), world.Story);
+            world.RunFor(world.Definition.Timing.DeadAfter * 2);
+            Assert.True(IsAloneIn(world, next), world.Story);
+            Assert.Equal("", world.Violation);
+        }
+    }
+
+    /// <summary>T1. A new daemon has no proof that the silence of the other node counts.</summary>
+    [Fact]
+    public void Returned_IsLostAgainWhileTheSurvivorRestarts_AnOperatorsWordLetsItContinue()
+    {
+        var world = Returning("plain-pair");
+        var (survivor, next) = (world.Hosts[N1], world.Truth.Pair!.Generation.Number + 1);
+        world.Hosts[N2].PowerOff(Long);
+        survivor.KillDaemon(TimeSpan.FromMilliseconds(200));
+        Assert.False(world.RunUntil(() => IsAloneIn(world, next), Long / 60), world.Story);
+
+        survivor.ConfirmDown(N2);
+
+        Assert.True(world.RunUntil(() => IsAloneIn(world, next), Soon), world.Story);
+    }
+
+    /// <summary>n1 continues alone, and n2 has just become a member of its log again.</summary>
+    private static World Returning(string shape)
+    {
+        var world = Pair(shape);
+        world.RunFor(world.Definition.Timing.DeadAfter * 2);
+        world.Hosts[N2].PowerOff(TimeSpan.FromSeconds(6));
+        Assert.True(world.RunUntil(() => world.Truth.Pair is { IsSolo: true }, Soon), world.Story);
+        Assert.True(world.RunUntil(() => world.Log.Members.ContainsKey(N2), Soon + Soon), world.Story);
         return world;
     }
 
-    private static bool RunsAll(World world, WorldHost host) => world.Definition.Resources.All(r => host.Runs(r.Id));
+    private static bool IsAloneIn(World world, long generation) =>
+        world.Truth.Pair!.Generation.Number == generation && world.Log.Leader == N1
+        && world.Truth.Nodes[N2].Status == NodeStatus.Down && RunsAll(world, world.Hosts[N1]);
+
+    private static World Pair(string shape, ulong seed = 1)
+    {
+        var world = new World(seed, new ClusterStory(seed, 2, 0, [], shape).Definition, WorldRules.All);
+        bool IsSettled() => world.Database?.Operator.IsSettled() ?? world.IsSettled();
+        Assert.True(world.RunUntil(() => IsSettled() && world.Truth.Pair is { ArmedAt.Value: > 0 }, Soon), world.Story);
+        return world;
+    }
+
+    private static bool RunsAll(World world, WorldHost host) =>
+        world.Definition.Resources.All(r => r.Id.Kind.IsDatabase() || host.Runs(r.Id));
 
     private static bool RunsHome(World world, WorldHost host) => world.Truth.Slots.Keys.Where(s => s.Home == host.Id).All(s => host.Runs(s.Resource));
 
