@@ -88,7 +88,10 @@ public partial class Reconciler
     private static void InterruptIfNeeded(LocalResource resource, bool isUnwanted, bool isWanted, IReconcilerEffects effects)
     {
         if (resource.IsKillSent || resource.Action is not { } action) return;
-        if (!(action.Kind == ActionKind.Look ? isWanted && resource is { IsAsked: true, IsMaintained: false } : isUnwanted && action.Kind != ActionKind.Stop)) return;
+        var isInTheWay = action.Kind == ActionKind.Look
+            ? isWanted && resource is { IsAsked: true, IsMaintained: false } && !resource.Id.Kind.CanBeSeen()
+            : isUnwanted && action.Kind != ActionKind.Stop;
+        if (!isInTheWay) return;
         resource.IsKillSent = true;
         effects.Kill(action.Id);
     }

@@ -56,6 +56,9 @@ internal sealed class PretendedNode : IReconcilerEffects
 
     public List<string> Notes { get; } = [];
 
+    /// <summary>Actions that the reconciler has ended.</summary>
+    public List<ActionRequest> Killed { get; } = [];
+
     /// <summary>Outcome of an action; null: it succeeds.</summary>
     public Func<ActionRequest, ActionOutcome?> Answer { get; set; } = _ => null;
 
@@ -251,10 +254,8 @@ internal sealed class PretendedNode : IReconcilerEffects
 
     void IReconcilerEffects.Run(ActionRequest request) => _asked.Enqueue(request);
 
-    void IReconcilerEffects.Kill(long actionId)
-    {
-        // Every action on this host ends at once, so there is nothing to kill.
-    }
+    // Every action on this host ends at once, so this changes no result.
+    void IReconcilerEffects.Kill(long actionId) => Killed.AddRange(_asked.Where(a => a.Id == actionId));
 
     void IReconcilerEffects.SaveRunTable(RunTable table)
     {

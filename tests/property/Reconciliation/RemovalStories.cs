@@ -47,6 +47,22 @@ public sealed class RemovalStories
         Assert.Equal((0, AddressTrouble.RemovedOften), Told);
     }
 
+    /// <summary>A check that is ended has no answer, and would count as an address that somebody has added.</summary>
+    [Fact]
+    public void Released_IsLookedForWhileItIsToStartAgain_TheLookRunsToItsEnd()
+    {
+        _node.HasLease = false;
+        _node.Run();
+        _node.HasLease = true;
+        _node.Add(Web, Thing);
+
+        _node.Step();
+        _node.Step();
+
+        Assert.Equal(1, _node.Asked);
+        Assert.Empty(_node.Killed);
+    }
+
     [Fact]
     public void Interface_IsRecreated_AddressIsPutBackWhenItIsThere()
     {
