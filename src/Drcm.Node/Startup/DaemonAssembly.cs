@@ -75,7 +75,8 @@ internal static class DaemonAssembly
         var history = new EventHistory();
         var meter = new EventMeter();
         var leaseMargin = new LeaseMargin();
-        var udp = new UdpLink(OwnPaths.Of(here, identity.Places, local.BindToKeepAliveIp));
+        var udp = new UdpLink(
+            OwnPaths.Of(here, identity.Places, local.BindToKeepAliveIp), lease.Inherited > MonotonicClock.Now);
         var addresses = new PeerAddresses(identity.Id, identity.Places, applied is not null, edited is null ? null : (edited.After, identity.Definition), known =>
         {
             udp.SetPeers(known.ToDictionary(k => k.Key, k => k.Value.KeepAlive));

@@ -28,10 +28,17 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
     private (Socket By, IPEndPoint To)? _sender;
 
     /// <param name="own">One of these addresses has to be on this host. The others are used as soon as they are on it too.</param>
+    /// <param name="hasLease">The lease of the previous daemon still lasts. So the address has just worked, and a
+    /// network manager may have removed it only for a moment.</param>
     /// <exception cref="StartupException">An address cannot be bound.</exception>
-    public UdpLink(IReadOnlyList<IPEndPoint> own)
+    public UdpLink(IReadOnlyList<IPEndPoint> own, bool hasLease = false)
     {
-        if (!IsHere(own)) throw new StartupException($"cannot listen on UDP {string.Join(", ", own)}: on no interface", Remedy(SocketError.AddressNotAvailable));
+        if (!hasLease && !IsHere(own))
+        {
+            throw new StartupException(
+                $"cannot listen on UDP {string.Join(", ", own)}: on no interface",
+                Remedy(SocketError.AddressNotAvailable));
+        }
         SetOwn(own);
     }
 

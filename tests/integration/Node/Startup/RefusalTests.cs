@@ -1,4 +1,8 @@
 using System.Net.Sockets;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine.Configuration.HostChecks;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Startup;
@@ -107,6 +111,20 @@ public sealed class RefusalTests : IDisposable
     {
         _directory.Write("[CM_NODE]\nnodename = node-a\nhostname = host-a\nkeep_alive_ip = 192.0.2.77\n");
         return RefusedAsync([], "192.0.2.77", "keep_alive_ip");
+    }
+
+    [Fact]
+    public async Task Start_AddressIsMissingWhileTheFormerLeaseLasts_IsNotRefused()
+    {
+        _directory.Write("[CM_NODE]\nnodename = node-a\nhostname = host-a\nkeep_alive_ip = 192.0.2.77\n");
+        Directory.CreateDirectory(_directory["run"], AuthKeyRules.DirectoryMode);
+        using (var lease = new LeaseFile(_directory["run"], IdentityReader.ReadBootId()))
+            lease.Write(MonotonicClock.Now + TimeSpan.FromHours(1));
+
+        using var run = _directory.Start();
+
+        await run.UntilSaidAsync("drcmd runs as node node-a", Test);
+        Assert.Equal(0, await run.TerminateAsync(Test));
     }
 
     private async Task RefusedAsync(string[] arguments, params string[] words)
