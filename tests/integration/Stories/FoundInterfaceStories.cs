@@ -94,17 +94,20 @@ public sealed class FoundInterfaceStories
     }
 
     [Theory]
-    [InlineData("web, 10.99.0.50, nodes=node1")]
-    [InlineData("web, 10.99.0.50, 24, eth0, nodes=node1")]
-    public async Task Address_OwnersOwnAddressIsAddedAfterIt_ConnectionsComeFromTheOwnOne(string row)
+    [InlineData("web, 10.99.0.50, nodes=node1", false)]
+    [InlineData("web, 10.99.0.50, 24, eth0, nodes=node1", false)]
+    [InlineData("web, 10.99.0.50, 24, eth0, nodes=node1", true)]
+    public async Task Address_OwnersOwnAddressIsAddedAfterIt_ConnectionsComeFromTheOwnOne(string row, bool isDaemonAway)
     {
         await using var cluster = await StartAsync(row);
         var home = cluster.Daemons[0];
         await ClusterOfHosts.RunSiteAsync(home.Host, "ip address add 10.99.0.1/24 dev eth0", Test);
         await cluster.UntilAllAsync("node1 runs it", s => s.Slots is [{ IsRunning: true }], Test);
 
+        if (isDaemonAway) await home.KillAsync(Test);
         await ClusterOfHosts.RunSiteAsync(
             home.Host, "ip address del 10.99.0.1/24 dev eth0 && ip address add 10.99.0.1/24 dev eth0", Test);
+        if (isDaemonAway) await home.StartAsync(Test);
 
         await cluster.WithinPatienceAsync("the floating address is the second one", UntilSecondAsync, Test);
         var route = await home.Host.RunAsync(["ip", "route", "get", "10.99.0.2"], Test);

@@ -138,6 +138,8 @@ internal sealed class AddressHolder
             return await _turns.TakeAsync<ProbeResult>(turn =>
             {
                 var seen = ProbeIn(turn, ip);
+                // An earlier daemon may have placed it.
+                if (ip.IsAuto && seen.State == ProbeState.Active && !_found.ContainsKey(ip.Id)) Remember(turn, ip);
                 return () => seen;
             });
         }
@@ -242,7 +244,7 @@ internal sealed class AddressHolder
         if (ip.IsAuto)
         {
             Found(ip, place.Link);
-            if (ip.In(turn.All.Select(a => a.Network)) is { } row) _found[ip.Id] = row;
+            Remember(turn, ip);
         }
         var isHere = false;
         foreach (var held in turn.Of(ip))
@@ -259,6 +261,11 @@ internal sealed class AddressHolder
             if (!result.IsDone && !result.WasThere) problem = $"{place.Address} could not be put on its interface: {result}";
         });
         return () => problem;
+    }
+
+    private void Remember(AddressTurn turn, IpAddressDefinition ip)
+    {
+        if (ip.In(turn.All.Select(a => a.Network)) is { } row) _found[ip.Id] = row;
     }
 
     /// <summary>Whether the kernel reports a removal by this object. Each removal matches one report.</summary>

@@ -58,6 +58,7 @@ internal sealed class FloatingAddresses : IDisposable
         holder.RoutesLost = RoutesLost;
         _monitor.Added = Added;
         _monitor.Listed = Listed;
+        _monitor.Listed += CorrectOrder;
         _monitor.Relinked = AnnounceAgain;
         claims.Claimed = Claimed;
     }
@@ -94,6 +95,7 @@ internal sealed class FloatingAddresses : IDisposable
         _claims.LeaseMoved(leaseEnd);
         Follow(definition);
         Follow(adopted);
+        _monitor.ListAgain();
         if (announceInterval > TimeSpan.Zero) _ = PeriodicAnnouncements.RunAsync(announceInterval, Leased, _announcer.AnnounceOnce, _ending.Token);
     }
 
@@ -231,14 +233,29 @@ internal sealed class FloatingAddresses : IDisposable
             row = _listed.Of(added.Address).FirstOrDefault(ip => _holder.IsOf(ip, added));
             if (row is null && _listed.Of(added.Address).Any()) _monitor.ListAgain();
         }
-        if (row is null && added.Address.AddressFamily == AddressFamily.InterNetwork)
-        {
-            var near = assigned.All.Where(ip => added.Placed.Network.Contains(ip.Address)).Select(ip => ip.Row);
-            if (near.Where(BuiltInScript.Is).ToArray() is [_, ..] rows) _ = _holder.PutBehindAsync(added, rows);
-        }
+        if (row is null) PutBehind(added, assigned);
         // drcm may have removed the address since this report.
         if (row is null || !IsStillThere(added)) return;
         Noticed?.Invoke(row.Id, AddressTrouble.Added, $"{added.Address} was put on {added.Interface}, not by drcm, and is removed; delete it from the network configuration of this host");
+    }
+
+    private void PutBehind(InterfaceAddress own, Rows assigned)
+    {
+        if (own.Address.AddressFamily != AddressFamily.InterNetwork) return;
+        var near = assigned.All.Where(ip => own.Placed.Network.Contains(ip.Address)).Select(ip => ip.Row);
+        if (near.Where(BuiltInScript.Is).ToArray() is [_, ..] rows) _ = _holder.PutBehindAsync(own, rows);
+    }
+
+    /// <summary>For own addresses that were added without a report, for example while no daemon ran.</summary>
+    private void CorrectOrder(List<InterfaceAddress> all)
+    {
+        Rows assigned;
+        lock (_lock) assigned = _assigned;
+        bool IsFloating(InterfaceAddress address) => assigned.Of(address.Address).Any();
+        foreach (var network in all.GroupBy(a => (a.Link, a.Placed.Network)).Where(n => IsFloating(n.First())))
+        {
+            if (network.SkipWhile(IsFloating).ToArray() is [var own, ..]) PutBehind(own, assigned);
+        }
     }
 
     private static bool IsStillThere(InterfaceAddress added) =>

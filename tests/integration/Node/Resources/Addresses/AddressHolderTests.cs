@@ -54,13 +54,16 @@ public sealed class AddressHolderTests
         Assert.Equal("eth0", Assert.Single(held).Interface);
     }
 
-    [Fact]
-    public async Task Start_TheHostsOwnAddressWasRemovedWithIt_ReturnsToItsInterfaceUntilTheStop()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Start_TheHostsOwnAddressWasRemovedWithIt_ReturnsToItsInterfaceUntilTheStop(bool isAdopted)
     {
         await using var network = await CreateAsync();
         var (host, holder) = (network.Hosts[0], Leased());
         var web = Sample.Ip("10.88.0.100", IpAddressDefinition.Auto, IpAddressDefinition.Auto);
-        Assert.Null(await StartAsync(host, holder, web));
+        Assert.Null(await StartAsync(host, isAdopted ? Leased() : holder, web));
+        if (isAdopted) Assert.Equal(ProbeState.Active, (await host.Within(() => holder.ProbeAsync(web))).State);
         await host.RunAsync(["ip", "-4", "address", "flush", "dev", "eth0"], Test);
 
         Assert.Null(await StartAsync(host, holder, web));
