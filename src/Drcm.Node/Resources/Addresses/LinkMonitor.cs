@@ -1,4 +1,3 @@
-using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Network;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -30,7 +29,7 @@ internal sealed partial class LinkMonitor : IDisposable
     private readonly LinkQuestions _questions = new();
     private volatile Needs _needs;
     private ImmutableArray<SeenLink> _told = [];
-    private TimeSpan _missingUntil;
+    private int _quickChecks;
     private string? _lastProblem;
     private volatile bool _isEnding;
 
@@ -39,7 +38,8 @@ internal sealed partial class LinkMonitor : IDisposable
         (_self, _logger, _needs) = (self, logger, Needs.Of(self, definition));
         _thread = new Thread(Run) { IsBackground = true, Name = "link monitor" };
         // If this check fails, and the next one as well, that one reports the problem.
-        First = _told = BestEffort.Read(() => ReadLinks(_needs, mayAsk: false), []);
+        First = BestEffort.Read(() => ReadLinks(_needs, mayAsk: false), []);
+        Remember(First);
     }
 
     /// <summary>The links at the creation of this object.</summary>
@@ -56,7 +56,7 @@ internal sealed partial class LinkMonitor : IDisposable
     /// <summary>Does not wait for the thread, which ends within <see cref="QuietInterval"/>.</summary>
     public void Dispose() => _isEnding = true;
 
-    private TimeSpan Pause => MonotonicClock.Now < _missingUntil ? MissingInterval
+    internal TimeSpan Pause => _quickChecks > 0 ? MissingInterval
         : _needs.Neighbours.IsEmpty ? QuietInterval : Interval;
 
     private void Run()
@@ -69,6 +69,7 @@ internal sealed partial class LinkMonitor : IDisposable
                 news ??= NetlinkSocket.Open(Group);
                 Tell();
                 if (news.Wait(Pause)) news.Receive();
+                else if (_quickChecks > 0) _quickChecks--;
             }
             catch (IOException e)
             {
@@ -85,9 +86,14 @@ internal sealed partial class LinkMonitor : IDisposable
     {
         var seen = ReadLinks(_needs, mayAsk: true);
         if (seen.AsSpan().SequenceEqual(_told.AsSpan())) return;
-        _told = seen;
-        if (seen.Any(link => link.Fault == LinkFault.Missing)) _missingUntil = MonotonicClock.Now + QuietInterval;
+        Remember(seen);
         Changed?.Invoke(seen);
+    }
+
+    private void Remember(ImmutableArray<SeenLink> seen)
+    {
+        _told = seen;
+        if (seen.Any(link => link.Fault == LinkFault.Missing)) _quickChecks = (int)(QuietInterval / MissingInterval);
     }
 
     private ImmutableArray<SeenLink> ReadLinks(Needs needs, bool mayAsk)
