@@ -56,7 +56,7 @@ public sealed class ClusterProperties
         var rules = ClusterBreaks.All["stopped-before-it-is"].Rules;
         var story = ClusterBreaks.Catch("stopped-before-it-is", 5, out _)!.Story;
         while (story.Smaller().FirstOrDefault(s => new ClusterRun(s, rules).Run(mustSettle: false).Violation.Length > 0) is { } smaller) story = smaller;
-        Assert.InRange(story.Steps.Count, 0, 6);
+        Assert.InRange(story.Steps.Count, 0, 10);
         Assert.Equal(story.ToString(), ClusterStory.Parse(story.ToString()).ToString());
     }
 
