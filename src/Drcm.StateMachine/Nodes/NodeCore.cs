@@ -132,7 +132,7 @@ public partial class NodeCore
     /// <summary>Steps of a node that may continue alone as one of a pair. In any cluster, it also gives way to a newer history.</summary>
     private void StepPair(TimeSpan now)
     {
-        _pair.Step(now);
+        _pair.Step(now, IsPeerJoining);
         GiveWay();
         if (Peer is not { } peer) return;
         if (_pair.BeginSample(now) is { } sample) _effects.Sample(sample);

@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
@@ -8,7 +9,7 @@ namespace Drcm.StateMachine.Decisions.Placing;
 /// <param name="Cause">Why they do; null: they stay.</param>
 /// <param name="Policy">The setting that keeps them where they are; null: it does not.</param>
 /// <param name="Apart">The resource at home that they avoid; null: there is none.</param>
-/// <param name="Awaited">What has to be true of replicated data first, as a clause; null: nothing.</param>
+/// <param name="Awaited">What has to be true first, for example of replicated data, as a clause; null: nothing.</param>
 /// <param name="Check">A check that is bad at home, so that nothing is gained there; null: there is none.</param>
 internal sealed record FailbackVerdict(
     Cause? Cause, FailbackPolicy? Policy = null, string? Apart = null, string? Awaited = null, string? Check = null)
@@ -41,6 +42,9 @@ internal sealed record FailbackVerdict(
         }
         if (Placing.Apart.AtHome(state, state.Slots[running.Slots[0].Id]) is { } other) return new FailbackVerdict(null, Apart: other);
         if (board.Replicas.HoldsFailback(running) is { } held) return held;
+        // While the log makes it a member, nothing can be committed for a moment. The slots would run nowhere.
+        if (state.Pair is { IsSolo: true } && Pairs.IsWanted(state) && !state.Voters.Contains(home))
+            return new FailbackVerdict(Cause: null, Awaited: $"{home} votes again");
         var policy = running.Slots[0].Resource.Failback;
         var name = running.Names is [var one] ? one : running.Slots[0].Id.ToString();
         return new FailbackVerdict(policy.Kind == FailbackKind.Delayed

@@ -115,10 +115,12 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     }
 
     /// <summary>Updates the state of the pair from the lease core.</summary>
-    public void Step(TimeSpan now)
+    /// <param name="isPeerJoining">The peer is a member of this node's log, and does not vote yet. So it has no history
+    /// of its own, and cannot begin one.</param>
+    public void Step(TimeSpan now, bool isPeerJoining)
     {
         if (Source == LeaseSource.Pair && lease.HoldsLease(now)) _hasHeldMajority = true;
-        if (IsTogether(now)) _watch.Begin(now);
+        if (IsTogether(now) || isPeerJoining) _watch.Begin(now);
         if (Source == LeaseSource.Solo && Peer is { } peer && lease.View.FollowedAt(peer) is { } at) solo.Followed(at);
     }
 

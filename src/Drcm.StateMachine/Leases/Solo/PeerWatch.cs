@@ -11,7 +11,7 @@ internal sealed class PeerWatch
     /// <summary>There was no gap.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>Both nodes vote, and acknowledge each other.</summary>
+    /// <summary>Both nodes vote and acknowledge each other, or the peer is about to vote.</summary>
     public void Begin(TimeSpan now) => (IsWhole, _seenAt) = (true, now);
 
     /// <summary>The arbitrator has answered this node.</summary>

@@ -25,8 +25,6 @@ internal static class Pairs
     /// <param name="hasWatched">The other node cannot have continued alone before.</param>
     public static ClusterState Begin(ClusterState state, Generation generation, bool hasWatched = true)
     {
-        // The other node may continue alone only after `quorum.solo_left`, which would be in this log.
-        hasWatched |= state.Pair is { IsSolo: true } former && former.Generation.Owner == generation.Owner;
         var first = new LogIndex(state.Version.Value + 1);
         return state with
         {

@@ -139,7 +139,7 @@ public sealed class AloneStories
         Assert.True(world.RunUntil(() => world.Fenced.Count(n => n == N2) > 1, Soon), world.Story);
     }
 
-    /// <summary>A returning node gets its own resources back before it is a voter. As soon as it is one, its lease also needs its own vote, which must be there at that
+    /// <summary>As soon as a returning node is a voter, its lease also needs its own vote, which must be there at that
     /// moment.</summary>
     [Fact]
     public void Returned_BecomesAVoter_KeepsWhatItHasStarted()
@@ -181,6 +181,21 @@ public sealed class AloneStories
         }
     }
 
+    [Fact]
+    public void Returned_DoesNotVoteYet_NothingFailsBack()
+    {
+        var world = Pair("plain-pair");
+        world.Hosts[N2].PowerOff(TimeSpan.FromSeconds(6));
+        Assert.True(world.RunUntil(() => RunsAll(world, world.Hosts[N1]), Soon), world.Story);
+        world.Log.RefusesChanges = true;
+
+        Assert.False(world.RunUntil(() => !RunsAll(world, world.Hosts[N1]), Soon), world.Story);
+
+        Assert.Equal(NodeStatus.Up, world.Truth.Nodes[N2].Status);
+        world.Log.RefusesChanges = false;
+        Assert.True(world.RunUntil(() => RunsHome(world, world.Hosts[N2]), Soon), world.Story);
+    }
+
     /// <summary>T1. A new daemon has no proof that the silence of the other node counts.</summary>
     [Fact]
     public void Returned_IsLostAgainWhileTheSurvivorRestarts_AnOperatorsWordLetsItContinue()
@@ -203,6 +218,14 @@ public sealed class AloneStories
         world.RunFor(world.Definition.Timing.DeadAfter * 2);
         world.Hosts[N2].PowerOff(TimeSpan.FromSeconds(6));
         Assert.True(world.RunUntil(() => world.Truth.Pair is { IsSolo: true }, Soon), world.Story);
+        if (world.Database is not null)
+        {
+            // The worst order: commits wait for the replica before its node is a member.
+            world.Log.RefusesChanges = true;
+            bool IsSecured() => world.Truth.Databases.Values.All(d => !d.Successors.IsNobody);
+            Assert.True(world.RunUntil(() => !IsSecured(), Soon) && world.RunUntil(IsSecured, Soon), world.Story);
+            world.Log.RefusesChanges = false;
+        }
         Assert.True(world.RunUntil(() => world.Log.Members.ContainsKey(N2), Soon + Soon), world.Story);
         return world;
     }
