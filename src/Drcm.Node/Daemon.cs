@@ -135,7 +135,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         parts.Mounts.Dispose();
         parts.Links.Dispose();
         parts.Checks.Dispose();
-        if (isOfHost) await parts.Databases.ShutDownAsync();
+        // A removed node keeps its copy until it reads of the next primary, and may be dismissed before that.
+        if (isOfHost || IsDismissed) await parts.Databases.ShutDownAsync();
         await parts.Databases.DisposeAsync();
         parts.Exits.Dispose();
         parts.Audit.Dispose();

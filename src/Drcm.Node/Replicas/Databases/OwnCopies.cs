@@ -102,7 +102,8 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         lock (_lock) return _copies.GetValueOrDefault(database);
     }
 
-    /// <summary>The host shuts down: stops all servers in order. One that takes too long goes on stopping by itself.</summary>
+    /// <summary>The host shuts down, or has left the cluster: stops all servers in order. One that takes too long goes
+    /// on stopping by itself.</summary>
     public async Task ShutDownAsync()
     {
         OwnCopy[] copies;
