@@ -390,6 +390,17 @@ public sealed partial class HealthTests
         Assert.Equal(sentence, health.Sentences[0]);
     }
 
+    [Fact]
+    public void Of_RemovedNodeThatLosesTheRemainingPair_SaysThatItWasRemoved()
+    {
+        var pair = new PairLine(0, null, false, MayGoAlone: true, "192.0.2.254") { WhyNotAlone = "bring n3 back" };
+        var cluster = Good.Cluster with { Node = "former", HasQuorum = false, Pair = pair };
+
+        var first = Health.Of(Good with { Cluster = cluster }).Sentences[0];
+
+        Assert.StartsWith("The configuration in force does not name this node", first, StringComparison.Ordinal);
+    }
+
     private static ClusterStatus With(ProtectionLine line) => Good with
     {
         Protection = [.. Good.Protection.Select(p => p.By == line.By ? line : p)],

@@ -90,13 +90,13 @@ internal static class ClusterFindings
         var hasLease = cluster.LeaseRemainingMs > 0;
         return cluster switch
         {
-            { HasQuorum: false, Pair.WhyNotAlone: { } whyNot } => new(Critical, "no-quorum", [],
-                $"No quorum: {self} {(hasLease ? "keeps its" : "stops its floating addresses and other exclusive")} "
-                + $"resources, and it does not continue alone: {whyNot}"),
             _ when !status.Nodes.IsEmpty && status.Nodes.All(node => node.Name != self) =>
                 new(cluster.HasQuorum ? Degraded : Critical, "removed", [self],
                     $"The configuration in force does not name this node, {self}: it runs nothing and only copies the log",
                     "Stop drcm here, or add the node again with drcm config apply"),
+            { HasQuorum: false, Pair.WhyNotAlone: { } whyNot } => new(Critical, "no-quorum", [],
+                $"No quorum: {self} {(hasLease ? "keeps its" : "stops its floating addresses and other exclusive")} "
+                + $"resources, and it does not continue alone: {whyNot}"),
             { HasQuorum: false } => new(Critical, "no-quorum", [],
                 $"No quorum: {self} reaches no majority of the voters, so nothing is started or moved"
                 + (hasLease || status.IsOfWitness ? "" : $", and {self} has released what is exclusive"),
