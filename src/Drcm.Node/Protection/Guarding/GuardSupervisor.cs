@@ -144,7 +144,9 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     {
         var header = _link.Memory.Header;
         if (_link.FormerStoodStillFor > TimeSpan.Zero) LogKilledAtDeadline(_link.FormerStoodStillFor.TotalSeconds);
-        if (header->ReleasedCount > 0) LogReleased(header->ReleasedCount, (MonotonicClock.Now - new TimeSpan(header->ReleasedAt)).TotalSeconds, _kills);
+        // The count itself says little: the guard counts a resource again with each new table.
+        if (header->ReleasedCount > 0)
+            LogReleased((MonotonicClock.Now - new TimeSpan(header->ReleasedAt)).TotalSeconds, _kills);
     }
 
     /// <summary>Waits until the guard ends, or its next heartbeat check is due.</summary>
@@ -170,8 +172,9 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     [LoggerMessage(2303, LogLevel.Error, "the guard cannot be started: {Problem}")]
     private partial void LogNotStarted(string problem);
 
-    [LoggerMessage(2304, LogLevel.Warning, "since the last boot, a guard has released {Count} resources of this node whose lease had ended, the last one {Seconds} s ago, and killed {Kills} daemons")]
-    private partial void LogReleased(long count, double seconds, long kills);
+    [LoggerMessage(2304, LogLevel.Warning, "since the last boot, a guard has released resources of this node whose "
+        + "lease had ended, the last one {Seconds} s ago, and killed {Kills} daemons")]
+    private partial void LogReleased(double seconds, long kills);
 
     [LoggerMessage(2305, LogLevel.Error, "the previous drcmd was killed at its deadline: it had not run for {Seconds:0.#} s, so its host was overloaded or frozen. Find out what kept the processors busy, or raise dead_node_count")]
     private partial void LogKilledAtDeadline(double seconds);

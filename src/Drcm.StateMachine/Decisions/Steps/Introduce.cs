@@ -23,7 +23,7 @@ internal static class Introduce
             }
             var what = node.BootId.Length == 0 ? "for the first time"
                 : node.BootId == heard.Report.BootId
-                    ? $"again; {Sentences.Unless(plan.State, id, "it keeps its resources")}"
+                    ? $"again; {Sentences.Unless(plan.State, id, "its resources stay assigned to it")}"
                 : $"after a reboot; {Sentences.Unless(plan.State, id, "its resources are free")}";
             plan.Emit(
                 new NodeStarted(id, heard.Report.Incarnation, heard.Report.BootId, heard.Report.Identity),
