@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Drcm.Property.Tests.Project.Interfaces;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Model;
@@ -8,7 +9,7 @@ using Xunit;
 namespace Drcm.Property.Tests.Configuration.Describing;
 
 /// <summary>docs/configuration.md and docs/configuration-resources.md are generated from the tables of keys. <c>DRCM_REWRITE=1</c> writes them.</summary>
-public sealed class ConfigurationPageTests
+public sealed partial class ConfigurationPageTests
 {
     private const string Counts = "The last column of each table of keys says when a change takes effect. If it says "
         + "*at once* or *with the next start of the resource*, make the change with `drcm config apply`.";
@@ -95,8 +96,13 @@ public sealed class ConfigurationPageTests
     {
         var page = new StringBuilder(beginning);
         foreach (var table in tables) Append(page, table);
-        TestData.Golden(Path.Combine(InterfaceList.Root, "docs", file), page.ToString());
+        var linked = PageName().Replace(page.ToString(), "([$1]($1.md))");
+        TestData.Golden(Path.Combine(InterfaceList.Root, "docs", file), linked);
     }
+
+    /// <summary>How the tables of keys name a page. They are also printed in cm.cfg, which has no links.</summary>
+    [GeneratedRegex(@"\(docs/([a-z-]+)\.md\)")]
+    private static partial Regex PageName();
 
     private static string Row(KindLayout kind) =>
         $"| `[{kind.Section}]` {string.Join(", ", kind.Fields)} | {Cell(kind.Remark)} | `{kind.HomeKey}`, `{kind.BackupKey}` |";
