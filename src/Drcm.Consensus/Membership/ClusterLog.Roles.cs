@@ -127,7 +127,13 @@ public sealed partial class ClusterLog
         {
             await foreach (var leadership in log.WatchLeadershipAsync(end))
             {
+                var hadLeader = _leadership.Current.Leader is not null;
                 _leadership.Publish(leadership);
+                // This member may have been removed. Its resources cannot be handed over until it reads the log again.
+                if (hadLeader && leadership.Leader is null && log is DotNextLog)
+                {
+                    _looking.Raise();
+                }
             }
         }
         catch (OperationCanceledException)
