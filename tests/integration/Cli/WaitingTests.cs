@@ -211,6 +211,33 @@ public sealed class WaitingTests
     }
 
     [Fact]
+    public async Task ClusterStart_RunsOnAnotherNodeThanForecast_IsReached()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Shown = Showing(Running with { Phase = SlotPhase.Free, Owner = null });
+        served.Source.Forecast = served.Source.Forecast with { Steps = [Start], EndsMs = 3_600_000 };
+        var start = Asked() with { Command = ControlProtocol.ClusterStart };
+        var waiting = await Waiting.BeginAsync(served.Client, start, Test, new Hurry());
+        served.Source.Shown = Showing(Running with { Owner = "n3", Token = 62 });
+
+        Assert.Empty(await waiting.MissedAsync(Index, Test));
+    }
+
+    [Fact]
+    public async Task ClusterStop_OwnerIsCutOffMeanwhile_WarnsOfThatNode()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Forecast = served.Source.Forecast with { Steps = [Stop] };
+        var stop = Asked() with { Command = ControlProtocol.ClusterStop };
+        var waiting = await Waiting.BeginAsync(served.Client, stop, Test, new Hurry());
+        var after = Showing(Running with { Phase = SlotPhase.Free, Owner = null });
+        served.Source.Shown = after with { Nodes = [after.Nodes[0], after.Nodes[1] with { Status = NodeStatus.Down }] };
+
+        Assert.Empty(await waiting.MissedAsync(Index, Test));
+        Assert.StartsWith("warning: n2 is down", Assert.Single(waiting.Warnings()), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Clear_OfAFailedStop_NamesTheOptionThatCannotBeGiven()
     {
         await using var served = await ServedSocket.StartAsync();

@@ -37,9 +37,15 @@ internal sealed record Goal(string Slot, string? Node, long Former)
             if (Wanted(request, slot) is { } node) goals[slot.Slot] = new Goal(slot.Slot, node, 0);
             else if (request.Command == ControlProtocol.ClusterStop) goals[slot.Slot] = new Goal(slot.Slot, null, 0);
         }
-        return request.Command is ControlProtocol.ClusterStart or ControlProtocol.ResourceStart
-            ? [.. goals.Values, .. WithoutStep(named, goals, before)]
-            : [.. goals.Values];
+        if (request.Command is not (ControlProtocol.ClusterStart or ControlProtocol.ResourceStart))
+            return [.. goals.Values];
+        // A start names no node, and that of a database is chosen only when its standbys have reported.
+        var stopped = before.Slots.Where(s => !s.IsRunning).Select(s => s.Slot).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. goals.Values.Select(g => g with { IsAnywhere = g.Node is not null && stopped.Contains(g.Slot) }),
+            .. WithoutStep(named, goals, before),
+        ];
     }
 
     public bool IsReached(SlotLine? now) =>

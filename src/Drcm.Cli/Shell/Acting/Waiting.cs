@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Cli.Shell.Acting;
 
@@ -25,12 +26,15 @@ internal sealed class Waiting
     private readonly TimeProvider _clock;
     private readonly long _began;
     private ImmutableArray<SlotLine> _newest = [];
+    private ImmutableArray<NodeLine> _nodes = [];
 
     private Waiting(ControlClient client, ImmutableArray<Goal> goals, TimeProvider clock) =>
         (_client, _goals, _clock, _began) = (client, goals, clock, clock.GetTimestamp());
 
     /// <summary>How the result calls slots.</summary>
     public ShortNames Names { get; set; } = ShortNames.None;
+
+    private bool IsClusterStop { get; init; }
 
     public static Option<bool> Option() =>
         new("--wait") { Description = "return when it has taken effect, with the time that it took; exit code 1 if it cannot" };
@@ -41,7 +45,10 @@ internal sealed class Waiting
     {
         var forecast = await client.ForecastAsync(request, cancellationToken);
         var before = await client.StatusAsync(cancellationToken);
-        return new Waiting(client, Goal.Of(request, forecast, before), clock ?? TimeProvider.System);
+        return new Waiting(client, Goal.Of(request, forecast, before), clock ?? TimeProvider.System)
+        {
+            IsClusterStop = request.Command == ControlProtocol.ClusterStop,
+        };
     }
 
     /// <summary>Waits, unless the command was refused, and prints the result.</summary>
@@ -65,8 +72,16 @@ internal sealed class Waiting
             if (missed.IsEmpty && Result() is { } result) Screen.Say(result);
             foreach (var line in missed) Screen.Complain($"drcm: {line}");
         }
+        foreach (var line in Warnings()) Screen.Complain(line);
         return missed.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
+
+    /// <summary>A node that is cut off keeps its database servers and what is not exclusive, and the operator is about
+    /// to switch hosts off.</summary>
+    internal IEnumerable<string> Warnings() => _nodes
+        .Where(node => IsClusterStop && node is { Status: NodeStatus.Down, IsWitness: false })
+        .Select(node => $"warning: {node.Name} is down or cut off, so drcm has not checked that everything has "
+            + "stopped there; shut that host down in order if it is on");
 
     /// <summary>Where the slots that were waited for are now; null: there were none.</summary>
     internal string? Result()
@@ -89,7 +104,7 @@ internal sealed class Waiting
         while (true)
         {
             var status = await _client.StatusAsync(cancellationToken);
-            _newest = status.Slots;
+            (_newest, _nodes) = (status.Slots, status.Nodes);
             var open = _goals.Select(g => (Goal: g, Now: status.Slots.FirstOrDefault(s => s.Slot == g.Slot)))
                 .Where(g => !g.Goal.IsReached(g.Now)).ToArray();
             if (open.Length == 0 && IsKnown(status, index)) return [];
