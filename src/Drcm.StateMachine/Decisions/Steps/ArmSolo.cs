@@ -45,7 +45,10 @@ internal static class ArmSolo
         var reported = Membership.ReportedBy(plan.State, view, plan.State.VotersAt);
         var missing = plan.State.Voters.Where(v => !reported.Contains(v)).ToImmutableArray();
         if (missing.IsEmpty)
-            plan.Emit(new QuorumSoloArmed(plan.State.VotersAt, reported), $"{Words.List(reported)} have read that they are the only voters: either continues alone when it is sure that the other node is gone");
+            plan.Emit(
+                new QuorumSoloArmed(plan.State.VotersAt, reported),
+                $"{Words.List([.. plan.State.Voters])} have read that they are the only voters: "
+                + "either continues alone when it is sure that the other node is gone");
         else
             plan.Refuse($"neither node may continue alone yet: {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} not reported the voters of index {plan.State.VotersAt}");
     }
