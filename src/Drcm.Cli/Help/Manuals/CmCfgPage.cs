@@ -39,7 +39,7 @@ internal static class CmCfgPage
         [
             key.Limits.Length > 0 ? $"{key.TypeText}, {key.Limits}" : key.TypeText,
             .. key.DefaultText.Length > 0 ? [$"default: {key.DefaultText}"] : Array.Empty<string>(),
-            $"a change counts: {key.ChangeText}",
+            $"a change takes effect: {key.ChangeText}",
             .. key.Spellings.Select(s => $"also written {s}"),
         ];
         return $"{key.Meaning} ({string.Join("; ", facts)})";

@@ -86,8 +86,6 @@ public sealed partial class ConfigurationPageTests
         You need the node keys to give a service [several home nodes](checks.md#{Clone}).
         It is an error to use both `nodes=` and the node keys for the same resource.
 
-        `drcm config apply` accepts `nodes=` and shortened rows only after all nodes have been
-        [upgraded](installing.md#upgrade) to a release that knows them. Until then, it refuses the file and says so.
         `drcm config show` prints the long form: node keys instead of `nodes=`, and rows with their scripts.
 
         """);
@@ -96,12 +94,12 @@ public sealed partial class ConfigurationPageTests
     {
         var page = new StringBuilder(beginning);
         foreach (var table in tables) Append(page, table);
-        var linked = PageName().Replace(page.ToString(), "([$1]($1.md))");
+        var linked = PageName().Replace(page.ToString(), "([${page}](${page}.md))");
         TestData.Golden(Path.Combine(InterfaceList.Root, "docs", file), linked);
     }
 
     /// <summary>How the tables of keys name a page. They are also printed in cm.cfg, which has no links.</summary>
-    [GeneratedRegex(@"\(docs/([a-z-]+)\.md\)")]
+    [GeneratedRegex(@"\(docs/(?<page>[a-z-]+)\.md\)", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex PageName();
 
     private static string Row(KindLayout kind) =>
@@ -117,7 +115,8 @@ public sealed partial class ConfigurationPageTests
         if (table.Remark.Length > 0) page.Append($"\n{table.Remark}\n");
         if (!OfNodes.Contains(table) && table != KeyTable.Options) page.Append($"\n```\n{string.Join('\n', ExampleRows(table.Name.Trim('[', ']')))}\n```\n");
         if (table.Rows.IsEmpty) return;
-        page.Append("\n| key | values | default | meaning | example | a change counts |\n| --- | --- | --- | --- | --- | --- |\n");
+        page.Append("\n| key | values | default | meaning | example | a change takes effect |\n");
+        page.Append("| --- | --- | --- | --- | --- | --- |\n");
         var idle = table.Rows.Where(key => key.Change == KeyChange.WithoutEffect).ToArray();
         foreach (var key in table.Rows.Except(idle))
         {

@@ -69,7 +69,8 @@ internal static class ClusterKeys
         },
         new DescribedKey<ClusterDefinition>(LinkCheck, FeatureLevel.Second)
         {
-            Type = $"up to {LinkCheckMax} IP addresses", Default = "the carrier alone counts", Written = d => d.LinkCheckAddresses,
+            Type = $"up to {LinkCheckMax} IP addresses", Default = "only the carrier is checked",
+            Written = d => d.LinkCheckAddresses,
             Stored = (stored, key, d) => d with { LinkCheckAddresses = [.. stored.List(key)] },
             Meaning = "Machines outside of the cluster, such as routers, in the networks of the floating addresses. If "
                 + "none of the listed machines in the network of an interface answers, drcm treats the interface as "

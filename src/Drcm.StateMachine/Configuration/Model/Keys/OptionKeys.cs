@@ -18,7 +18,7 @@ internal static class OptionKeys
             "service:web, start_timeout=60"),
         Limit("stop_timeout", 30, open: 30, r => r.StopTimeout, (r, value) => r with { StopTimeout = value },
             "If an orderly stop takes longer than this, drcm kills the script and treats the stop as failed. "
-            + "Raising the limit takes effect at once.",
+            + "Only a lower limit waits for the next start; a higher one takes effect at once.",
             "service:web, stop_timeout=30", change: KeyChange.NextStart),
         Limit("monitor_timeout", 20, open: 20, r => r.MonitorTimeout, (r, value) => r with { MonitorTimeout = value },
             "If a monitor run takes longer than this, drcm kills the script and treats the run as failed.",
