@@ -21,6 +21,7 @@ public sealed partial class ClusterLog
     private readonly ChangeSignal _looking = new();
     private string? _waiting;
     private long? _lacksAnswersSince;
+    private long _leaderLostAt;
 
     /// <summary>The members at the time when this node was removed from them; empty: it was not.</summary>
     private volatile string[] _formerMembers = [];
@@ -28,6 +29,11 @@ public sealed partial class ClusterLog
     /// <summary>A removed node has an empty spool too. If it was the only node at its start, it would be a majority.
     /// </summary>
     private bool MayBegin => Generation.IsFirst && _formerMembers is [] && _options.Members.ContainsKey(_options.Self);
+
+    /// <summary>This member may have been removed, and the others may not have committed that yet. Its resources are
+    /// not handed over until it reads the log again.</summary>
+    private bool HasJustLostLeader => Leadership.Leader is null
+        && Volatile.Read(ref _leaderLostAt) is not 0 and var at && _options.Clock.GetElapsedTime(at) < VoterLook;
 
     /// <summary>Only nodes with the same digest start a cluster together.</summary>
     private string BeginningDigest => $"{_options.Digest}/{Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
@@ -53,7 +59,7 @@ public sealed partial class ClusterLog
                     await LeaveMembersAsync(learner);
                     break;
                 case DotNextLog voter:
-                    pause = VoterLook;
+                    pause = HasJustLostLeader ? LookMin * 2 : VoterLook;
                     await LookForLostLogsAsync(voter);
                     await LookWhetherTakenOutAsync(voter, _patience.IsForsaken(voter, voter.LastIndex));
                     break;

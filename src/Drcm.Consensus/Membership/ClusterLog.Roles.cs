@@ -129,9 +129,9 @@ public sealed partial class ClusterLog
             {
                 var hadLeader = _leadership.Current.Leader is not null;
                 _leadership.Publish(leadership);
-                // This member may have been removed. Its resources cannot be handed over until it reads the log again.
                 if (hadLeader && leadership.Leader is null && log is DotNextLog)
                 {
+                    Volatile.Write(ref _leaderLostAt, _options.Clock.GetTimestamp());
                     _looking.Raise();
                 }
             }
