@@ -112,7 +112,8 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         await Task.WhenAll(copies.Select(c => c.ShutDownAsync(patience.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>The servers continue to run.</summary>
+    /// <summary>The servers continue to run. A copy that is being given up may fail at that for ever, so it is not
+    /// awaited without a limit.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] ending;
@@ -121,7 +122,10 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
             ending = [.. _ending, .. _copies.Values.Select(c => c.DisposeAsync().AsTask())];
             _copies.Clear();
         }
-        await Task.WhenAll(ending);
+        var ended = Task.WhenAll(ending);
+        await ended.WaitAsync(ShutdownPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (ended.IsCompleted) await ended;
+        else Notice("drcm ends, although its work on a database is not finished; see whether the server has stopped");
     }
 
     private void Configure(ClusterDefinition definition)
