@@ -26,6 +26,9 @@ internal sealed class DaemonService
     /// <summary>systemd runs the daemon, even if that does not answer.</summary>
     public bool IsActive => _hasSystemd && Run("systemctl", "is-active", "--quiet", "drcm").Exit == 0;
 
+    /// <summary>The daemon no longer answers, but still uses its spool.</summary>
+    public bool IsStopping => _hasSystemd && Run("systemctl", "is-active", "drcm").Output.Trim() is "deactivating";
+
     public void CheckInstalled()
     {
         if (_hasSystemd || File.Exists(InitScript)) return;

@@ -56,6 +56,8 @@ internal sealed class NewHost(string config, bool isSure)
         }
         if (Service.IsActive)
             throw Failure("drcm runs on this host, and does not answer", $"{Service.Remedy}, and stop drcm first");
+        if (Service.IsStopping)
+            throw Failure("drcm is still stopping on this host", "wait for that with systemctl stop drcm, then repeat");
     }
 
     /// <summary>Asks if anything on this host would be replaced.</summary>
