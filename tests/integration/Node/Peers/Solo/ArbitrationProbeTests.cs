@@ -11,8 +11,9 @@ public sealed class ArbitrationProbeTests
 {
     private static readonly IPAddress Gateway = IPAddress.Parse("10.88.0.1");
 
-    /// <summary>Time limit for questions without an answer.</summary>
-    private static readonly TimeSpan Short = TimeSpan.FromSeconds(3);
+    /// <summary>Time limit for questions that not everybody answers. The probe discards a sample that goes out
+    /// after a quarter of it, and a busy machine can stall a thread for a second.</summary>
+    private static readonly TimeSpan Short = TimeSpan.FromSeconds(12);
 
     /// <summary>Time limit for questions that are answered, long enough for a busy machine.</summary>
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);
