@@ -6,10 +6,16 @@ namespace Drcm.Consensus.Membership;
 /// commit nothing, and the empty nodes wait for them.</content>
 public sealed partial class ClusterLog
 {
+    /// <summary>The previous look has found the logs lost. One look is not enough: while a new cluster starts, a node
+    /// may answer that it has no log, and make one before the last answer has arrived.</summary>
+    private bool _seemedLost;
+
     private bool IsUnused(DotNextLog voter) => Generation.IsFirst && voter.Leadership.Leader is null && !voter.HasEntries;
 
     private async Task LookForLostLogsAsync(DotNextLog voter)
     {
+        var seemedLost = _seemedLost;
+        _seemedLost = false;
         if (voter.IsObsolete)
         {
             await SwitchFromAsync<DotNextLog>(NewLearnerInPlaceOfVoter, _stop.Token);
@@ -28,7 +34,8 @@ public sealed partial class ClusterLog
         Say(lost.IsStuck && !lost.MayStartAgain
             ? $"{string.Join(", ", lost.Empty)} lost the spool before the cluster had a configuration; a new start waits for {string.Join(", ", lost.Silent)}, which may have one"
             : null);
-        if (lost.MayStartAgain)
+        _seemedLost = lost.MayStartAgain && !seemedLost;
+        if (lost.MayStartAgain && seemedLost)
         {
             // Until this log was closed, it may have received an entry.
             await SwitchFromAsync<DotNextLog>(() => ReadBehind(0).Entries.Count > 0 ? NewVoter(_options.Members, null) : NewLearnerInPlaceOfVoter(), _stop.Token);

@@ -119,6 +119,31 @@ public sealed class BeginningTests
         await cluster.AllHaveAsync(await cluster.AppendAsync("first", limit.Token), limit.Token);
     }
 
+    /// <summary>A voter that sets its log aside is missing from the majority until a leader has added it again.
+    /// </summary>
+    [Fact]
+    public async Task Start_TheOthersHaveNoLogOnlyInTheirFirstAnswer_TheVoterKeepsItsLog()
+    {
+        using var limit = new Limit();
+        await using var cluster = new NodeCluster(["a", "b", "c"]);
+        await cluster.StartAsync(limit.Token, cluster.Names);
+        await cluster["a"].UntilAsync(l => l.Leader is not null, limit.Token);
+        foreach (var name in cluster.Names)
+        {
+            await cluster.StopAsync(name);
+        }
+
+        await using var b = AskerOf(cluster);
+        await using var c = AskerOf(cluster, "c");
+        Task[] askedAgain = [AnswerEmptyOnceAsync(b), AnswerEmptyOnceAsync(c)];
+
+        await cluster.StartAsync(limit.Token, "a");
+
+        await Wait.UntilAsync(
+            () => askedAgain.All(asked => asked.IsCompleted) || cluster["a"].Role != LogRole.Voter, limit.Token);
+        Assert.Equal(LogRole.Voter, cluster["a"].Role);
+    }
+
     /// <summary>The entry was committed by "a" and "b". Then "b" has lost its spool, and "c" never had the entry.</summary>
     [Fact]
     public async Task Start_TheOnlyNodeWithAnEntryIsAway_TheOthersWaitForIt()
@@ -201,8 +226,34 @@ public sealed class BeginningTests
         cluster.Wipe(name);
     }
 
-    private static TcpTransport AskerOf(NodeCluster cluster) => new(
-        new TransportOptions { Self = "b", Members = cluster.Names.ToDictionary(n => n, n => cluster.Member(n).EndPoint), Keys = Secret.Keys() }, new(), new());
+    private static TcpTransport AskerOf(NodeCluster cluster, string self = "b")
+    {
+        var members = cluster.Names.ToDictionary(n => n, n => cluster.Member(n).EndPoint, StringComparer.Ordinal);
+        return new(new TransportOptions { Self = self, Members = members, Keys = Secret.Keys() }, new(), new());
+    }
+
+    /// <summary>Completes at the second question for a log without entries.</summary>
+    private static Task AnswerEmptyOnceAsync(TcpTransport node)
+    {
+        var askedAgain = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var questions = 0;
+        node.Requests.Serve(RequestKinds.Hello, (request, _) =>
+        {
+            var isAboutLog = Hello.Read(request.Body.Span)?.State == HelloState.Unused;
+            var number = isAboutLog ? Interlocked.Increment(ref questions) : 0;
+            if (number > 1)
+            {
+                askedAgain.TrySetResult();
+            }
+
+            var state = number == 1 ? HelloState.Empty : HelloState.Unused;
+            var answer = new Hello(state, HasMet: true, 0, "", MemberList.Empty);
+            return ValueTask.FromResult<ReadOnlyMemory<byte>>(answer.ToBytes());
+        });
+        node.Listen();
+        node.StartSending();
+        return askedAgain.Task;
+    }
 
     private static async Task<Hello> HelloAsync(TcpTransport asker, HelloState state, string digest, CancellationToken cancellationToken)
     {
