@@ -67,7 +67,9 @@ public sealed class AdministeredPostgresStories
         var status = await shop.UntilAsync(
             "all nodes hear each other", s => s.Cluster.HasQuorum && s.Nodes.All(n => n.Applied == s.Cluster.Applied));
         Assert.All(status.Slots, slot => Assert.Null(slot.Owner));
-        Assert.EndsWith("\n0", await ShopCluster.RunAsync(shop[1], State), StringComparison.Ordinal);
+        // Not the number of processes: a starting daemon reads the settings with a program of that account.
+        Assert.StartsWith("shut down\n", await ShopCluster.RunAsync(shop[1], State), StringComparison.Ordinal);
+        await ShopCluster.RunAsync(shop[1], "! owner pg_ctl status");
         await ShopCluster.RunAsync(shop[3], "drcm cluster start");
         await shop.UntilRowAsync();
         await shop.NoRowIsLostAsync();
