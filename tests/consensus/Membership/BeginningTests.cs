@@ -144,6 +144,20 @@ public sealed class BeginningTests
         Assert.Equal(LogRole.Voter, cluster["a"].Role);
     }
 
+    [Fact]
+    public async Task Start_FullDiskLeftOnlyAnEmptyFormatFile_TheNodeVotes()
+    {
+        using var limit = new Limit();
+        await using var cluster = new NodeCluster(["a", "b", "c"]);
+        var log = Directory.CreateDirectory(Path.Combine(cluster.DirectoryOf("a"), "raft"));
+        await File.WriteAllTextAsync(Path.Combine(log.FullName, "format"), "", limit.Token);
+
+        await cluster.StartAsync(limit.Token, "a", "b");
+
+        await cluster.AllHaveAsync(await cluster.AppendAsync("of two", limit.Token), limit.Token);
+        Assert.Equal(LogRole.Voter, cluster["a"].Role);
+    }
+
     /// <summary>The entry was committed by "a" and "b". Then "b" has lost its spool, and "c" never had the entry.</summary>
     [Fact]
     public async Task Start_TheOnlyNodeWithAnEntryIsAway_TheOthersWaitForIt()

@@ -31,9 +31,14 @@ internal static class LogDirectory
         return path;
     }
 
+    /// <summary>A full disk leaves the file empty. It is the first one in its directory, so no log exists yet.
+    /// </summary>
+    private static bool IsUnwritten(string file) =>
+        new FileInfo(file).Length == 0 && Directory.GetFileSystemEntries(Path.GetDirectoryName(file)!).Length == 1;
+
     private static void CheckFormat(string file)
     {
-        if (!File.Exists(file))
+        if (!File.Exists(file) || IsUnwritten(file))
         {
             File.WriteAllText(file, LogFormat.Plain);
             return;
