@@ -112,8 +112,8 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         await Task.WhenAll(copies.Select(c => c.ShutDownAsync(patience.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>The servers continue to run. A copy that is being given up may fail at that for ever, so it is not
-    /// awaited without a limit.</summary>
+    /// <summary>The servers continue to run. The removal of a copy is repeated until it succeeds, so the wait for
+    /// it has a limit.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] ending;
