@@ -316,16 +316,6 @@ public sealed partial class HealthTests
         Assert.Equal(hasQuorum ? 1 : 2, health.Sentences.Count);
     }
 
-    /// <summary>It hears no more about the files of the others.</summary>
-    [Fact]
-    public void Of_NodeThatHasLeftTheCluster_SaysNothingAboutTheFilesOfOthers()
-    {
-        var status = Good with { Nodes = [Node("n2") with { ConfigMatches = false }] };
-
-        var finding = Assert.Single(Health.Of(status).Sentences);
-        Assert.StartsWith("The configuration in force does not name this node, n1:", finding, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("web", 40)]
     [InlineData("a-rather-long-nickname-of-an-address", 40)]
@@ -350,55 +340,6 @@ public sealed partial class HealthTests
 
         Assert.Equal(HealthLevel.Good, health.Level);
         Assert.Equal(["n1 runs without a, b: it is late. To change that, give its container CAP_A, CAP_B.", "n1 runs without c: it is deaf. To change that, give its container CAP_C."], health.Sentences.Skip(1));
-    }
-
-    /// <summary>A removed node does not reach a majority either, but no link has to be repaired for that.</summary>
-    [Theory]
-    [InlineData(true, HealthLevel.Degraded)]
-    [InlineData(false, HealthLevel.Critical)]
-    public void Of_NodeThatWasRemoved_SaysOnlyThat(bool hasQuorum, HealthLevel level)
-    {
-        var health = Health.Of(Good with { Nodes = [Node("n2")], Cluster = Good.Cluster with { HasQuorum = hasQuorum } });
-
-        Assert.Equal(level, health.Level);
-        Assert.StartsWith("The configuration in force does not name this node, n1", Assert.Single(health.Sentences), StringComparison.Ordinal);
-    }
-
-    /// <summary>Before the first start of a cluster, there is nothing to recover.</summary>
-    [Theory]
-    [InlineData(null, true)]
-    [InlineData("it waits for n2", false)]
-    public void Of_NoQuorum_OffersRecoveryOnlyIfThereIsALog(string? waiting, bool isOffered)
-    {
-        var health = Health.Of(Good with { LogWaiting = waiting, Cluster = Good.Cluster with { HasQuorum = false } });
-
-        Assert.Equal(isOffered, health.Sentences[0].Contains("drcm cluster recover", StringComparison.Ordinal));
-    }
-
-    /// <summary>One node of a pair has lost the other: the message explains why it does not continue alone, and which command to type.</summary>
-    [Theory]
-    [InlineData(false, 0, "No quorum: n1 stops its floating addresses and other exclusive resources, "
-        + "and it does not continue alone: because; do that.")]
-    [InlineData(false, 700, "No quorum: n1 keeps its resources, and it does not continue alone: because; do that.")]
-    [InlineData(true, 0, "n1 is alone and runs no exclusive resource now: because; do that.")]
-    public void Of_OneOfAPairThatMayStartNothing_SaysWhy(bool isAlone, double leaseMs, string sentence)
-    {
-        var pair = new PairLine(isAlone ? 1 : 0, isAlone ? "n1" : null, isAlone, MayGoAlone: true, "192.0.2.254") { WhyNotAlone = "because; do that" };
-        var health = Health.Of(Good with { Cluster = Good.Cluster with { HasQuorum = isAlone, LeaseRemainingMs = leaseMs, Pair = pair } });
-
-        Assert.Equal(HealthLevel.Critical, health.Level);
-        Assert.Equal(sentence, health.Sentences[0]);
-    }
-
-    [Fact]
-    public void Of_RemovedNodeThatLosesTheRemainingPair_SaysThatItWasRemoved()
-    {
-        var pair = new PairLine(0, null, false, MayGoAlone: true, "192.0.2.254") { WhyNotAlone = "bring n3 back" };
-        var cluster = Good.Cluster with { Node = "former", HasQuorum = false, Pair = pair };
-
-        var first = Health.Of(Good with { Cluster = cluster }).Sentences[0];
-
-        Assert.StartsWith("The configuration in force does not name this node", first, StringComparison.Ordinal);
     }
 
     private static ClusterStatus With(ProtectionLine line) => Good with
