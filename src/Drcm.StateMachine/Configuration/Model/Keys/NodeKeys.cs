@@ -10,8 +10,9 @@ internal static class NodeKeys
     public static ImmutableArray<ConfigKey<NodeDefinition>> All { get; } =
     [
         Identity("nodename", "name", "", n => [n.Id.Value], (stored, key, n) => n with { Id = new NodeId(stored.Text(key)) },
-            "Name of the node in this file, in commands and in events. If you change the name, drcm treats the host as "
-            + "a different node.", "nodename = cmnode1", KeyChange.NotWhileRunning),
+            "Name of the node in this file, in commands and in events. To rename a node, remove it with drcm node "
+            + "remove, and let its host join again with drcm node join --name.",
+            "nodename = cmnode1", KeyChange.NotWhileRunning),
         Identity("hostname", "name", "", n => [n.Hostname], (stored, key, n) => n with { Hostname = stored.Text(key) },
             "What uname -n prints on the node.", "hostname = vm1.example.com", KeyChange.AtOnce),
         Identity("keep_alive_ip", "IP addresses", "", n => n.KeepAliveAddresses, (stored, key, n) => n with { KeepAliveAddresses = [.. stored.List(key)] },

@@ -10,8 +10,8 @@ internal static class OptionKeys
         Key("exclusive", KeyTypes.YesNo, new(r => r.Id.Kind.IsAlwaysExclusive(), "no; yes for addresses, crontabs, and disks that several nodes may mount"),
             r => r.IsExclusive, (r, value) => r with { IsExclusive = value },
             "The resource never runs on two nodes at once. Addresses, crontabs and the primary of a replicated "
-            + "database are always exclusive. If you change the value to yes and apply the file, drcm restarts the "
-            + "resource at once.",
+            + "database are always exclusive. A change to no waits for the next start of the resource. A change to "
+            + "yes does not wait, because drcm config apply restarts the resource for it.",
             "application:ldm, exclusive=yes", change: KeyChange.NextStart, readFor: Exclusive),
         Limit("start_timeout", 60, open: 60, r => r.StartTimeout, (r, value) => r with { StartTimeout = value },
             "If a start takes longer than this, drcm kills the script and treats the start as failed.",
