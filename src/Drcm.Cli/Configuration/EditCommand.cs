@@ -1,3 +1,4 @@
+using Drcm.Cli.Shell.Acting;
 using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Configuration;
@@ -69,7 +70,7 @@ internal static class EditCommand
         if (Console.IsInputRedirected || !read.HasErrors) return false;
         foreach (var finding in read.Diagnostics) Console.Error.WriteLine(finding.Render(draft.Path));
         Console.Error.Write("Edit it again? [Y/n] ");
-        return Console.ReadLine()?.Trim().ToLowerInvariant() is "" or "y" or "yes"
+        return Confirmation.Answer()?.ToLowerInvariant() is "" or "y" or "yes"
             ? true
             : throw ControlException.Invalid("the text has errors, nothing was changed", "");
     }

@@ -101,6 +101,25 @@ public sealed class ConfigEditTests : IDisposable
         Assert.Equal((exit, exit), (typed.Exit, Drafts.Length));
     }
 
+    [Fact]
+    public async Task Edit_ControlCAtTheQuestion_ChangesNothingAndNamesTheText()
+    {
+        Assert.SkipUnless(File.Exists(Terminal), $"{Terminal} is missing: install util-linux");
+        await StartAsync();
+        var screen = _files.Write("screen", "");
+        var keys = $$"""
+            shown() { until grep -q "$1" {{screen}}; do sleep 0.1; done; }
+            (shown 'Type yes'; printf '\003'; shown COMMAND_EXIT_CODE) |
+                {{Terminal}} -qfec 'exec env --default-signal {{RunProgram.Drcm}} config edit {{Daemon}}' {{screen}}
+            """;
+
+        var typed = await RunProgram.ToEndAsync("/bin/sh", ["-c", keys], Test, ("VISUAL", Editor(Manual)));
+
+        Assert.Equal(1, typed.Exit);
+        Assert.Contains($"Your text is kept as {Assert.Single(Drafts)}", typed.Output);
+        Assert.Contains("not confirmed, nothing was changed", typed.Output);
+    }
+
     private string Daemon => $"--config {Config} --run-dir {Path.GetDirectoryName(Config)}/run";
 
     private async Task StartAsync()

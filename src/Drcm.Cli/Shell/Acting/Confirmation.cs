@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Drcm.Cli.Shell.Acting;
 
 /// <summary>For commands that rely only on an operator's confirmation: the operator has to type a word.</summary>
@@ -14,6 +16,19 @@ internal static class Confirmation
         if (Console.IsInputRedirected) throw new ControlException($"{command} asks for confirmation, and there is no terminal", remedy, ExitCodes.Usage);
         if (danger.Length > 0) Console.Error.WriteLine(danger);
         Console.Error.Write($"Type {word} to confirm {what}: ");
-        if (Console.ReadLine()?.Trim() != word) throw new ControlException("not confirmed, nothing was changed", "", ExitCodes.Failed);
+        if (Answer() != word) throw new ControlException("not confirmed, nothing was changed", "", ExitCodes.Failed);
+    }
+
+    /// <summary>The line that the operator types; null after Ctrl-C or Ctrl-D. Without this handler, Ctrl-C would
+    /// only cancel the command's token, which <see cref="Console.ReadLine"/> ignores.</summary>
+    public static string? Answer()
+    {
+        var interrupted = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var handler = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => interrupted.TrySetResult(null));
+#pragma warning disable VSTHRD002 // A console program may wait for its console.
+        var line = Task.WhenAny(Task.Run(Console.ReadLine), interrupted.Task).Unwrap().GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+        if (line is null) Console.Error.WriteLine();
+        return line?.Trim();
     }
 }
