@@ -126,6 +126,23 @@ public sealed class WaitingTests
         Assert.Equal($"{Web} is not stopped: n1 was down; drcm why {Web} says more", line);
     }
 
+    /// <summary>Without a quorum, the status shows the stop as under way for ever.</summary>
+    [Fact]
+    public async Task Stop_QuorumIsLostMeanwhile_ReturnsAndSaysSo()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Forecast = served.Source.Forecast with { Steps = [Stop] };
+        var waiting = await Waiting.BeginAsync(served.Client, Asked(), Test, new Hurry());
+        var stopping = Showing(Running with { Phase = SlotPhase.Releasing });
+        var alone = stopping with { Cluster = stopping.Cluster with { HasQuorum = false } };
+        foreach (var status in Enumerable.Repeat(alone, 200)) served.Source.Coming.Enqueue(status);
+
+        var line = Assert.Single(await waiting.MissedAsync(Index, Test));
+
+        Assert.Contains("has lost the quorum", line, StringComparison.Ordinal);
+        Assert.NotEmpty(served.Source.Coming);
+    }
+
     /// <summary>Otherwise a node on standby for an hour would be waited for until it is back.</summary>
     [Fact]
     public async Task Forecast_ContainsWhatEndsLater_IsNotWaitedFor() =>

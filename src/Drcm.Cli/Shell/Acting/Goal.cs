@@ -69,6 +69,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         var why = now switch
         {
             null => "it has left the configuration",
+            _ when !status.Cluster.HasQuorum => $"{status.Cluster.Node} has lost the quorum, and sees no progress",
             { IsFailing: true } or { Phase: SlotPhase.Unknown } => now.LastFailure,
             _ when now.Failures.Any(f => f.Node == Node) => now.LastFailure,
             { Lacks: { } first } => $"{first} has to run first",

@@ -115,7 +115,8 @@ internal sealed class Waiting
                         + $"and moves when that is done; drcm {d.Database.Split(':')[0]} status shows it"),
             ];
             var now = string.Join('\n', open.Select(o => Goal.Trace(o.Now)).Concat(handovers));
-            if (now != seen || open.Any(o => Goal.IsUnderWay(o.Now))) (seen, since) = (now, _clock.GetTimestamp());
+            var isUnderWay = status.Cluster.HasQuorum && open.Any(o => Goal.IsUnderWay(o.Now));
+            if (now != seen || isUnderWay) (seen, since) = (now, _clock.GetTimestamp());
             if (handovers is [] && _clock.GetElapsedTime(since) > Quiet)
                 return [.. open.Select(o => o.Goal.WhyMissed(o.Now, status))];
             if (_clock.GetElapsedTime(since) > HandoverPatience) return [.. handovers];
