@@ -42,9 +42,16 @@ internal static class RemoveNodeCommand
                 LastCheck = status => RequireOtherCopies(name, status),
             };
             var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
-            return exit != ExitCodes.Success || choices.IsDryRun
-                ? exit
-                : await EndDaemonAsync(name, file, choices.AsJson, client, cancellationToken);
+            if (choices.IsDryRun) return exit;
+            if (exit == ExitCodes.Success)
+                return await EndDaemonAsync(name, file, choices.AsJson, client, cancellationToken);
+            if (exit == ExitCodes.Failed && (await client.PreviewAsync(text, cancellationToken)).IsInForce)
+            {
+                await Console.Error.WriteLineAsync(
+                    $"drcm: cm.cfg no longer has {name}, but its daemon still runs; undo that with drcm config "
+                    + $"rollback, or correct the error and run systemctl disable --now drcm on {name}");
+            }
+            return exit;
         });
     }
 
