@@ -26,8 +26,10 @@ internal sealed class DaemonService
     /// <summary>systemd runs the daemon, even if that does not answer.</summary>
     public bool IsActive => _hasSystemd && Run("systemctl", "is-active", "--quiet", "drcm").Exit == 0;
 
-    /// <summary>The daemon no longer answers, but still uses its spool.</summary>
-    public bool IsStopping => _hasSystemd && Run("systemctl", "is-active", "drcm").Output.Trim() is "deactivating";
+    /// <summary>The daemon does not answer, but may use its spool. A start would only join the one under way, which
+    /// fails if it has found no cm.cfg.</summary>
+    public bool IsStartingOrStopping =>
+        _hasSystemd && Run("systemctl", "is-active", "drcm").Output.Trim() is "activating" or "deactivating";
 
     public void CheckInstalled()
     {

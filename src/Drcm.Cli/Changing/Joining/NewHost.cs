@@ -56,8 +56,8 @@ internal sealed class NewHost(string config, bool isSure)
         }
         if (Service.IsActive)
             throw Failure("drcm runs on this host, and does not answer", $"{Service.Remedy}, and stop drcm first");
-        if (Service.IsStopping)
-            throw Failure("drcm is still stopping on this host", "wait for that with systemctl stop drcm, then repeat");
+        if (Service.IsStartingOrStopping)
+            throw Failure("drcm is starting or stopping on this host", "run systemctl stop drcm, then repeat");
     }
 
     /// <summary>Asks if anything on this host would be replaced.</summary>
@@ -113,7 +113,7 @@ internal sealed class NewHost(string config, bool isSure)
         try
         {
             _placed.Undo();
-            Console.Error.WriteLine("This host is as it was before.");
+            Console.Error.WriteLine("drcm's files on this host are as they were before.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ControlException)
         {
