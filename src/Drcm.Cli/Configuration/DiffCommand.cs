@@ -1,4 +1,5 @@
 using DiffPlex.Renderer;
+using Drcm.Node.Host.Files;
 
 namespace Drcm.Cli.Configuration;
 
@@ -30,7 +31,7 @@ internal static class DiffCommand
     {
         var versions = VersionFiles.Read(config);
         var (former, formerName) = TextOf(versions, from);
-        var (present, presentName) = from is null ? (File.ReadAllText(config), config) : TextOf(versions, to);
+        var (present, presentName) = from is null ? (LimitedFile.Config(config), config) : TextOf(versions, to);
         if (former == present)
         {
             Console.WriteLine($"{formerName} and {presentName} are the same");

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Configuration;
@@ -16,7 +17,7 @@ internal static class RestoreCommand
     private static int Run(string config)
     {
         var inForce = VersionFiles.Read(config)[0];
-        var edited = File.ReadAllText(config);
+        var edited = LimitedFile.Config(config);
         if (edited == inForce.Text)
         {
             Console.WriteLine($"{config} is the configuration in force already");

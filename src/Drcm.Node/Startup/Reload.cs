@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Logging;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine.Configuration.Model;
@@ -19,7 +20,9 @@ internal sealed partial class Reload(DaemonArguments arguments, NodeIdentity ide
         {
             file?.Reopen();
             parts.Logs.Reopen();
-            BestEffort.Do(() => Take(CmConfigReader.Read(File.ReadAllText(identity.ConfigFile))), why => LogUnreadable(identity.ConfigFile, why));
+            BestEffort.Do(
+                () => Take(CmConfigReader.Read(LimitedFile.Config(identity.ConfigFile))),
+                why => LogUnreadable(identity.ConfigFile, why));
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.Cli.Configuration;
 using Drcm.Cli.Migration.Import.Common;
+using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.HostChecks;
 
 namespace Drcm.Cli.Migration.Import;
@@ -23,7 +24,7 @@ internal static class ExistingCommand
         if (!ConfigFiles.TryRead(path, out var file, out var problem)) throw new ControlException(problem, "", ExitCodes.Failed);
         var host = new LinuxHost();
         var findings = file.Diagnostics.Concat(HostCheck.Check(file, path, node: null, host)).OrderBy(d => d.Line).ThenBy(d => d.Column).ToList();
-        var tree = new ExistingTree(directory, File.ReadAllText(path), file, host);
+        var tree = new ExistingTree(directory, LimitedFile.Config(path), file, host);
         var report = new ExistingReport(
             directory, findings.All(d => d.Severity != Severity.Error), [.. tree.Keeps()], [.. tree.Changes()], [.. findings.Select(d => d.Render(path))]);
         if (asJson)

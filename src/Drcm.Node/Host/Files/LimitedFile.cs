@@ -26,13 +26,9 @@ internal static class LimitedFile
         return content.ToArray();
     }
 
-    /// <summary>The text of a cm.cfg. A byte order mark chooses the encoding.</summary>
+    /// <summary>The text of a cm.cfg.</summary>
     /// <exception cref="FileTooLargeException">The file is larger than any cm.cfg.</exception>
-    public static string Config(string path)
-    {
-        using var reader = new StreamReader(new MemoryStream(Bytes(path, ConfigBytesMax)));
-        return reader.ReadToEnd();
-    }
+    public static string Config(string path) => CmEncoding.Text(Bytes(path, ConfigBytesMax));
 }
 
 internal sealed class FileTooLargeException(int bytesMax) : IOException($"it is larger than {bytesMax} bytes");

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
@@ -10,5 +11,5 @@ internal sealed record ReportPlace(string ConfigFile, LocalSettings Local)
     /// <summary>The configuration in force, as far as the spool has it; else that of cm.cfg; null: neither can be
     /// read.</summary>
     public ClusterDefinition? Definition() => AppliedConfiguration.Read(Local.SpoolDir)?.Places
-        ?? CmConfigReader.Read(BestEffort.Read(() => File.ReadAllText(ConfigFile), "")).Definition;
+        ?? CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(ConfigFile), "")).Definition;
 }

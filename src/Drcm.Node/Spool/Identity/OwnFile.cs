@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.State;
@@ -11,7 +12,7 @@ internal static class OwnFile
     private static volatile Known? _newest;
 
     /// <returns>Empty: the file cannot be read.</returns>
-    public static string Text(string path) => BestEffort.Read(() => File.ReadAllText(path), "");
+    public static string Text(string path) => BestEffort.Read(() => LimitedFile.Config(path), "");
 
     /// <summary>The cm.cfg that was applied last. The first configuration comes from the nodes' own files.</summary>
     public static string InForce(ClusterState state, string path) =>

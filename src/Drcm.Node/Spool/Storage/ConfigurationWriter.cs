@@ -76,7 +76,7 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
 
     private void Replace(LogIndex index, string file)
     {
-        var former = File.Exists(configFile) ? File.ReadAllText(configFile) : "";
+        var former = File.Exists(configFile) ? LimitedFile.Config(configFile) : "";
         if (former == file) return;
         if (WhyUnusable(file) is { } why) throw new IOException(why);
         // If cm.cfg is a link, the file that it names is replaced and the link stays.

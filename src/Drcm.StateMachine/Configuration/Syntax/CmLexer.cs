@@ -85,7 +85,7 @@ internal sealed class CmLexer(DiagnosticBag bag)
         bag.Error(at, "text before the first section is ignored", "begin with [CM_SERVER]");
     }
 
-    private static int CommentStart(string line)
+    public static int CommentStart(string line)
     {
         // A value may begin here; the key of a line ends at its first = unless a comma stands before it.
         var (isStart, isKey) = (true, true);
