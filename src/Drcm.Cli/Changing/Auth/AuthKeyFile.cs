@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Serialization;
+using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.HostChecks;
 
 namespace Drcm.Cli.Changing.Auth;
@@ -37,7 +38,7 @@ internal static class AuthKeyFile
 
     private static void Write(string path, byte[] content)
     {
-        var beside = $"{path}.new";
+        var beside = path + PlacedFiles.Unfinished;
         File.Delete(beside);
         var options = new FileStreamOptions
         {

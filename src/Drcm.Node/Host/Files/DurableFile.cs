@@ -11,7 +11,7 @@ internal static partial class DurableFile
     /// <exception cref="IOException">Not stored; the old content is still in place.</exception>
     public static void Replace(string path, ReadOnlySpan<byte> content, Action<string>? prepare = null)
     {
-        var temporary = path + ".new";
+        var temporary = path + PlacedFiles.Unfinished;
         // An interrupted write may have left a temporary file that another process has open.
         File.Delete(temporary);
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite };

@@ -10,6 +10,10 @@ internal sealed class PlacedFiles
     /// <summary>Follows the name of what is kept. A number follows it if that name is taken.</summary>
     public const string Kept = ".drcm-old";
 
+    /// <summary>Ends the name of a file while drcm writes it. Not <c>.new</c>, which people use for their own files.
+    /// </summary>
+    public const string Unfinished = ".drcm-tmp";
+
     private const UnixFileMode Permissions = (UnixFileMode)0b111_111_111;
 
     private readonly Stack<Action> _undo = new();

@@ -26,6 +26,21 @@ public sealed class ConfigurationWriterTests
     }
 
     [Fact]
+    public void Keep_AdministratorsFilesAreBesideIt_TheyStayAndSoDoesAnOldComment()
+    {
+        using var directory = new TemporaryDirectory();
+        var file = directory.Write("cm.cfg", "");
+        File.WriteAllText(file, "# Grüße\n", Encoding.Latin1);
+        string[] theirs = [directory.Write("cm.cfg.new", "mine"), directory.Write("cm.cfg.previous.new", "mine")];
+
+        new ConfigurationWriter(file, directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance)
+            .Keep(new LogIndex(7), "", "# new\n");
+
+        Assert.Equal(["mine", "mine"], theirs.Select(File.ReadAllText));
+        Assert.Equal(("# new\n", "# Grüße\n"), (File.ReadAllText(file), File.ReadAllText($"{file}.previous")));
+    }
+
+    [Fact]
     public void TryAgain_TheDiskHasRefused_SaysWhyUntilTheFileIsWritten()
     {
         using var directory = new TemporaryDirectory();

@@ -31,7 +31,8 @@ internal sealed class SiteEntries(DatabaseFiles files)
 
     /// <summary>Some sites have the socket of the server there, with its lock file.</summary>
     private static bool IsOfPrograms(string name) =>
-        OfPrograms.Contains(name) || name.StartsWith(".s.PGSQL.", StringComparison.Ordinal);
+        OfPrograms.Contains(name) || name.StartsWith(".s.PGSQL.", StringComparison.Ordinal)
+        || name.EndsWith(PlacedFiles.Unfinished, StringComparison.Ordinal);
 
     /// <summary>Why they cannot all be put beside the data directory, with the remedy. Changes nothing.</summary>
     /// <returns>Null: they can.</returns>

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine.Configuration.Model;
@@ -84,7 +85,7 @@ internal sealed class DatabaseSettings(
         };
         void Try()
         {
-            using var file = new FileStream($"{files.OwnSettings}.new", options);
+            using var file = new FileStream(files.OwnSettings + PlacedFiles.Unfinished, options);
             file.WriteByte(0);
         }
         _ = BestEffort.Do(() => files.Owner.Do(Try), reason => why = reason.TrimEnd('.'));

@@ -122,7 +122,7 @@ public sealed class SickStandbyTests
     public async Task Report_SettingsCannotBeStored_SaysSoUntilTheyCan()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        var obstacle = $"{trio[Sick].Database.Files.OwnSettings}.new";
+        var obstacle = $"{trio[Sick].Database.Files.OwnSettings}.drcm-tmp";
         await Wait.UntilAsync("it is in the way", _ => Task.FromResult(
             Drcm.Node.BestEffort.Do(() => Directory.CreateDirectory(obstacle))), Test);
 
@@ -138,7 +138,7 @@ public sealed class SickStandbyTests
     public async Task FallSilent_NoFileCanBeMade_Answers()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        var obstacle = $"{trio[Sick].Database.Files.OwnSettings}.new";
+        var obstacle = $"{trio[Sick].Database.Files.OwnSettings}.drcm-tmp";
         await Wait.UntilAsync("it is in the way", _ => Task.FromResult(
             Drcm.Node.BestEffort.Do(() => Directory.CreateDirectory(obstacle))), Test);
         await trio.CutAsync(Primary);
