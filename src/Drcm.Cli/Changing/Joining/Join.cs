@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Drcm.Cli.Configuration;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Reading;
@@ -25,6 +26,7 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
         var file = CmConfigReader.Read(offer.File);
         var here = file.Definition?.Nodes.FirstOrDefault(n => n.Id.Value == offer.Node) ?? throw new ControlException(
             "this drcm cannot read the cluster's cm.cfg", "install the release of the cluster", ExitCodes.Failed);
+        if (offer.IsListed) NewHost.RequireNoCopies(offer.Node, file);
         host.Confirm("node join", file, ReplacedData.Of(file.Definition!, here, new LinuxHost()));
         if (Stopwatch.GetElapsedTime(offeredAt).TotalMilliseconds > offer.RemainingMs)
             throw new ControlException("the token has expired meanwhile", "run drcm node invite", ExitCodes.Failed);
@@ -48,6 +50,8 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
 
     private async Task<FileCopies> EnterAsync(JoinOffer offer, OwnNode own, CancellationToken cancellationToken)
     {
+        // A lost terminal must not leave a daemon that belongs to no cluster.
+        using var hangup = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
         try
         {
             var copies = host.Start(offer.Node, offer.File, offer.FileMode, offer.Key, offer.Files);

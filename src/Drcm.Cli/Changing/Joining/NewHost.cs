@@ -20,12 +20,15 @@ internal sealed class NewHost(string config, bool isSure)
     /// <summary>What an earlier daemon has stored is kept inside the spool, which may be a mount point.</summary>
     private const string FormerSpool = "spool";
 
+    /// <summary>Where a daemon notes how new its copies of replicated data are.</summary>
+    private static readonly string[] CopyRecords =
+        ["copies", .. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word())];
+
     /// <summary>What a daemon stores: docs/internals/stored-formats.md.</summary>
     private static readonly string[] SpoolNames =
     [
-        "raft", "raft.removed", "lock", "promises", "identity", "incarnation", "configured", "applied", "copies",
-        "alerts.local", ConfigurationVersion.Folder,
-        .. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word()),
+        "raft", "raft.removed", "lock", "promises", "identity", "incarnation", "configured", "applied",
+        "alerts.local", ConfigurationVersion.Folder, .. CopyRecords,
     ];
 
     private readonly PlacedFiles _placed = new();
@@ -58,6 +61,18 @@ internal sealed class NewHost(string config, bool isSure)
             throw Failure("drcm runs on this host, and does not answer", $"{Service.Remedy}, and stop drcm first");
         if (Service.IsStartingOrStopping)
             throw Failure("drcm is starting or stopping on this host", "run systemctl stop drcm, then repeat");
+    }
+
+    /// <summary>For a host that the cluster lists already. With a new spool, its data would no longer count as the
+    /// node's copy, although the cluster may be waiting for just that copy.</summary>
+    public static void RequireNoCopies(string node, CmConfigFile file)
+    {
+        var spool = file.Local.SpoolDir;
+        if (!HasBeenUsed(spool) || CopyRecords.All(name => Entries(Path.Combine(spool, name)).Length == 0)) return;
+        throw Failure(
+            $"this host is the node {node} already, and a join would give up its replicated data, which may be the "
+            + "newest",
+            $"start drcm here instead; only if another node has the newest data, empty {spool} and join");
     }
 
     /// <summary>Asks if anything on this host would be replaced.</summary>
@@ -135,7 +150,7 @@ internal sealed class NewHost(string config, bool isSure)
     [
         .. from entry in Entries(spool)
            let name = Path.GetFileName(entry)
-           where SpoolNames.Any(own => name == own || name == $"{own}.new")
+           where SpoolNames.Any(own => name == own || name == $"{own}.new" || name == own + PlacedFiles.Unfinished)
                || name.StartsWith("raft-", StringComparison.Ordinal)
                || name.StartsWith("audit.db", StringComparison.Ordinal)
            select entry,

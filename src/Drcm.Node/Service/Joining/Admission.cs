@@ -60,7 +60,7 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
         var mode = BestEffort.Read(() => File.GetUnixFileMode(identity.ConfigFile), AuthKeyRules.FileMode);
         return (plan, new JoinOffer(
             plan.Node.Id.Value, plan.Next, mode, plan.Key, bundle.Files, bundle.LeftOut, state.Version.Value,
-            remaining.TotalMilliseconds));
+            remaining.TotalMilliseconds, IsListed: plan.Former == plan.Next));
     }
 
     /// <summary>Applies the file, and returns when the node is up. If it does not come up, applies the former file.

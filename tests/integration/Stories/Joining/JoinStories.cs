@@ -281,6 +281,20 @@ public sealed class JoinStories
         Assert.All([1, 3], n => Assert.Equal(file, site.Read(n, "cm.cfg")));
     }
 
+    [Theory]
+    [InlineData("postgres")]
+    [InlineData("copies")]
+    public async Task Join_HostIsANodeWithReplicatedData_IsRefused(string records)
+    {
+        await using var site = await JoinSite.StartAsync(3, JoinSite.File);
+        await site.MustAsync(2, await site.InviteAsync());
+        await site.MustAsync(3, await site.InviteAsync());
+        await site.MustAsync(3, $"/etc/init.d/drcm stop; install -D /dev/null /var/spool/drcm/{records}/shop");
+        await site.UntilAsync(1, "node3 has left", s => s.Nodes[2].Status != NodeStatus.Up);
+
+        await site.RefusedAsync(3, $"{await site.InviteAsync()} --yes", "this host is the node node3 already");
+    }
+
     /// <summary>The log of a recovered cluster begins with a snapshot.</summary>
     [Timed]
     [Fact]
