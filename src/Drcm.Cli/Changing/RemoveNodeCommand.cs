@@ -39,7 +39,7 @@ internal static class RemoveNodeCommand
             {
                 Basis = file,
                 Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}",
-                LastCheck = status => RequireOtherCopies(name, status),
+                LastCheck = status => RequireSuccessors(name, status),
             };
             var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
             if (choices.IsDryRun) return exit;
@@ -70,7 +70,7 @@ internal static class RemoveNodeCommand
                 $"{name} cannot remove itself",
                 status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm");
         }
-        RequireOtherCopies(name, status);
+        RequireSuccessors(name, status);
         if (status.Cluster.FeatureLevel < FeatureLevel.Fourth
             && status.Slots.FirstOrDefault(s => s.Home == name && s.StoppedWith is not null) is { } stopped)
         {
@@ -83,20 +83,40 @@ internal static class RemoveNodeCommand
         {
             if (slot.Owner is { } owner && SlotId.TryParse(slot.Slot, out var id)) owners[id] = new NodeId(owner);
         }
-        var ready = status.Nodes.Where(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None });
-        var removal = new NodeRemoval(
-            file.Text, new NodeId(name), owners, ready.Select(n => new NodeId(n.Name)).ToHashSet());
+        var ready = Ready(status).Select(node => new NodeId(node)).ToHashSet();
+        var removal = new NodeRemoval(file.Text, new NodeId(name), owners, ready);
         if (removal.Obstacles.IsEmpty) return removal.Text;
         foreach (var obstacle in removal.Obstacles) Console.Error.WriteLine(obstacle.Render(file.Path));
         throw ControlException.Invalid(
             $"{name} is still needed, nothing was changed", "change these lines first with drcm config edit");
     }
 
-    private static void RequireOtherCopies(string name, ClusterStatus status)
+    private static IEnumerable<string> Ready(ClusterStatus status) =>
+        status.Nodes.Where(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None }).Select(n => n.Name);
+
+    /// <exception cref="ControlException">Other nodes cannot continue now with what the node has.</exception>
+    private static void RequireSuccessors(string name, ClusterStatus status)
     {
-        if (OnlyCopies.On(name, status) is not { } data) return;
-        throw ControlException.Invalid(
-            $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
+        if (OnlyCopies.On(name, status) is { } data)
+        {
+            throw ControlException.Invalid(
+                $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
+        }
+        foreach (var slot in status.Slots.Where(s => s.Owner == name))
+        {
+            if (status.Cluster.InMaintenance || slot.MaintainedWith is not null)
+            {
+                throw ControlException.Invalid(
+                    $"{slot.Resource} cannot leave {name} during a maintenance, so nothing was changed",
+                    $"end it with drcm maintenance off {slot.MaintainedWith}".TrimEnd());
+            }
+            string[] others = [.. slot.Backups.Prepend(slot.Home).Where(node => node != name)];
+            if (!slot.IsRunning || others is [] || others.Any(Ready(status).Contains)) continue;
+            throw ControlException.Invalid(
+                $"{slot.Resource} would stay down, so nothing was changed: its other nodes ({Words.List(others)}) "
+                + "are down or on standby",
+                "bring one back, or end its standby with drcm node activate");
+        }
     }
 
     private static string WhatIsLeft(string text)

@@ -31,6 +31,9 @@ public sealed class RemovalStories : IDisposable
         Assert.Contains("\n-nodename = n1\n", (await DoneAsync("node", "remove", "n1", "--dry-run")).Output);
         Assert.Equal(2, (await DrcmAsync("node", "remove", "n1")).Exit);
         Assert.Contains("n2 cannot remove itself", (await DrcmAsync("node", "remove", "n2", "--yes")).Errors);
+        await DoneAsync("maintenance", "on");
+        Assert.Contains("during a maintenance", (await DrcmAsync("node", "remove", "n1", "--yes")).Errors);
+        await DoneAsync("maintenance", "off");
         _cluster.ExpectEnd(1);
 
         var removed = await DoneAsync("node", "remove", "n1", "--yes");
@@ -47,6 +50,19 @@ public sealed class RemovalStories : IDisposable
         _services.Stop(3, "away");
         await _cluster.UntilAsync(
             3, "the failure counts", s => s.Slots.Any(l => l is { Slot: "service:away@n3", Failures: [_] }), Test);
+    }
+
+    [Calm]
+    [Fact]
+    public async Task Remove_AllOtherNodesAreOnStandby_IsRefused()
+    {
+        await StartAsync();
+        foreach (var node in new[] { "n2", "n3", "n4" }) await DoneAsync("node", "standby", node, "--wait");
+
+        var refused = await DrcmAsync("node", "remove", "n1", "--yes");
+
+        Assert.Equal(1, refused.Exit);
+        Assert.Contains("would stay down, so nothing was changed", refused.Errors);
     }
 
     [Timed]
