@@ -39,7 +39,8 @@ public sealed class RecoveredDatabaseTests
         var older = new HeardCopy(n3, new CopyReport("shop", "n3.1", CopyRole.Standby, new WalEnd(1, 5)));
 
         Assert.Equal(
-            "; n2 has left the history, and may have them, so look there first; if n1 is lost for good, "
+            "; n2 has left the history, and may have them, so look there first; "
+                + "to continue with its data: drcm postgres accept-loss shop n2; if n1 is lost for good, "
                 + "n3 can continue without them: drcm postgres accept-loss shop n3",
             AcceptedLoss.Remedy(Recovered, view with { Copies = view.Copies.Add(older), Up = [N2, n3] }));
     }

@@ -66,9 +66,13 @@ internal static class AcceptedLoss
         lost ??= view.Up.Contains(database.Last.Node) ? "that copy" : database.Last.Node.Value;
         // Its position says nothing, because it is on a timeline of its own.
         var stray = view.Copies.FirstOrDefault(c => c != best && c.Report.IsStray && WhyUnfit(view, c.Node) is null);
-        return (stray is null ? "" : $"; {stray.Node} has left the history, and may have them, so look there first")
-            + $"; if {lost} is lost for good, {best.Node} can continue without them: "
-            + database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {best.Node}");
+        var first = stray is null
+            ? ""
+            : $"; {stray.Node} has left the history, and may have them, so look there first; "
+                + $"to continue with its data: {Command(stray.Node)}";
+        return $"{first}; if {lost} is lost for good, {best.Node} can continue without them: {Command(best.Node)}";
+
+        string Command(NodeId on) => database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {on}");
     }
 
     /// <summary>The copy that loses the fewest rows; null: none can continue.</summary>
