@@ -21,7 +21,8 @@ internal static class AlertCheck
                 else if ((file.Mode & Others) != UnixFileMode.None)
                 {
                     var what = $"{secret} has mode {AuthKeyRules.Octal(file.Mode)}: everybody can read the secret";
-                    yield return SecretFiles.Exposing(Diagnostic.Warning(at, what, $"chmod 600 {secret}"), secret, host);
+                    yield return SecretFiles.Exposing(
+                        Diagnostic.Warning(at, what, $"chmod 600 {ShellWords.Quoted(secret)}"), secret, host);
                 }
             }
             if (row.Program.Length > 0 && (host.Stat(row.Program) is not { IsDirectory: false } program

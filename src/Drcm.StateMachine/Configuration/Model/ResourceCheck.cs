@@ -22,7 +22,8 @@ internal static class ResourceCheck
         }
         else if ((file.Mode & Executable) == UnixFileMode.None)
         {
-            yield return Diagnostic.Error(at, $"the script {program} of {resource.Id} is not executable", $"chmod 755 {program}") with { Prevents = resource.Id };
+            yield return Diagnostic.Error(at, $"the script {program} of {resource.Id} is not executable",
+                $"chmod 755 {ShellWords.Quoted(program)}") with { Prevents = resource.Id };
         }
     }
 

@@ -10,7 +10,8 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
 {
     public static AgentMetadata Missing { get; } = new(null, "is missing", "install it on every node, or correct its name");
 
-    public static AgentMetadata NotExecutable(string agent) => new(null, "is not executable", $"chmod 755 {agent}");
+    public static AgentMetadata NotExecutable(string agent) =>
+        new(null, "is not executable", $"chmod 755 {ShellWords.Quoted(agent)}");
 
     /// <summary>An agent answers within this time, or counts as broken. Interpreters that load the modules of a cloud provider take 2 to 3 s.</summary>
     public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(10);

@@ -48,7 +48,7 @@ public static class PostgresCheck
         if (ResourceCheck.PathOf(program, host) is not { } path || host.Stat(path) is not { IsDirectory: false } file)
             yield return Diagnostic.Error(at, $"{what} is missing", "put it there on every node, or correct its path");
         else if ((file.Mode & ResourceCheck.Executable) == UnixFileMode.None)
-            yield return Diagnostic.Error(at, $"{what} is not executable", $"chmod 755 {program}");
+            yield return Diagnostic.Error(at, $"{what} is not executable", $"chmod 755 {ShellWords.Quoted(program)}");
     }
 
     private static Diagnostic Missing(SourcePosition at, PostgresDefinition row, string remedy) => Diagnostic.Warning(
