@@ -34,6 +34,7 @@ internal static class PostgresAcceptLossCommand
         Confirmation.Ask(
             "postgres accept-loss",
             $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the last primary still runs, it can still acknowledge rows, and they are lost, too.",
-            Word, "that its host is switched off and lost for good", "see it with --dry-run, then give --yes");
+            Word, "that its host is switched off and lost for good, or is the one that continues",
+            "see it with --dry-run, then give --yes");
     }
 }
