@@ -34,12 +34,18 @@ internal static class RemoveNodeCommand
             var choices = options.Of(parsed) with { Waits = true };
             var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
             var name = parsed.GetRequiredValue(node);
-            var text = Without(name, file, await client.StatusAsync(cancellationToken));
+            var before = await client.StatusAsync(cancellationToken);
+            var text = Without(name, file, before);
+            await RequireSuccessorsAsync(name, text, before, client, cancellationToken);
             choices = choices with
             {
                 Basis = file,
                 Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}",
-                LastCheck = status => RequireSuccessors(name, status),
+                LastCheck = status =>
+                {
+                    RequireOtherCopies(name, status);
+                    return RequireSuccessorsAsync(name, text, status, client, cancellationToken);
+                },
             };
             var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
             if (choices.IsDryRun) return exit;
@@ -70,7 +76,7 @@ internal static class RemoveNodeCommand
                 $"{name} cannot remove itself",
                 status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm");
         }
-        RequireSuccessors(name, status);
+        RequireOtherCopies(name, status);
         if (status.Cluster.FeatureLevel < FeatureLevel.Fourth
             && status.Slots.FirstOrDefault(s => s.Home == name && s.StoppedWith is not null) is { } stopped)
         {
@@ -83,39 +89,45 @@ internal static class RemoveNodeCommand
         {
             if (slot.Owner is { } owner && SlotId.TryParse(slot.Slot, out var id)) owners[id] = new NodeId(owner);
         }
-        var ready = Ready(status).Select(node => new NodeId(node)).ToHashSet();
-        var removal = new NodeRemoval(file.Text, new NodeId(name), owners, ready);
+        var ready = status.Nodes.Where(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None });
+        var removal = new NodeRemoval(
+            file.Text, new NodeId(name), owners, ready.Select(n => new NodeId(n.Name)).ToHashSet());
         if (removal.Obstacles.IsEmpty) return removal.Text;
         foreach (var obstacle in removal.Obstacles) Console.Error.WriteLine(obstacle.Render(file.Path));
         throw ControlException.Invalid(
             $"{name} is still needed, nothing was changed", "change these lines first with drcm config edit");
     }
 
-    private static IEnumerable<string> Ready(ClusterStatus status) =>
-        status.Nodes.Where(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None }).Select(n => n.Name);
-
-    /// <exception cref="ControlException">Other nodes cannot continue now with what the node has.</exception>
-    private static void RequireSuccessors(string name, ClusterStatus status)
+    private static void RequireOtherCopies(string name, ClusterStatus status)
     {
-        if (OnlyCopies.On(name, status) is { } data)
+        if (OnlyCopies.On(name, status) is not { } data) return;
+        throw ControlException.Invalid(
+            $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
+    }
+
+    /// <exception cref="ControlException">Something that runs on the node cannot move to another one now.</exception>
+    private static async Task RequireSuccessorsAsync(
+        string name, string text, ClusterStatus status, ControlClient client, CancellationToken cancellationToken)
+    {
+        SlotLine[] own = [.. status.Slots.Where(s => s.Owner == name)];
+        if (own.FirstOrDefault(s => status.Cluster.InMaintenance || s.MaintainedWith is not null) is { } held)
         {
             throw ControlException.Invalid(
-                $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
+                $"{held.Resource} cannot leave {name} during a maintenance, so nothing was changed",
+                $"end it with drcm maintenance off {held.MaintainedWith}".TrimEnd());
         }
-        foreach (var slot in status.Slots.Where(s => s.Owner == name))
+        // A copy that has no other node ends with its node.
+        string[] moving =
+            [.. own.Where(s => s.IsRunning && (s.Home != name || s.Backups is not [])).Select(s => s.Resource)];
+        if (moving is []) return;
+        var plan = await client.ForecastAsync(
+            new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text), cancellationToken);
+        foreach (var outage in plan.Outages.Where(o => o.LastsMs is null))
         {
-            if (status.Cluster.InMaintenance || slot.MaintainedWith is not null)
-            {
-                throw ControlException.Invalid(
-                    $"{slot.Resource} cannot leave {name} during a maintenance, so nothing was changed",
-                    $"end it with drcm maintenance off {slot.MaintainedWith}".TrimEnd());
-            }
-            string[] others = [.. slot.Backups.Prepend(slot.Home).Where(node => node != name)];
-            if (!slot.IsRunning || others is [] || others.Any(Ready(status).Contains)) continue;
+            if (moving.FirstOrDefault(resource => resource == outage.Slot.Split('@')[0]) is not { } lost) continue;
             throw ControlException.Invalid(
-                $"{slot.Resource} would stay down, so nothing was changed: its other nodes ({Words.List(others)}) "
-                + "are down or on standby",
-                "bring one back, or end its standby with drcm node activate");
+                $"{lost} would stay down, so nothing was changed: {outage.Why}",
+                "make another node ready for it first");
         }
     }
 

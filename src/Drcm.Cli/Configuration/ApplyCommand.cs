@@ -79,7 +79,7 @@ internal static class ApplyCommand
         {
             // A question may have been open for a long time.
             status = await client.StatusAsync(cancellationToken);
-            choices.LastCheck?.Invoke(status);
+            if (choices.LastCheck is { } check) await check(status);
             AskAboutData(OnlyCopies.LeftBehind(definition, status).RemoveRange(leftBehind), isSure);
         }
         if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit) return exit;

@@ -52,6 +52,6 @@ internal sealed class ApplyOptions(bool alwaysAsks = false)
         public string Warning { get; init; } = "";
 
         /// <summary>Gets a new status after all questions, and throws if the change is no longer safe.</summary>
-        public Action<ClusterStatus>? LastCheck { get; init; }
+        public Func<ClusterStatus, Task>? LastCheck { get; init; }
     }
 }

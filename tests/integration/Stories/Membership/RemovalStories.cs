@@ -53,11 +53,13 @@ public sealed class RemovalStories : IDisposable
     }
 
     [Calm]
-    [Fact]
-    public async Task Remove_AllOtherNodesAreOnStandby_IsRefused()
+    [Theory]
+    [InlineData("node", "standby")]
+    [InlineData("maintenance", "on")]
+    public async Task Remove_NoOtherNodeTakesResources_IsRefused(string family, string command)
     {
         await StartAsync();
-        foreach (var node in new[] { "n2", "n3", "n4" }) await DoneAsync("node", "standby", node, "--wait");
+        foreach (var node in new[] { "n2", "n3", "n4" }) await DoneAsync(family, command, node);
 
         var refused = await DrcmAsync("node", "remove", "n1", "--yes");
 
