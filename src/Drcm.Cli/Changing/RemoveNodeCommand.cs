@@ -55,7 +55,8 @@ internal static class RemoveNodeCommand
             {
                 await Console.Error.WriteLineAsync(
                     $"drcm: cm.cfg no longer has {name}, but its daemon still runs; undo that with drcm config "
-                    + $"rollback, or correct the error and run systemctl disable --now drcm on {name}");
+                    + $"rollback, or correct the error, and {KeepRunning(name)}; then run systemctl disable --now "
+                    + $"drcm on {name}");
             }
             return exit;
         });
@@ -117,16 +118,23 @@ internal static class RemoveNodeCommand
                 $"end it with drcm maintenance off {held.MaintainedWith}".TrimEnd());
         }
         // A copy that has no other node ends with its node.
-        string[] moving =
-            [.. own.Where(s => s.IsRunning && (s.Home != name || s.Backups is not [])).Select(s => s.Resource)];
+        SlotLine[] moving = [.. own.Where(s => s.IsRunning && (s.Home != name || s.Backups is not []))];
         if (moving is []) return;
+        // With a new home, a slot begins without its failures, and so the forecast does not know them.
+        foreach (var slot in moving.Where(s => s.Home == name))
+        {
+            if (slot.Failures.FirstOrDefault(f => f.IsBarred && f.Node != name) is not { } failed) continue;
+            throw ControlException.Invalid(
+                $"{slot.Resource} has failed on {failed.Node} and might move there, so nothing was changed",
+                $"correct that, then run drcm resource clear {ShellWords.Quoted(slot.Slot)}");
+        }
         var plan = await client.ForecastAsync(
             new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text), cancellationToken);
         foreach (var outage in plan.Outages.Where(o => o.LastsMs is null))
         {
-            if (moving.FirstOrDefault(resource => resource == outage.Slot.Split('@')[0]) is not { } lost) continue;
+            if (moving.FirstOrDefault(s => s.Resource == outage.Slot.Split('@')[0]) is not { } lost) continue;
             throw ControlException.Invalid(
-                $"{lost} would stay down, so nothing was changed: {outage.Why}",
+                $"{lost.Resource} would stay down, so nothing was changed: {outage.Why}",
                 "make another node ready for it first");
         }
     }
@@ -139,6 +147,10 @@ internal static class RemoveNodeCommand
             ? $"The rest survives {first}."
             : $"The rest does not survive {survival.StopsFor[0]}.";
     }
+
+    /// <summary>Until then, the node may have the primary of a database.</summary>
+    private static string KeepRunning(string name) =>
+        $"leave drcm running there until drcm why {ShellWords.Quoted(name)} no longer knows the node";
 
     /// <returns>The exit code.</returns>
     private static async Task<int> EndDaemonAsync(
@@ -157,8 +169,7 @@ internal static class RemoveNodeCommand
         {
             throw new ControlException(
                 $"cm.cfg no longer has {name}, but {string.Join("; ", answer.Lines)}",
-                $"leave drcm running there until drcm why {ShellWords.Quoted(name)} no longer knows the node",
-                ExitCodes.Failed);
+                KeepRunning(name), ExitCodes.Failed);
         }
         foreach (var line in answer.Lines) await (asJson ? Console.Error : Console.Out).WriteLineAsync(line);
         return ExitCodes.Success;

@@ -67,6 +67,22 @@ public sealed class RemovalStories : IDisposable
         Assert.Contains("would stay down, so nothing was changed", refused.Errors);
     }
 
+    [Calm]
+    [Fact]
+    public async Task Remove_ResourceIsBarredFromAnotherNode_IsRefused()
+    {
+        await StartAsync("[CM_OPTIONS]\nservice:here, migration_threshold=1\n");
+        await DoneAsync("resource", "move", "service:here", "n2", "--wait");
+        _services.Stop(2, "here");
+        await _cluster.UntilAsync(
+            2, "it is back", s => s.Slots.Any(l => l is { Nickname: "here", Owner: "n1", IsRunning: true }), Test);
+
+        var refused = await DrcmAsync("node", "remove", "n1", "--yes");
+
+        Assert.Equal(1, refused.Exit);
+        Assert.Contains("service:here has failed on n2", refused.Errors);
+    }
+
     [Timed]
     [Fact]
     public async Task Remove_DeadNode_NothingIsRestarted()
@@ -101,13 +117,14 @@ public sealed class RemovalStories : IDisposable
         Assert.Equal("n2", _cluster.RunnerOf("app1"));
     }
 
-    private async Task StartAsync()
+    private async Task StartAsync(string options = "")
     {
         int[] nodes = [1, 2, 3, 4];
         string[] names = ["here", "away", "stopped"];
         var text = _cluster.Text(nodes, _ => "services_check = 1\n")
             + $"[CM_SERVICES]\nother, other, {_services.Script}, nodes=n4 all\n"
-            + string.Concat(names.Select(name => $"{name}, {name}, {_services.Script}, nodes=all # {name}\n"));
+            + string.Concat(names.Select(name => $"{name}, {name}, {_services.Script}, nodes=all # {name}\n"))
+            + options;
         foreach (var node in nodes) _cluster.Start(node, text);
         await _cluster.UntilAtHomeAsync(2, nodes, Test);
     }
