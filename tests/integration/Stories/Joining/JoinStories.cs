@@ -281,12 +281,13 @@ public sealed class JoinStories
         Assert.All([1, 3], n => Assert.Equal(file, site.Read(n, "cm.cfg")));
     }
 
+    [Timed]
     [Theory]
     [InlineData("postgres")]
     [InlineData("copies")]
     public async Task Join_HostIsANodeWithReplicatedData_IsRefused(string records)
     {
-        await using var site = await JoinSite.StartAsync(3, JoinSite.File);
+        await using var site = await JoinSite.StartAsync(3, Quick);
         await site.MustAsync(2, await site.InviteAsync());
         await site.MustAsync(3, await site.InviteAsync());
         await site.MustAsync(3, $"/etc/init.d/drcm stop; install -D /dev/null /var/spool/drcm/{records}/shop");
