@@ -126,7 +126,7 @@ public sealed class WaitingTests
         Assert.Equal($"{Web} is not stopped: n1 was down; drcm why {Web} says more", line);
     }
 
-    /// <summary>Without a quorum, the status shows the stop as under way for ever.</summary>
+    /// <summary>Without a quorum, the status never shows that the stop has ended.</summary>
     [Fact]
     public async Task Stop_QuorumIsLostMeanwhile_ReturnsAndSaysSo()
     {
