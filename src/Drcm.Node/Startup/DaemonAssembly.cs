@@ -82,7 +82,10 @@ internal static class DaemonAssembly
             udp.SetPeers(known.ToDictionary(k => k.Key, k => k.Value.KeepAlive));
             paths.Set(known.Values.Select(k => KeyValuePair.Create(k.Log, k.FurtherLog)));
             log.SetPeers(known.ToDictionary(k => k.Key.Value, k => k.Value.Log));
-        });
+        })
+        {
+            Former = node => FormerNodes.Find(local.SpoolDir, node),
+        };
         var groups = new StartedGroups(local.RunDir, isSameBoot);
         var interfaces = new InterfaceRecord(local.RunDir, isSameBoot);
         var guard = new GuardLink(local.RunDir, identity.BootId, identity.Id, groups, interfaces, adopted, identity.Definition, local.WatchdogDevice);

@@ -27,6 +27,9 @@ internal sealed class PeerAddresses
     /// <summary>The definition whose ports and addresses are in use. Any thread.</summary>
     public ClusterDefinition Places { get; private set; }
 
+    /// <summary>Finds a node that had left the configuration before this daemon started; null: it is unknown.</summary>
+    public Func<NodeId, NodeDefinition?> Former { get; init; } = _ => null;
+
     /// <summary>Applies the definition of a new state. Call on the loop's thread.</summary>
     /// <returns>False: ports or addresses have changed. The new ones count from the next start, so that the other nodes can still learn of them over the former ones.</returns>
     public bool Follow(ClusterState state)
@@ -34,9 +37,10 @@ internal sealed class PeerAddresses
         if (_isOfCluster && !NodePlaces.AreSame(Places, state.Definition!)) return false;
         (_isOfCluster, Places) = (true, _edited is var (after, edited) && after == state.ConfiguredAt ? NodePlaces.Joined(state.Definition!, edited) : state.Definition!);
         var next = Of(Places, _self);
-        foreach (var (node, addresses) in _known)
+        foreach (var node in state.Nodes.Keys.Where(id => id != _self && !next.ContainsKey(id)))
         {
-            if (state.Nodes.ContainsKey(node)) next.TryAdd(node, addresses);
+            if (_known.TryGetValue(node, out var addresses)) next[node] = addresses;
+            else if (Former(node) is { } former) next[node] = NodeAddresses.Of(former, Places);
         }
         _known = next;
         _changed(next);

@@ -4,6 +4,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Upgrades;
 using Drcm.Node.Spool.Keys;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
@@ -82,6 +83,7 @@ internal sealed class CopySites(
     private PrimaryAddress AddressOf(NodeId node, PostgresDefinition row, int port)
     {
         foreach (var known in configured().Nodes) _known[known.Id] = known;
+        if (!_known.ContainsKey(node) && FormerNodes.Find(spool, node) is { } former) _known[node] = former;
         return _known.TryGetValue(node, out var host)
             ? new(host.KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(row.Id.Nickname))
             {

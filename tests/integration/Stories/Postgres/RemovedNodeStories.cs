@@ -1,4 +1,7 @@
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Editing;
+using Drcm.StateMachine.Views.Protocol;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
@@ -7,6 +10,8 @@ namespace Drcm.Integration.Tests.Stories.Postgres;
 [Calm]
 public sealed class RemovedNodeStories
 {
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
     [Fact]
     public async Task Remove_NodeOfThePrimary_ItIsHandedOverAndItsServerStops()
     {
@@ -36,6 +41,33 @@ public sealed class RemovedNodeStories
 
         async Task<(string Server, int Stops)> TraceAsync() =>
             (await ShopCluster.RunAsync(shop[3], "server"), (await shop.EventsAsync("resource.stopped")).Length);
+    }
+
+    [Fact]
+    public async Task Apply_ReplicasRebootBeforeTheRemovedNodeHandsOver_TheyFollowItAndTakeOver()
+    {
+        await using var shop = await StartAsync();
+        var without = new NodeRemoval(
+            FileOf(shop[2]), new NodeId("node1"), new Dictionary<SlotId, NodeId>(),
+            new HashSet<NodeId> { new("node2"), new("node3") }).Text;
+        await ShopCluster.RunAsync(shop[2], "drcm maintenance on");
+        await ShopCluster.CommandAsync(
+            shop[2], new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: without));
+        foreach (var replica in (HostDaemon[])[shop[2], shop[3]])
+        {
+            await shop.Hosts.UntilAsync("it has stored the file", () => FileOf(replica) == without, Test);
+            await replica.PowerOffAsync(Test);
+            await ShopCluster.BootAsync(replica);
+            await shop.UntilAsync("the log has a leader", s => s.Cluster.Leader is not null);
+        }
+
+        await ShopCluster.RunAsync(shop[2], "drcm maintenance off");
+
+        await shop.UntilRowAsync(notBy: shop[1]);
+        await shop.NoRowIsLostAsync();
+
+        static string FileOf(HostDaemon node) =>
+            File.ReadAllText(Path.Combine(node.Host.ConfigurationDirectory, "cm.cfg"));
     }
 
     [Fact]
@@ -104,6 +136,6 @@ public sealed class RemovedNodeStories
     {
         shop[1].ExpectEnd();
         await ShopCluster.RunAsync(shop[2], "drcm node remove node1 --yes");
-        await shop.Hosts.UntilAsync("its daemon ends", () => !shop[1].IsRunning, TestContext.Current.CancellationToken);
+        await shop.Hosts.UntilAsync("its daemon ends", () => !shop[1].IsRunning, Test);
     }
 }
