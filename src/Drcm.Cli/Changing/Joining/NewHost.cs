@@ -70,9 +70,8 @@ internal sealed class NewHost(string config, bool isSure)
         var spool = file.Local.SpoolDir;
         if (!HasBeenUsed(spool) || CopyRecords.All(name => Entries(Path.Combine(spool, name)).Length == 0)) return;
         throw Failure(
-            $"this host is the node {node} already, and a join would give up its replicated data, which may be the "
-            + "newest",
-            $"start drcm here instead; only if another node has the newest data, empty {spool} and join");
+            $"this host is the node {node} already; a join would replace its data, which may be the newest",
+            $"start drcm here instead. If you know that another node has the newest data, empty {spool} and join");
     }
 
     /// <summary>Asks if anything on this host would be replaced.</summary>
