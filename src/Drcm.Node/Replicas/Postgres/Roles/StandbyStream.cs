@@ -64,12 +64,14 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
 
     /// <summary>Waits until the standby accepts sessions, see <see cref="ClosedStandby"/>. Meanwhile, the primary tells what it receives.</summary>
     /// <returns>False: the primary has removed WAL that the copy needs.</returns>
-    /// <exception cref="DatabaseException">The local server has ended.</exception>
+    /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
     public async Task<bool> OpenAsync(PrimaryAddress primary, OwnServer own, WorkState state, CancellationToken cancellationToken)
     {
         var (asked, receipt) = (Stopwatch.GetTimestamp(), new ClosedReceipt(site, own, state));
         while (!own.Running.IsReady)
         {
+            // A smart shutdown waits for drcm's session, which is closed when the order is repeated.
+            if (own.Running.IsStopping) throw new DatabaseException("PostgreSQL is shutting down");
             await Task.Delay(LookInterval, cancellationToken);
             if (Stopwatch.GetElapsedTime(asked) < AskInterval) continue;
             var isGone = await IsGoneAsync(primary, session => receipt.NeededAsync(session, cancellationToken), state.WaitsFor, cancellationToken);
