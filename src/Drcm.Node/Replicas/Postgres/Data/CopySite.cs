@@ -30,6 +30,8 @@ internal sealed record CopySite(
     public SettingsMemory Settings =>
         LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@settings"));
 
+    public IdleReceiver Receiver { get; } = new();
+
     /// <summary>The lines that cm.cfg has for the server now.</summary>
     public Func<SharedSettings> WantedSettings { get; init; } = () => SharedSettings.None;
 

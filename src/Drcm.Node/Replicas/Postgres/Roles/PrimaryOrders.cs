@@ -100,7 +100,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
             await session.AskAsync("select pg_switch_wal()", cancellationToken);
         site.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
-        var look = await ServerFacts.TakeAsync(session, null, cancellationToken);
+        var look = await ServerFacts.TakeAsync(session, null, site.Receiver, cancellationToken);
         if (look.Known.Timeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
     }
 

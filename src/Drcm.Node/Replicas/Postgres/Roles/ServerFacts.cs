@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -17,16 +18,17 @@ internal sealed record ServerFacts(
 {
     private const string Primary = """
         select ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int, pg_current_wal_flush_lsn(),
-          timeline_id, checkpoint_lsn, false, pg_current_wal_flush_lsn(), null from pg_control_checkpoint() where not pg_is_in_recovery()
+          timeline_id, checkpoint_lsn, false, pg_current_wal_flush_lsn(), null, null
+        from pg_control_checkpoint() where not pg_is_in_recovery()
         """;
 
-    /// <summary>A receiver also shows <c>streaming</c> for a moment if the primary no longer has the WAL, and while it hangs.</summary>
+    /// <summary>A receiver also shows <c>streaming</c> while it hangs. The last column is for
+    /// <see cref="IdleReceiver"/>.</summary>
     private const string Standby = """
         select received_tli, flushed_lsn, timeline_id, pg_last_wal_replay_lsn(),
           status = 'streaming' and sender_host = $1 and sender_port = $2::int
-            and (written_lsn is not null or backend_start < clock_timestamp() - interval '0.5 s')
             and (current_setting('wal_receiver_timeout') = '0' or last_msg_receipt_time > clock_timestamp() - 2 * current_setting('wal_receiver_timeout')::interval),
-          pg_last_wal_replay_lsn(), latest_end_lsn
+          pg_last_wal_replay_lsn(), latest_end_lsn, case when written_lsn is null then pid end
         from pg_control_checkpoint() left join (pg_stat_wal_receiver r join pg_stat_activity a using (pid)) on true
         where pg_is_in_recovery()
         """;
@@ -40,14 +42,17 @@ internal sealed record ServerFacts(
     /// <param name="followed">The server that a standby has to follow; null: none.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<ServerFacts> TakeAsync(
-        DatabaseSession session, PrimaryAddress? followed, CancellationToken cancellationToken)
+        DatabaseSession session, PrimaryAddress? followed, IdleReceiver receiver, CancellationToken cancellationToken)
     {
         var isPrimary = await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "f";
+        var asked = MonotonicClock.Now;
         var rows = isPrimary
             ? await session.AskAsync(Primary, cancellationToken)
             : await session.AskAsync(Standby, cancellationToken, followed?.ShownHost ?? "", $"{followed?.Port ?? 0}");
-        return rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed, var primaryEnd]]
-            ? new ServerFacts(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known), streams == "t",
+        return rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed, var primaryEnd,
+            var idle]]
+            ? new ServerFacts(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known),
+                streams == "t" && (idle is null || receiver.HasLasted(idle, asked, MonotonicClock.Now)),
                 WalText.Position(replayed) ?? 0, WalText.Position(primaryEnd))
             : throw new DatabaseException("PostgreSQL changes its role");
     }

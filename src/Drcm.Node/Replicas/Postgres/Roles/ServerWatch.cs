@@ -108,7 +108,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         try
         {
             var session = await OpenAsync(end);
-            var look = await ServerFacts.TakeAsync(session, progress.Followed, end);
+            var look = await ServerFacts.TakeAsync(session, progress.Followed, site.Receiver, end);
             await _wal.CheckAsync(session, look, end);
             // Commits still wait for the last list while the primary hands over.
             if (progress.InForceSince is not null || !look.IsPrimary) _list = progress.List;

@@ -94,7 +94,8 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         while (true)
         {
             var session = await local.GetAsync(cancellationToken);
-            if ((await ServerFacts.TakeAsync(session, primary, cancellationToken)).IsStreaming) return true;
+            if ((await ServerFacts.TakeAsync(session, primary, site.Receiver, cancellationToken)).IsStreaming)
+                return true;
             if (Stopwatch.GetElapsedTime(asked) >= AskInterval)
             {
                 // The process that replays is also the one that starts a receiver.

@@ -1,0 +1,24 @@
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>A receiver that shows <c>streaming</c>, but has written no WAL. Either the primary has nothing to send, or
+/// it no longer has the WAL, and ends the connection in a moment. The age of the process does not tell which, because
+/// a login may take long. Thread-safe.</summary>
+internal sealed class IdleReceiver
+{
+    private static readonly TimeSpan LastsMin = TimeSpan.FromSeconds(0.5);
+
+    private volatile Sighting? _first;
+
+    /// <param name="process">The id of the receiver.</param>
+    /// <param name="asked">When the question was sent whose answer shows it.</param>
+    /// <param name="answered">When that answer came.</param>
+    /// <returns>Whether it has kept its connection for so long that it counts as streaming.</returns>
+    public bool HasLasted(string process, TimeSpan asked, TimeSpan answered)
+    {
+        if (_first is { } first && first.Process == process) return asked - first.At >= LastsMin;
+        _first = new Sighting(process, answered);
+        return false;
+    }
+
+    private sealed record Sighting(string Process, TimeSpan At);
+}
