@@ -11,7 +11,8 @@ using Command = System.CommandLine.Command;
 
 namespace Drcm.Cli.Changing;
 
-/// <summary><c>drcm node remove</c>: applies a cm.cfg without the node, then has its daemon end.</summary>
+/// <summary><c>drcm node remove</c>: moves the resources of a node, applies a cm.cfg without it, and has its
+/// daemon end.</summary>
 internal static class RemoveNodeCommand
 {
     /// <summary>The voters change in a few entries of the log, and perhaps after an election.</summary>
@@ -36,21 +37,25 @@ internal static class RemoveNodeCommand
             var name = parsed.GetRequiredValue(node);
             var before = await client.StatusAsync(cancellationToken);
             var text = Without(name, file, before);
-            await RequireSuccessorsAsync(name, text, before, client, cancellationToken);
+            var evacuation = await Evacuation.PlanAsync(name, text, before, client, cancellationToken);
             choices = choices with
             {
                 Basis = file,
                 Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}",
-                LastCheck = status =>
+                Prepare = async status =>
                 {
                     RequireOtherCopies(name, status);
-                    return RequireSuccessorsAsync(name, text, status, client, cancellationToken);
+                    evacuation = await Evacuation.PlanAsync(name, text, status, client, cancellationToken);
+                    await evacuation.RunAsync(options.Of(parsed).AsJson, cancellationToken);
                 },
             };
             var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
             if (choices.IsDryRun) return exit;
             if (exit == ExitCodes.Success)
+            {
+                await evacuation.EndAsync(cancellationToken);
                 return await EndDaemonAsync(name, file, choices.AsJson, client, cancellationToken);
+            }
             if (exit == ExitCodes.Failed && (await client.PreviewAsync(text, cancellationToken)).IsInForce)
             {
                 await Console.Error.WriteLineAsync(
@@ -104,39 +109,6 @@ internal static class RemoveNodeCommand
         if (OnlyCopies.On(name, status) is not { } data) return;
         throw ControlException.Invalid(
             $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
-    }
-
-    /// <exception cref="ControlException">Something that runs on the node cannot move to another one now.</exception>
-    private static async Task RequireSuccessorsAsync(
-        string name, string text, ClusterStatus status, ControlClient client, CancellationToken cancellationToken)
-    {
-        SlotLine[] own = [.. status.Slots.Where(s => s.Owner == name)];
-        if (own.FirstOrDefault(s => status.Cluster.InMaintenance || s.MaintainedWith is not null) is { } held)
-        {
-            throw ControlException.Invalid(
-                $"{held.Resource} cannot leave {name} during a maintenance, so nothing was changed",
-                $"end it with drcm maintenance off {held.MaintainedWith}".TrimEnd());
-        }
-        // A copy that has no other node ends with its node.
-        SlotLine[] moving = [.. own.Where(s => s.IsRunning && (s.Home != name || s.Backups is not []))];
-        if (moving is []) return;
-        // With a new home, a slot begins without its failures, and so the forecast does not know them.
-        foreach (var slot in moving.Where(s => s.Home == name))
-        {
-            if (slot.Failures.FirstOrDefault(f => f.IsBarred && f.Node != name) is not { } failed) continue;
-            throw ControlException.Invalid(
-                $"{slot.Resource} has failed on {failed.Node} and might move there, so nothing was changed",
-                $"correct that, then run drcm resource clear {ShellWords.Quoted(slot.Slot)}");
-        }
-        var plan = await client.ForecastAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text), cancellationToken);
-        foreach (var outage in plan.Outages.Where(o => o.LastsMs is null))
-        {
-            if (moving.FirstOrDefault(s => s.Resource == outage.Slot.Split('@')[0]) is not { } lost) continue;
-            throw ControlException.Invalid(
-                $"{lost.Resource} would stay down, so nothing was changed: {outage.Why}",
-                "make another node ready for it first");
-        }
     }
 
     private static string WhatIsLeft(string text)

@@ -75,11 +75,11 @@ internal static class ApplyCommand
         var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
         if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
             Confirmation.Ask("config apply", "With this file, not everything that stops starts again.", "yes", "that it is to stay down", "");
-        if (choices.LastCheck is not null || (!isSure && !Console.IsInputRedirected))
+        if (choices.Prepare is not null || (!isSure && !Console.IsInputRedirected))
         {
             // A question may have been open for a long time.
             status = await client.StatusAsync(cancellationToken);
-            if (choices.LastCheck is { } check) await check(status);
+            if (choices.Prepare is { } prepare) await prepare(status);
             AskAboutData(OnlyCopies.LeftBehind(definition, status).RemoveRange(leftBehind), isSure);
         }
         if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit) return exit;

@@ -51,7 +51,7 @@ internal sealed class ApplyOptions(bool alwaysAsks = false)
         /// <summary>Sentences before that question.</summary>
         public string Warning { get; init; } = "";
 
-        /// <summary>Gets a new status after all questions, and throws if the change is no longer safe.</summary>
-        public Func<ClusterStatus, Task>? LastCheck { get; init; }
+        /// <summary>Gets a new status after all questions, and throws if the file may not be applied.</summary>
+        public Func<ClusterStatus, Task>? Prepare { get; init; }
     }
 }

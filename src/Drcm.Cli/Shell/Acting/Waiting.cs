@@ -51,6 +51,10 @@ internal sealed class Waiting
         };
     }
 
+    /// <summary>For several commands at once.</summary>
+    public static Waiting For(ControlClient client, ImmutableArray<Goal> goals) =>
+        new(client, goals, TimeProvider.System);
+
     /// <summary>Waits, unless the command was refused, and prints the result.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> EndAsync(

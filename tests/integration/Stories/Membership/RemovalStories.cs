@@ -83,6 +83,38 @@ public sealed class RemovalStories : IDisposable
         Assert.Contains("service:here has failed on n2", refused.Errors);
     }
 
+    [Calm]
+    [Fact]
+    public async Task Remove_StartFailsOnTheNextNode_TheNodeStaysAndRunsItAgain()
+    {
+        await StartAsync("[CM_OPTIONS]\nservice:here, migration_threshold=1\n");
+        var file = await File.ReadAllTextAsync(_cluster.ConfigOf(2), Test);
+        _services.Break(2, "here");
+
+        var failed = await DrcmAsync("node", "remove", "n1", "--yes");
+
+        Assert.Equal(1, failed.Exit);
+        Assert.Contains("n1 stays in the cluster: service:here@n1 does not run on n2", failed.Errors);
+        Assert.Equal(file, await File.ReadAllTextAsync(_cluster.ConfigOf(2), Test));
+        await _cluster.UntilAsync(2, "it is back", _ => _services.Runs(1, "here"), Test);
+    }
+
+    [Calm]
+    [Fact]
+    public async Task Remove_BackupNodeThatRunsAResource_ItStillFailsBack()
+    {
+        await StartAsync();
+        await DoneAsync("node", "standby", "n4", "--wait");
+        Assert.True(_services.Runs(1, "other"));
+        _cluster.ExpectEnd(1);
+        await DoneAsync("node", "remove", "n1", "--yes");
+        Assert.Equal(78, await _cluster.ExitAsync(1, Test));
+
+        await DoneAsync("node", "activate", "n4", "--wait");
+
+        Assert.True(_services.Runs(4, "other"));
+    }
+
     [Timed]
     [Fact]
     public async Task Remove_DeadNode_NothingIsRestarted()

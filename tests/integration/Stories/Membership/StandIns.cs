@@ -19,7 +19,10 @@ internal sealed class StandIns : IDisposable
             for action; do :; done
             echo "$DRCM_NODE $action $name" >>{_files["calls"]}
             case $action in
-                start|mount) [ ! -e {broken}/$name ] || exit 1; [ -e $mark ] || echo "$DRCM_NODE start $name" >>{_files["actions"]}; touch $mark ;;
+                start|mount)
+                    [[ ! -e {broken}/$name && ! -e {broken}/$DRCM_NODE.$name ]] || exit 1
+                    [ -e $mark ] || echo "$DRCM_NODE start $name" >>{_files["actions"]}
+                    touch $mark ;;
                 stop|unmount)
                     while [ -e {held}/$name ]; do sleep 0.1; done
                     [ ! -e $mark ] || echo "$DRCM_NODE stop $name" >>{_files["actions"]}
@@ -55,6 +58,9 @@ internal sealed class StandIns : IDisposable
 
     /// <summary>From now on, no start succeeds until <see cref="Repair"/>.</summary>
     public void Break(string name) => _files.Write($"broken/{name}", "");
+
+    /// <summary>From now on, no start succeeds on that node.</summary>
+    public void Break(int node, string name) => Break($"{LoopbackCluster.Name(node)}.{name}");
 
     public void Repair(string name) => File.Delete(_files[$"broken/{name}"]);
 
