@@ -1,4 +1,4 @@
-using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Access;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;

@@ -1,4 +1,4 @@
-namespace Drcm.Node.Replicas.Postgres.Server;
+namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>A receiver that shows <c>streaming</c>, but has written no WAL. Either the primary has nothing to send, or
 /// it no longer has the WAL, and ends the connection in a moment. The age of the process does not tell which, because
