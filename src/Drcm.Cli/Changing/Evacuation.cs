@@ -61,9 +61,8 @@ internal sealed class Evacuation
         var waiting = Waiting.For(_client, [.. _moves.Select(m => new Goal(m.Slot.Slot, m.Target, 0))]);
         if (await waiting.MissedAsync(index, cancellationToken) is [var missed, ..])
         {
-            var down = (await _client.StatusAsync(cancellationToken)).Nodes
-                .FirstOrDefault(n => n.Status == NodeStatus.Down && _moves.Any(m => m.Target == n.Name));
-            throw Failure(down is null ? missed : $"{down.Name} went down before it had taken over");
+            var status = await _client.StatusAsync(cancellationToken);
+            throw Failure(_moves.Select(m => CauseOf(m, status)).FirstOrDefault(why => why is not null) ?? missed);
         }
         if (!isJson && waiting.Result() is { } result) Screen.Say(result);
     }
@@ -115,6 +114,19 @@ internal sealed class Evacuation
         ];
     }
 
+    /// <returns>Null: if the slot has not moved, it only follows another one.</returns>
+    private static string? CauseOf(Move move, ClusterStatus status)
+    {
+        var (resource, target) = (move.Slot.Resource, move.Target);
+        if (status.Nodes.Any(n => n.Name == target && n.Status == NodeStatus.Down)) return $"{target} went down";
+        var now = status.Slots.FirstOrDefault(s => s.Slot == move.Slot.Slot);
+        if (now is null || (now.IsRunning && now.Owner == target)) return null;
+        if (now.Failures.Any(f => f.Node == target)) return $"{resource} has failed on {target}: {now.LastFailure}";
+        return status.Databases.FirstOrDefault(d => d.Database == resource) is { } database
+            ? database.WhyNoPrimary ?? $"the replica of {resource} on {target} could not take over"
+            : null;
+    }
+
     private static string ResourceOf(string slot) => slot.Split('@')[0];
 
     /// <param name="target">Null: cancels the move.</param>
@@ -125,7 +137,7 @@ internal sealed class Evacuation
 
     private ControlException Failure(string why) => new(
         $"{_node} stays in the cluster: {why}",
-        "correct that, and repeat the removal; what has moved stays there, as drcm status shows",
+        "drcm status shows what runs where now; correct the cause, and repeat the removal",
         ExitCodes.Failed);
 
     /// <param name="Heir">The name of the slot after the removal.</param>

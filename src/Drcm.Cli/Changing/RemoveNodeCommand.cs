@@ -72,8 +72,8 @@ internal static class RemoveNodeCommand
     {
         if (!status.Nodes.Any(n => n.Name == name))
         {
-            throw ControlException.NotFound(
-                $"the cluster has no node {name}", Nearest.Remedy(name, [.. status.Nodes.Select(n => n.Name)]));
+            // After a repeated command, the nearest name is that of a node that has to stay.
+            throw ControlException.NotFound($"the cluster has no node {name}", "drcm status lists its nodes");
         }
         if (name == status.Cluster.Node)
         {

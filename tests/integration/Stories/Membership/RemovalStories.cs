@@ -40,6 +40,7 @@ public sealed class RemovalStories : IDisposable
 
         Assert.Contains("n1 has left the cluster, and drcm ends there", removed.Output);
         Assert.Equal(78, await _cluster.ExitAsync(1, Test));
+        Assert.DoesNotContain("did you mean", (await DrcmAsync("node", "remove", "n1", "--yes")).Errors);
         Assert.Equal(["n1 stop here", "n2 start here"], _services.Done[before..].Order(StringComparer.Ordinal));
         Assert.Equal("n2", _cluster.RunnerOf("app1"));
         var status = await _cluster.UntilAsync(3, "n3 has the file", s => s.Cluster.ConfigMatches == true, Test);
@@ -94,7 +95,7 @@ public sealed class RemovalStories : IDisposable
         var failed = await DrcmAsync("node", "remove", "n1", "--yes");
 
         Assert.Equal(1, failed.Exit);
-        Assert.Contains("n1 stays in the cluster: service:here@n1 does not run on n2", failed.Errors);
+        Assert.Contains("n1 stays in the cluster: service:here has failed on n2", failed.Errors);
         Assert.Equal(file, await File.ReadAllTextAsync(_cluster.ConfigOf(2), Test));
         await _cluster.UntilAsync(2, "it is back", _ => _services.Runs(1, "here"), Test);
     }
