@@ -12,7 +12,7 @@ internal sealed class IdleReceiver
     /// <param name="process">The id of the receiver.</param>
     /// <param name="asked">When the question was sent whose answer shows it.</param>
     /// <param name="answered">When that answer came.</param>
-    /// <returns>Whether it has kept its connection for so long that it counts as streaming.</returns>
+    /// <returns>True: the receiver was connected half a second earlier too, so it counts as streaming.</returns>
     public bool HasLasted(string process, TimeSpan asked, TimeSpan answered)
     {
         if (_first is { } first && first.Process == process) return asked - first.At >= LastsMin;
