@@ -53,13 +53,12 @@ public sealed class RemovedNodeStories
         await ShopCluster.RunAsync(shop[2], "drcm maintenance on");
         await ShopCluster.CommandAsync(
             shop[2], new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: without));
-        foreach (var replica in (HostDaemon[])[shop[2], shop[3]])
-        {
-            await shop.Hosts.UntilAsync("it has stored the file", () => FileOf(replica) == without, Test);
-            await replica.PowerOffAsync(Test);
-            await ShopCluster.BootAsync(replica);
-            await shop.UntilAsync("the log has a leader", s => s.Cluster.Leader is not null);
-        }
+        HostDaemon[] replicas = [shop[2], shop[3]];
+        await shop.Hosts.UntilAsync("both have stored the file", () => replicas.All(r => FileOf(r) == without), Test);
+        // Together: a daemon that has acknowledged the other's former boot would withhold its lease for D (O9).
+        foreach (var replica in replicas) await replica.PowerOffAsync(Test);
+        foreach (var replica in replicas) await ShopCluster.BootAsync(replica);
+        await shop.UntilAsync("the log has a leader", s => s.Cluster.Leader is not null);
 
         await ShopCluster.RunAsync(shop[2], "drcm maintenance off");
 
@@ -68,6 +67,19 @@ public sealed class RemovedNodeStories
 
         static string FileOf(HostDaemon node) =>
             File.ReadAllText(Path.Combine(node.Host.ConfigurationDirectory, "cm.cfg"));
+    }
+
+    [Fact]
+    public async Task Remove_NoReplicaMayTakeOver_IsRefusedAndThePrimaryServesOn()
+    {
+        await using var shop = await StartAsync();
+        await ShopCluster.RunAsync(shop[2], "drcm node standby node2; drcm node standby node3");
+
+        var refusal = await ShopCluster.RunAsync(shop[2], "! drcm node remove node1 --yes 2>&1");
+
+        Assert.Contains("no node can take postgres:shop over now", refusal, StringComparison.Ordinal);
+        await shop.UntilRowAsync();
+        Assert.Empty(await shop.EventsAsync("resource.stopped"));
     }
 
     [Fact]
