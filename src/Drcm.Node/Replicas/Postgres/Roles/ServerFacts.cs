@@ -33,7 +33,10 @@ internal sealed record ServerFacts(
         where pg_is_in_recovery()
         """;
 
-    private const string Senders = "select application_name, flush_lsn, state = 'streaming' from pg_stat_replication where flush_lsn is not null";
+    private const string Senders = """
+        select application_name, flush_lsn, state = 'streaming', sync_priority > 0
+        from pg_stat_replication where flush_lsn is not null
+        """;
 
     /// <summary>Of a <see cref="ClosedStandby"/>, which shows nothing itself.</summary>
     public static ServerFacts OfClosed(WalEnd end) =>
@@ -59,8 +62,12 @@ internal sealed record ServerFacts(
 
     /// <returns>For each connection of a standby: its name, the end of the WAL on its disk, and whether it has caught up.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<(string Copy, long Flushed, bool IsStreaming)[]> StandbysAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        [.. (await session.AskAsync(Senders, cancellationToken)).Select(row => (row[0] ?? "", WalText.Position(row[1])!.Value, row[2] == "t"))];
+    public static async Task<(string Copy, long Flushed, bool IsStreaming, bool IsAwaited)[]> StandbysAsync(
+        DatabaseSession session, CancellationToken cancellationToken) =>
+    [
+        .. from row in await session.AskAsync(Senders, cancellationToken)
+           select (row[0] ?? "", WalText.Position(row[1])!.Value, row[2] == "t", row[3] == "t"),
+    ];
 
     private static WalEnd EndOf(string? timeline, string? position) =>
         timeline is null ? default : new WalEnd(int.Parse(timeline, CultureInfo.InvariantCulture), WalText.Position(position) ?? 0);

@@ -115,6 +115,8 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
             if (!look.IsPrimary) return new ServerAnswer(look, []);
             var standbys = await ServerFacts.StandbysAsync(session, end);
             var flushed = standbys.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
+            if (_standbys.IsNew)
+                _standbys.Doubt(flushed.ExceptBy(standbys.Where(s => s.IsAwaited).Select(s => s.Copy), s => s.Key));
             (Stalled, _standbysAt) = (_standbys.After(Watched(_standbysAt), site.HungAfter(), _list, look.End.Position, flushed), Stopwatch.GetTimestamp());
             Late = _standbys.Late;
             return new ServerAnswer(look, [.. progress.List.Copies.Where(copy => standbys.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince))]);

@@ -32,7 +32,7 @@ public sealed class ListProofTests
         _ = Posix.Kill(checkpointer, 18);
         var since = await proof;
         while (await ServerFacts.StandbysAsync(session, TestContext.Current.CancellationToken)
-            is not [("b", var flushed, true)] || flushed < since) await Task.Yield();
+            is not [("b", var flushed, true, true)] || flushed < since) await Task.Yield();
         standby.Kill();
         var commit = primary.AskAsync(Insert);
         await primary.UntilAsync("select query from pg_stat_activity where wait_event = 'SyncRep'", Insert);

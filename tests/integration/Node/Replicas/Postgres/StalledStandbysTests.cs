@@ -29,6 +29,24 @@ public sealed class StalledStandbysTests
         Assert.Empty(Look(SyncList.Nobody, 2));
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void After_CopyWasMissingFromTheListAtTheFirstLook_IsStalledUntilItConfirms(long next, bool isStalled)
+    {
+        _standbys.Doubt([new("b", 1), new("c", End)]);
+
+        Assert.Equal(["b"], After(1));
+        Assert.Equal(isStalled ? ["b"] : [], After(next));
+
+        string[] After(long position) =>
+        [
+            .. _standbys.After(
+                TimeSpan.Zero, Limit, SyncList.Nobody, End,
+                new Dictionary<string, long> { ["b"] = position, ["c"] = End }),
+        ];
+    }
+
     [Fact]
     public void After_StalledCopyNeverReturns_IsForgotten()
     {
