@@ -51,20 +51,17 @@ internal sealed class Evacuation
     public async Task RunAsync(bool isJson, CancellationToken cancellationToken)
     {
         if (_moves.IsEmpty) return;
-        long index = 0;
-        foreach (var move in _moves.DistinctBy(m => (m.Slot.Group ?? m.Slot.Slot, m.Slot.Home)))
+        if (!isJson) Screen.Say($"Moving the resources off {_node}; cm.cfg changes after that.");
+        try
         {
-            var answer = await RequestAsync(move.Slot.Slot, move.Target, cancellationToken);
-            if (answer.Outcome == CommandOutcome.Committed) index = answer.Index;
-            else if (answer.Refusal != RefusalCode.Unchanged.Word()) throw Failure(string.Join("; ", answer.Lines));
+            if (await MoveAsync(cancellationToken) is { } result && !isJson) Screen.Say(result);
         }
-        var waiting = Waiting.For(_client, [.. _moves.Select(m => new Goal(m.Slot.Slot, m.Target, 0))]);
-        if (await waiting.MissedAsync(index, cancellationToken) is [var missed, ..])
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            var status = await _client.StatusAsync(cancellationToken);
-            throw Failure(_moves.Select(m => CauseOf(m, status)).FirstOrDefault(why => why is not null) ?? missed);
+            throw new ControlException(
+                $"{_node} stays in the cluster, but the moves that have begun continue",
+                "repeat the removal, or cancel each move with drcm resource move RESOURCE", ExitCodes.Interrupted);
         }
-        if (!isJson && waiting.Result() is { } result) Screen.Say(result);
     }
 
     /// <summary>After the removal: a requested move would keep a resource from failing back to its home node.</summary>
@@ -128,6 +125,22 @@ internal sealed class Evacuation
     }
 
     private static string ResourceOf(string slot) => slot.Split('@')[0];
+
+    /// <returns>Where the resources run, for people.</returns>
+    private async Task<string?> MoveAsync(CancellationToken cancellationToken)
+    {
+        long index = 0;
+        foreach (var move in _moves.DistinctBy(m => (m.Slot.Group ?? m.Slot.Slot, m.Slot.Home)))
+        {
+            var answer = await RequestAsync(move.Slot.Slot, move.Target, cancellationToken);
+            if (answer.Outcome == CommandOutcome.Committed) index = answer.Index;
+            else if (answer.Refusal != RefusalCode.Unchanged.Word()) throw Failure(string.Join("; ", answer.Lines));
+        }
+        var waiting = Waiting.For(_client, [.. _moves.Select(m => new Goal(m.Slot.Slot, m.Target, 0))]);
+        if (await waiting.MissedAsync(index, cancellationToken) is not [var missed, ..]) return waiting.Result();
+        var status = await _client.StatusAsync(cancellationToken);
+        throw Failure(_moves.Select(m => CauseOf(m, status)).FirstOrDefault(why => why is not null) ?? missed);
+    }
 
     /// <param name="target">Null: cancels the move.</param>
     private Task<CommandAnswer> RequestAsync(string slot, string? target, CancellationToken cancellationToken) =>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Drcm.Integration.Tests.Node.Host.Scripts;
@@ -44,7 +43,7 @@ public sealed partial class DemoTests : IDisposable
     public async Task Demo_TwoNodes_AddsAWitnessAndSaysSo()
     {
         var config = _directory.Write("cm.cfg", TwoNodes);
-        using var demo = StartInterruptible("demo", "--stay", "--config", config);
+        using var demo = RunProgram.StartInterruptible("demo", "--stay", "--config", config);
         var said = "";
         while (!said.Contains("in a browser", StringComparison.Ordinal))
         {
@@ -53,7 +52,7 @@ public sealed partial class DemoTests : IDisposable
             said += line + "\n";
         }
         var page = await PageAsync(new Uri(PageAddress().Match(said).Value));
-        await InterruptAsync(demo);
+        await RunProgram.InterruptAsync(demo, Token);
 
         Assert.StartsWith("<!doctype html>", page, StringComparison.Ordinal);
         Assert.Contains("a witness that runs no resources is added", said, StringComparison.Ordinal);
@@ -65,7 +64,7 @@ public sealed partial class DemoTests : IDisposable
     public async Task Demo_Interrupted_LeavesNothingBehind()
     {
         var config = _directory.Write("cm.cfg", TwoNodes.Replace("dead_node_count = 60;", "keep_alive_interval_ms = 100\ndead_node_count = 600\nelection_timeout_ms = 750", StringComparison.Ordinal));
-        using var demo = StartInterruptible("demo", "--config", config);
+        using var demo = RunProgram.StartInterruptible("demo", "--config", config);
         string? directory = null;
         while (await demo.StandardOutput.ReadLineAsync(Token) is { } line)
         {
@@ -75,7 +74,7 @@ public sealed partial class DemoTests : IDisposable
         Assert.NotNull(directory);
         Assert.NotEmpty(ProcessesOf(directory));
 
-        await InterruptAsync(demo);
+        await RunProgram.InterruptAsync(demo, Token);
 
         Assert.Equal(130, demo.ExitCode);
         Assert.False(Directory.Exists(directory));
@@ -114,15 +113,6 @@ public sealed partial class DemoTests : IDisposable
             },
             Token);
         return page;
-    }
-
-    /// <summary>Background jobs of a shell inherit an ignored SIGINT. This restores the default.</summary>
-    private static Process StartInterruptible(params string[] arguments) => RunProgram.Start("env", ["--default-signal=INT", RunProgram.Drcm, .. arguments]);
-
-    private static async Task InterruptAsync(Process demo)
-    {
-        using var kill = Process.Start("sh", ["-c", $"kill -INT {demo.Id}"]);
-        await demo.WaitForExitAsync(Token);
     }
 
     private static List<string> ProcessesOf(string directory)

@@ -22,6 +22,17 @@ internal static class RunProgram
         return new ProgramResult(process.ExitCode, await output, await errors);
     }
 
+    /// <summary>Starts drcm with the default for SIGINT, which background jobs of a shell ignore.</summary>
+    public static Process StartInterruptible(params string[] arguments) =>
+        Start("env", ["--default-signal=INT", Drcm, .. arguments]);
+
+    /// <summary>Presses Ctrl-C, and waits for the end of the program.</summary>
+    public static async Task InterruptAsync(Process program, CancellationToken cancellationToken)
+    {
+        using var kill = Process.Start("sh", ["-c", $"kill -INT {program.Id}"]);
+        await program.WaitForExitAsync(cancellationToken);
+    }
+
     public static Process Start(string program, IEnumerable<string> arguments, params (string Name, string? Value)[] environment)
     {
         var start = new ProcessStartInfo(program) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };

@@ -202,7 +202,7 @@ internal sealed class LoopbackCluster : IDisposable
         if (known != digest) throw new InvalidOperationException($"{Name(asked)} has the state {digest} at index {index}, another node has {known}");
     }
 
-    private string Socket(int node) => Path.Combine(_files[node]["run"], ControlProtocol.SocketName);
+    public string Socket(int node) => Path.Combine(_files[node]["run"], ControlProtocol.SocketName);
 
     public IPEndPoint EndPoint(int node) => new(IPAddress.Parse(Address(node)), _port);
 

@@ -102,6 +102,27 @@ public sealed class RemovalStories : IDisposable
 
     [Calm]
     [Fact]
+    public async Task Remove_IsInterruptedDuringAMove_SaysThatTheNodeStays()
+    {
+        await StartAsync();
+        var file = await File.ReadAllTextAsync(_cluster.ConfigOf(2), Test);
+        _services.Hold("here");
+        using var removal = RunProgram.StartInterruptible(
+            "node", "remove", "n1", "--yes", "--config", _cluster.ConfigOf(2), "--socket", _cluster.Socket(2));
+        await _cluster.UntilAsync(2, "n1 stops it", _ => _services.Asked.Contains("n1 stop here"), Test);
+
+        await RunProgram.InterruptAsync(removal, Test);
+        _services.Release("here");
+
+        Assert.Equal(130, removal.ExitCode);
+        Assert.Contains("Moving the resources off n1", await removal.StandardOutput.ReadToEndAsync(Test));
+        Assert.Contains("n1 stays in the cluster", await removal.StandardError.ReadToEndAsync(Test));
+        await _cluster.UntilAsync(2, "the move continues", _ => _services.Runs(2, "here"), Test);
+        Assert.Equal(file, await File.ReadAllTextAsync(_cluster.ConfigOf(2), Test));
+    }
+
+    [Calm]
+    [Fact]
     public async Task Remove_BackupNodeThatRunsAResource_ItStillFailsBack()
     {
         await StartAsync();
