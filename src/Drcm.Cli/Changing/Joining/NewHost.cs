@@ -20,9 +20,11 @@ internal sealed class NewHost(string config, bool isSure)
     /// <summary>What an earlier daemon has stored is kept inside the spool, which may be a mount point.</summary>
     private const string FormerSpool = "spool";
 
+    private static readonly string[] DatabaseFolders =
+        [.. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word())];
+
     /// <summary>Where a daemon notes how new its copies of replicated data are.</summary>
-    private static readonly string[] CopyRecords =
-        ["copies", .. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word())];
+    private static readonly string[] CopyRecords = ["copies", .. DatabaseFolders];
 
     /// <summary>What a daemon stores: docs/internals/stored-formats.md.</summary>
     private static readonly string[] SpoolNames =
@@ -109,7 +111,7 @@ internal sealed class NewHost(string config, bool isSure)
             _placed.AtUndo(() => File.Delete(previous));
             ImmutableArray<FileCopy> copies =
                 [.. files.Select(file => _placed.Receive(node, Home, new FileOrder(file, IsPreview: false)))];
-            PrepareSpool(CmConfigReader.Read(text).Local.SpoolDir);
+            PrepareSpool(CmConfigReader.Read(text));
             _placed.AtUndo(Service.Stop);
             Service.Start();
             return copies;
@@ -157,6 +159,18 @@ internal sealed class NewHost(string config, bool isSure)
 
     private static string KeptSpool(string spool) => PlacedFiles.FreeNameBeside(Path.Combine(spool, FormerSpool));
 
+    /// <summary>Somebody else may have made a folder with such a common name, so only the daemon's files go.</summary>
+    private static void DeleteRecords(string folder, ClusterDefinition? definition)
+    {
+        foreach (var path in Directory.GetFiles(folder))
+        {
+            var name = Path.GetFileName(path).Replace(PlacedFiles.Unfinished, "", StringComparison.Ordinal);
+            var database = $"{Path.GetFileName(folder)}:{Uri.UnescapeDataString(name.Split('@')[0])}";
+            if (definition?.Resources.Any(row => row.Id.ToString() == database) == true) File.Delete(path);
+        }
+        if (Entries(folder) is []) Directory.Delete(folder);
+    }
+
     private void WriteKey(byte[]? key)
     {
         // The whole directory: the daemon would also accept the keys of an unfinished rotation.
@@ -166,8 +180,9 @@ internal sealed class NewHost(string config, bool isSure)
         AuthKeyFile.Create(config, key);
     }
 
-    private void PrepareSpool(string spool)
+    private void PrepareSpool(CmConfigFile file)
     {
+        var spool = file.Local.SpoolDir;
         _placed.MakeFolder(spool, Folder);
         if (HasBeenUsed(spool))
         {
@@ -180,10 +195,11 @@ internal sealed class NewHost(string config, bool isSure)
         {
             foreach (var entry in OwnEntries(spool).Except(before, StringComparer.Ordinal))
             {
+                if (!Directory.Exists(entry)) File.Delete(entry);
+                else if (DatabaseFolders.Contains(Path.GetFileName(entry))) DeleteRecords(entry, file.Definition);
 #pragma warning disable RS0030 // The daemon that this command has started has made it.
-                if (Directory.Exists(entry)) Directory.Delete(entry, recursive: true);
+                else Directory.Delete(entry, recursive: true);
 #pragma warning restore RS0030
-                else File.Delete(entry);
             }
         });
     }

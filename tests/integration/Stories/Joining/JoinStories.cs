@@ -52,14 +52,15 @@ public sealed class JoinStories
         await site.MustAsync(1, """
             cat >/etc/init.d/drcm <<'END'
             #!/bin/sh
-            [ $1 = stop ] || { cd /var/spool/drcm; mkdir raft dumps; touch promises dumps/shop; false; }
+            [ $1 = stop ] || { cd /var/spool/drcm; mkdir raft a postgres; touch promises a/b postgres/c; false; }
             END
             """);
 
         var failed = await site.RunAsync(1, "drcm cluster init");
 
         Assert.Contains("/etc/init.d/drcm start has failed", failed.Output, StringComparison.Ordinal);
-        Assert.Equal(".\n./dumps\n./dumps/shop\n", await site.MustAsync(1, "cd /var/spool/drcm; find ."));
+        Assert.Equal(
+            ".\n./a\n./a/b\n./postgres\n./postgres/c\n", await site.MustAsync(1, "cd /var/spool/drcm; find . | sort"));
     }
 
     [Fact]
