@@ -24,7 +24,9 @@ internal sealed class EngineLoggerFactory(ILogger target) : ILoggerFactory, ILog
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        var level = exception is IOException { InnerException: SocketException } ? LogLevel.Debug : TurnDown(logLevel);
+        // The engine disposes the connection of a removed member while requests still use it.
+        var hasEnded = exception is IOException { InnerException: SocketException } or ObjectDisposedException;
+        var level = hasEnded ? LogLevel.Debug : TurnDown(logLevel);
         if (target.IsEnabled(level)) target.Log(level, eventId, state, exception, formatter);
     }
 
