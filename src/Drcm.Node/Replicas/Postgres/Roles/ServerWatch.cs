@@ -113,10 +113,16 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
             // Commits still wait for the last list while the primary hands over.
             if (progress.InForceSince is not null || !look.IsPrimary) _list = progress.List;
             if (!look.IsPrimary) return new ServerAnswer(look, []);
+            var heard = _standbys.IsNew ? await site.HeardCopies().WaitAsync(end) : [];
             var standbys = await ServerFacts.StandbysAsync(session, end);
             var flushed = standbys.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
             if (_standbys.IsNew)
+            {
                 _standbys.Doubt(flushed.ExceptBy(standbys.Where(s => s.IsAwaited).Select(s => s.Copy), s => s.Key));
+                // The server drops the connection of a hung standby before that one notices.
+                var streaming = heard.Where(copy => copy.Receipt == WalReceipt.Streaming).Select(copy => copy.Copy);
+                _standbys.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
+            }
             (Stalled, _standbysAt) = (_standbys.After(Watched(_standbysAt), site.HungAfter(), _list, look.End.Position, flushed), Stopwatch.GetTimestamp());
             Late = _standbys.Late;
             return new ServerAnswer(look, [.. progress.List.Copies.Where(copy => standbys.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince))]);

@@ -47,7 +47,7 @@ internal sealed class StalledStandbys
             var hasConfirmed = isConnected && (position > before || position >= end);
             if (hasConfirmed && _doubted.Contains(copy)) _copies.Remove(copy);
             else if (hasConfirmed) _copies[copy] = (position, TimeSpan.Zero);
-            else if (!isConnected && !list.Copies.Contains(copy) && (still < limit || still > limit + Memory)) _copies.Remove(copy);
+            else if (!isConnected && !list.Copies.Contains(copy) && IsOver(copy, still)) _copies.Remove(copy);
             else _copies[copy] = (before, still + passed);
         }
         _doubted.IntersectWith(_copies.Keys);
@@ -60,5 +60,7 @@ internal sealed class StalledStandbys
         foreach (var (copy, _) in _copies.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))) _late[copy] = ServerWatch.LateFor;
         var stalled = _copies.Where(c => c.Value.Still >= limit).Select(c => c.Key).Union(_doubted);
         return [.. stalled.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
+
+        bool IsOver(string copy, TimeSpan still) => still < limit ? !_doubted.Contains(copy) : still - limit > Memory;
     }
 }

@@ -193,13 +193,14 @@ internal sealed class DatabaseTrio : IAsyncDisposable
             _loop = RunAsync(trio, _driver, _power.Token);
         }
 
-        public async Task StopAsync()
+        /// <param name="last">What the other nodes go on hearing.</param>
+        public async Task StopAsync(CopyReport? last = null)
         {
             await _power.CancelAsync();
             await _loop;
             if (_driver is { } driver) await driver.DisposeAsync();
             _driver = null;
-            Report = null;
+            Report = last;
         }
 
         public async ValueTask DisposeAsync()

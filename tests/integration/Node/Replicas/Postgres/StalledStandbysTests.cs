@@ -31,20 +31,21 @@ public sealed class StalledStandbysTests
 
     [Theory]
     [InlineData(1, true)]
+    [InlineData(null, true)]
     [InlineData(2, false)]
-    public void After_CopyWasMissingFromTheListAtTheFirstLook_IsStalledUntilItConfirms(long next, bool isStalled)
+    public void After_CopyWasMissingFromTheListAtTheFirstLook_IsStalledUntilItConfirms(int? next, bool isStalled)
     {
         _standbys.Doubt([new("b", 1), new("c", End)]);
 
         Assert.Equal(["b"], After(1));
         Assert.Equal(isStalled ? ["b"] : [], After(next));
 
-        string[] After(long position) =>
-        [
-            .. _standbys.After(
-                TimeSpan.Zero, Limit, SyncList.Nobody, End,
-                new Dictionary<string, long> { ["b"] = position, ["c"] = End }),
-        ];
+        string[] After(long? position)
+        {
+            var flushed = new Dictionary<string, long> { ["c"] = End };
+            if (position is { } connected) flushed["b"] = connected;
+            return [.. _standbys.After(TimeSpan.Zero, Limit, SyncList.Nobody, End, flushed)];
+        }
     }
 
     [Fact]

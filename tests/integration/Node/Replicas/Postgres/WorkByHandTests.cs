@@ -240,26 +240,6 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(A, r => r is { Role: CopyRole.Primary, Stalled: [] });
     }
 
-    /// <summary>Otherwise the standby would join the list again, and commits would wait for it once more.</summary>
-    [Fact]
-    public async Task Report_DaemonRestartsAfterAHungStandbyHasLeftTheList_StillSaysSo()
-    {
-        const int freeze = 19, thaw = 18;
-        await using var trio = await DatabaseTrio.StartAsync();
-        var receiver = int.Parse((await trio[B].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
-        _ = Posix.Kill(receiver, freeze);
-        trio.ChangeList(SyncList.Of([trio[C].Memory.Memory.Name], 1));
-        await trio.UntilAsync(A, r => r.Entry == trio.State.ListAt && r.IsInForce);
-        await trio[A].Database.AskAsync("create table t as select 1 as i");
-
-        await trio[A].StopAsync();
-        trio.Boot(A);
-
-        await trio.UntilAsync(A, r => r.Stalled.SequenceEqual([trio[B].Memory.Memory.Name]));
-        _ = Posix.Kill(receiver, thaw);
-        await trio.UntilAsync(A, r => r is { Role: CopyRole.Primary, Stalled: [] });
-    }
-
     [Fact]
     public async Task Report_PrimaryDoesNotAnswer_IsLateBeforeItCountsAsHung()
     {
