@@ -15,9 +15,10 @@ public sealed class EngineLoggerTests : ILogger
     {
         var logger = new EngineLoggerFactory(this);
         logger.LogError(new IOException("reset", new SocketException((int)SocketError.ConnectionReset)), "lost");
-        logger.LogError(new ObjectDisposedException("client"), "removed");
+        logger.LogError(new ObjectDisposedException("client"), "lost");
+        logger.LogError(new OperationCanceledException(), "lost");
         logger.LogError(new IOException("no space left on device"), "broken");
-        Assert.Equal([(LogLevel.Debug, "lost"), (LogLevel.Debug, "removed"), (LogLevel.Warning, "broken")], _lines);
+        Assert.Equal([.. Enumerable.Repeat((LogLevel.Debug, "lost"), 3), (LogLevel.Warning, "broken")], _lines);
     }
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;

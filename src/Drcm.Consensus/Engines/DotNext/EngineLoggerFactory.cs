@@ -25,7 +25,8 @@ internal sealed class EngineLoggerFactory(ILogger target) : ILoggerFactory, ILog
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         // The engine disposes the connection of a removed member while requests still use it.
-        var hasEnded = exception is IOException { InnerException: SocketException } or ObjectDisposedException;
+        var hasEnded = exception
+            is IOException { InnerException: SocketException } or ObjectDisposedException or OperationCanceledException;
         var level = hasEnded ? LogLevel.Debug : TurnDown(logLevel);
         if (target.IsEnabled(level)) target.Log(level, eventId, state, exception, formatter);
     }
