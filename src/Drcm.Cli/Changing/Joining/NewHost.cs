@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Drcm.Cli.Changing.Auth;
 using Drcm.Cli.Configuration;
 using Drcm.Cli.Shell.Acting;
@@ -11,7 +12,7 @@ namespace Drcm.Cli.Changing.Joining;
 /// <summary>This host while it becomes a node: it gets key, files and a daemon, or is left as it was. Its methods throw
 /// <see cref="ControlException"/>.</summary>
 /// <param name="isSure">Nothing is asked.</param>
-internal sealed class NewHost(string config, bool isSure)
+internal sealed partial class NewHost(string config, bool isSure)
 {
     public const UnixFileMode Readable = AuthKeyRules.FileMode | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
@@ -20,11 +21,9 @@ internal sealed class NewHost(string config, bool isSure)
     /// <summary>What an earlier daemon has stored is kept inside the spool, which may be a mount point.</summary>
     private const string FormerSpool = "spool";
 
-    private static readonly string[] DatabaseFolders =
-        [.. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word())];
-
     /// <summary>Where a daemon notes how new its copies of replicated data are.</summary>
-    private static readonly string[] CopyRecords = ["copies", .. DatabaseFolders];
+    private static readonly string[] CopyRecords =
+        ["copies", .. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word())];
 
     /// <summary>What a daemon stores: docs/internals/stored-formats.md.</summary>
     private static readonly string[] SpoolNames =
@@ -111,7 +110,7 @@ internal sealed class NewHost(string config, bool isSure)
             _placed.AtUndo(() => File.Delete(previous));
             ImmutableArray<FileCopy> copies =
                 [.. files.Select(file => _placed.Receive(node, Home, new FileOrder(file, IsPreview: false)))];
-            PrepareSpool(CmConfigReader.Read(text));
+            PrepareSpool(CmConfigReader.Read(text).Local.SpoolDir);
             _placed.AtUndo(Service.Stop);
             Service.Start();
             return copies;
@@ -152,23 +151,22 @@ internal sealed class NewHost(string config, bool isSure)
         .. from entry in Entries(spool)
            let name = Path.GetFileName(entry)
            where SpoolNames.Any(own => name == own || name == $"{own}.new" || name == own + PlacedFiles.Unfinished)
-               || name.StartsWith("raft-", StringComparison.Ordinal)
-               || name.StartsWith("audit.db", StringComparison.Ordinal)
+               || LogOrHistory().IsMatch(name)
            select entry,
     ];
 
+    [GeneratedRegex(
+        @"^(raft-\d.*|audit\.db(\.damaged)?(-wal|-shm|-journal)?)$",
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex LogOrHistory();
+
     private static string KeptSpool(string spool) => PlacedFiles.FreeNameBeside(Path.Combine(spool, FormerSpool));
 
-    /// <summary>Somebody else may have made a folder with such a common name, so only the daemon's files go.</summary>
-    private static void DeleteRecords(string folder, ClusterDefinition? definition)
+    private static void SetAside(string folder)
     {
-        foreach (var path in Directory.GetFiles(folder))
-        {
-            var name = Path.GetFileName(path).Replace(PlacedFiles.Unfinished, "", StringComparison.Ordinal);
-            var database = $"{Path.GetFileName(folder)}:{Uri.UnescapeDataString(name.Split('@')[0])}";
-            if (definition?.Resources.Any(row => row.Id.ToString() == database) == true) File.Delete(path);
-        }
-        if (Entries(folder) is []) Directory.Delete(folder);
+        var kept = PlacedFiles.FreeNameBeside(folder);
+        Directory.Move(folder, kept);
+        Console.Error.WriteLine($"{folder} was made meanwhile; it is kept as {kept}.");
     }
 
     private void WriteKey(byte[]? key)
@@ -180,9 +178,8 @@ internal sealed class NewHost(string config, bool isSure)
         AuthKeyFile.Create(config, key);
     }
 
-    private void PrepareSpool(CmConfigFile file)
+    private void PrepareSpool(string spool)
     {
-        var spool = file.Local.SpoolDir;
         _placed.MakeFolder(spool, Folder);
         if (HasBeenUsed(spool))
         {
@@ -196,7 +193,8 @@ internal sealed class NewHost(string config, bool isSure)
             foreach (var entry in OwnEntries(spool).Except(before, StringComparer.Ordinal))
             {
                 if (!Directory.Exists(entry)) File.Delete(entry);
-                else if (DatabaseFolders.Contains(Path.GetFileName(entry))) DeleteRecords(entry, file.Definition);
+                // Somebody else may have used such a common name meanwhile.
+                else if (CopyRecords.Contains(Path.GetFileName(entry)) && Entries(entry) is not []) SetAside(entry);
 #pragma warning disable RS0030 // The daemon that this command has started has made it.
                 else Directory.Delete(entry, recursive: true);
 #pragma warning restore RS0030

@@ -52,7 +52,11 @@ public sealed class JoinStories
         await site.MustAsync(1, """
             cat >/etc/init.d/drcm <<'END'
             #!/bin/sh
-            [ $1 = stop ] || { cd /var/spool/drcm; mkdir raft a postgres; touch promises a/b postgres/c; false; }
+            [ $1 = start ] || exit 0
+            cd /var/spool/drcm
+            mkdir raft copies dumps postgres
+            touch promises audit.db audit.db-wal audit.db.copy raft-notes dumps/shop postgres/shop
+            false
             END
             """);
 
