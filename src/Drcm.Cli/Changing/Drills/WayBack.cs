@@ -69,7 +69,13 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
         var view = await SettledViewAsync();
         var (open, quiet) = (view.NotBack, _standstill.After(view));
         if (open.IsEmpty || IsLate || IsGivenUp(view, open, quiet))
-            return [.. Standing(view), .. open.Select(m => WhyNotBack(view, m)), .. await RestoreWishesAsync(view)];
+        {
+            return
+            [
+                .. Standing(view), .. Gone(view), .. open.Select(m => WhyNotBack(view, m)),
+                .. await RestoreWishesAsync(view),
+            ];
+        }
         if (Stopwatch.GetElapsedTime(_movedAt) < Retry) return null;
         var due = open.Where(m => NeedsMove(view, m) && (isUrgent || quiet > Quiet || !FailsBack(view, m)));
         foreach (var moving in due.DistinctBy(m => view.Now(m)!.Group ?? m.Slot, StringComparer.Ordinal))
@@ -176,6 +182,9 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     private IEnumerable<string> Standing(DrillView view) => view.Status.Nodes
         .Where(n => n.Name == options.Node && n.Standby == StandbyKind.Operator)
         .Select(n => $"{n.Name} is on standby; drcm node activate {ShellWords.Quoted(n.Name)} ends that.");
+
+    private IEnumerable<string> Gone(DrillView view) => plan.Moving.Where(m => view.Now(m) is null)
+        .Select(m => $"{m.Slot} has left cm.cfg during the drill, or has a new home node; see drcm status.");
 
     private string WhyNotBack(DrillView view, ForecastOwnerLine moving) =>
         new Goal(moving.Slot, moving.Before, 0).WhyMissed(view.Now(moving), view.Status)

@@ -111,6 +111,24 @@ public sealed class DrillStories : IDisposable
         Assert.Equal(("n1 on standby", 2), (wish.What, Math.Round((wish.Until - wish.Since)?.TotalHours ?? 0)));
     }
 
+    [Fact]
+    public async Task Drill_ResourceLeavesTheFileMeanwhile_DoesNotSayThatEverythingIsBack()
+    {
+        await _site.StartAsync();
+        using var drill = await HoldingAsync();
+        var file = await File.ReadAllTextAsync(_site.Cluster.ConfigOf(3), Test);
+        var without = file.Replace("web, db\n", "db\n", StringComparison.Ordinal)
+            .Replace("n1:web, ", "", StringComparison.Ordinal);
+        Assert.Equal(0, (await _site.Cluster.ApplyAsync(3, without, Test)).Exit);
+        await _site.Cluster.UntilAsync(3, "it is gone", s => !s.Slots.Any(l => l.Nickname == "httpd"), Test);
+
+        await RunProgram.InterruptAsync(drill, Test);
+
+        var output = await drill.StandardOutput.ReadToEndAsync(Test);
+        Assert.Contains("service:httpd@n1 has left cm.cfg during the drill", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Everything runs where it ran before", output, StringComparison.Ordinal);
+    }
+
     private static DrillReport ReportOf(ProgramResult result) =>
         JsonSerializer.Deserialize(result.Output.Length > 0
             ? result.Output : result.Errors, DrillJson.Default.DrillReport)!;
