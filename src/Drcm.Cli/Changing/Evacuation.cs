@@ -42,8 +42,7 @@ internal sealed class Evacuation
                 $"no node can take {staying.Database} over now, so nothing was changed",
                 $"drcm why {ShellWords.Quoted(staying.Database)} says what the other nodes lack");
         }
-        // Earlier releases restart a resource that gets a new home node, so it would be interrupted twice.
-        return new Evacuation(client, node, status.Cluster.FeatureLevel >= FeatureLevel.Fourth ? moves : []);
+        return new Evacuation(client, node, moves);
     }
 
     /// <summary>Returns when everything runs on its next node.</summary>
@@ -52,16 +51,20 @@ internal sealed class Evacuation
     {
         if (_moves.IsEmpty) return;
         if (!isJson) Screen.Say($"Moving the resources off {_node}; cm.cfg changes after that.");
-        try
+        long index = 0;
+        foreach (var move in _moves.DistinctBy(m => (m.Slot.Group ?? m.Slot.Slot, m.Slot.Home)))
         {
-            if (await MoveAsync(cancellationToken) is { } result && !isJson) Screen.Say(result);
+            var answer = await RequestAsync(move.Slot.Slot, move.Target, cancellationToken);
+            if (answer.Outcome == CommandOutcome.Committed) index = answer.Index;
+            else if (answer.Refusal != RefusalCode.Unchanged.Word()) throw Failure(string.Join("; ", answer.Lines));
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        var waiting = Waiting.For(_client, [.. _moves.Select(m => new Goal(m.Slot.Slot, m.Target, 0))]);
+        if (await waiting.MissedAsync(index, cancellationToken) is [var missed, ..])
         {
-            throw new ControlException(
-                $"{_node} stays in the cluster, but the moves that have begun continue",
-                "repeat the removal, or cancel each move with drcm resource move RESOURCE", ExitCodes.Interrupted);
+            var status = await _client.StatusAsync(cancellationToken);
+            throw Failure(_moves.Select(m => CauseOf(m, status)).FirstOrDefault(why => why is not null) ?? missed);
         }
+        if (!isJson && waiting.Result() is { } result) Screen.Say(result);
     }
 
     /// <summary>After the removal: a requested move would keep a resource from failing back to its home node.</summary>
@@ -115,7 +118,11 @@ internal sealed class Evacuation
     private static string? CauseOf(Move move, ClusterStatus status)
     {
         var (resource, target) = (move.Slot.Resource, move.Target);
-        if (status.Nodes.Any(n => n.Name == target && n.Status == NodeStatus.Down)) return $"{target} went down";
+        if (status.Nodes.Any(n => n.Name == target && n.Status == NodeStatus.Down))
+        {
+            var waits = status.Databases.Select(d => d.WhyNoPrimary).FirstOrDefault(why => why is not null);
+            return waits is null ? $"{target} went down" : $"{target} went down, and {waits}";
+        }
         var now = status.Slots.FirstOrDefault(s => s.Slot == move.Slot.Slot);
         if (now is null || (now.IsRunning && now.Owner == target)) return null;
         if (now.Failures.Any(f => f.Node == target)) return $"{resource} has failed on {target}: {now.LastFailure}";
@@ -126,22 +133,6 @@ internal sealed class Evacuation
 
     private static string ResourceOf(string slot) => slot.Split('@')[0];
 
-    /// <returns>Where the resources run, for people.</returns>
-    private async Task<string?> MoveAsync(CancellationToken cancellationToken)
-    {
-        long index = 0;
-        foreach (var move in _moves.DistinctBy(m => (m.Slot.Group ?? m.Slot.Slot, m.Slot.Home)))
-        {
-            var answer = await RequestAsync(move.Slot.Slot, move.Target, cancellationToken);
-            if (answer.Outcome == CommandOutcome.Committed) index = answer.Index;
-            else if (answer.Refusal != RefusalCode.Unchanged.Word()) throw Failure(string.Join("; ", answer.Lines));
-        }
-        var waiting = Waiting.For(_client, [.. _moves.Select(m => new Goal(m.Slot.Slot, m.Target, 0))]);
-        if (await waiting.MissedAsync(index, cancellationToken) is not [var missed, ..]) return waiting.Result();
-        var status = await _client.StatusAsync(cancellationToken);
-        throw Failure(_moves.Select(m => CauseOf(m, status)).FirstOrDefault(why => why is not null) ?? missed);
-    }
-
     /// <param name="target">Null: cancels the move.</param>
     private Task<CommandAnswer> RequestAsync(string slot, string? target, CancellationToken cancellationToken) =>
         _client.CommandAsync(
@@ -150,7 +141,8 @@ internal sealed class Evacuation
 
     private ControlException Failure(string why) => new(
         $"{_node} stays in the cluster: {why}",
-        "drcm status shows what runs where now; correct the cause, and repeat the removal",
+        "drcm status shows what runs where now; correct the cause, run drcm resource clear for what has failed, and "
+        + "repeat the removal",
         ExitCodes.Failed);
 
     /// <param name="Heir">The name of the slot after the removal.</param>

@@ -32,23 +32,36 @@ internal static class RemoveNodeCommand
         };
         return options.AddTo(command).Asking(async (parsed, client, cancellationToken) =>
         {
-            var choices = options.Of(parsed) with { Waits = true };
             var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
-            var name = parsed.GetRequiredValue(node);
-            var before = await client.StatusAsync(cancellationToken);
-            var text = Without(name, file, before);
-            var evacuation = await Evacuation.PlanAsync(name, text, before, client, cancellationToken);
-            choices = choices with
+            return await RunAsync(parsed.GetRequiredValue(node), file, options.Of(parsed), client, cancellationToken);
+        });
+    }
+
+    private static async Task<int> RunAsync(
+        string name, FileInForce file, ApplyOptions.Choices chosen, ControlClient client,
+        CancellationToken cancellationToken)
+    {
+        var before = await client.StatusAsync(cancellationToken);
+        var text = Without(name, file, before);
+        var evacuation = await Evacuation.PlanAsync(name, text, before, client, cancellationToken);
+        if (chosen.Config is { } config) ClusterCheck.RequireRoom(config, before, name);
+        ControlException? interruption = null;
+        var choices = chosen with
+        {
+            Waits = true,
+            Basis = file,
+            Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}",
+            Prepare = async status =>
             {
-                Basis = file,
-                Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}",
-                Prepare = async status =>
-                {
-                    RequireOtherCopies(name, status);
-                    evacuation = await Evacuation.PlanAsync(name, text, status, client, cancellationToken);
-                    await evacuation.RunAsync(options.Of(parsed).AsJson, cancellationToken);
-                },
-            };
+                RequireOtherCopies(name, status);
+                evacuation = await Evacuation.PlanAsync(name, text, status, client, cancellationToken);
+                interruption = InterruptedMoves(name);
+                await evacuation.RunAsync(chosen.AsJson, cancellationToken);
+                interruption = InterruptedChange(name);
+            },
+        };
+        try
+        {
             var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
             if (choices.IsDryRun) return exit;
             if (exit == ExitCodes.Success)
@@ -60,12 +73,23 @@ internal static class RemoveNodeCommand
             {
                 await Console.Error.WriteLineAsync(
                     $"drcm: cm.cfg no longer has {name}, but its daemon still runs; undo that with drcm config "
-                    + $"rollback, or correct the error, and {KeepRunning(name)}; then run systemctl disable --now "
-                    + $"drcm on {name}");
+                    + $"rollback, or correct the error, and {EndByHand(name)}");
             }
             return exit;
-        });
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested && interruption is not null)
+        {
+            throw interruption;
+        }
     }
+
+    private static ControlException InterruptedMoves(string name) => new(
+        $"{name} stays in the cluster, but the moves that have begun continue",
+        "repeat the removal, or cancel each move with drcm resource move RESOURCE", ExitCodes.Interrupted);
+
+    private static ControlException InterruptedChange(string name) => new(
+        $"the resources have left {name}, and its daemon may still run",
+        $"if cm.cfg still has {name}, repeat the removal. Otherwise {EndByHand(name)}", ExitCodes.Interrupted);
 
     /// <exception cref="ControlException">The node cannot be removed.</exception>
     private static string Without(string name, FileInForce file, ClusterStatus status)
@@ -123,6 +147,9 @@ internal static class RemoveNodeCommand
     /// <summary>Until then, the node may have the primary of a database.</summary>
     private static string KeepRunning(string name) =>
         $"leave drcm running there until drcm why {ShellWords.Quoted(name)} no longer knows the node";
+
+    private static string EndByHand(string name) =>
+        $"{KeepRunning(name)}; then run systemctl disable --now drcm on {name}";
 
     /// <returns>The exit code.</returns>
     private static async Task<int> EndDaemonAsync(

@@ -62,6 +62,25 @@ internal static class ClusterCheck
         ];
     }
 
+    /// <summary>A voter that cannot store new voters loses its lease, and so may the others of a small cluster.
+    /// </summary>
+    /// <param name="leaving">Its disks do not count.</param>
+    /// <exception cref="ControlException">A disk of a voter is nearly full.</exception>
+    public static void RequireRoom(string config, ClusterStatus status, string leaving)
+    {
+        if (status.Cluster.FeatureLevel < FeatureLevel.Third) return;
+        var voters = status.Nodes.Where(n => n.IsVoter && n.Name != leaving).Select(n => n.Name).ToHashSet();
+        foreach (var answer in Ask(config, "", out _).Where(a => voters.Contains(a.Node)))
+        {
+            foreach (var (what, why) in answer.Findings.Where(f => HostFault.Of(f.What)?.Kind == HostFaultKind.Room))
+            {
+                throw ControlException.Invalid(
+                    $"{UnfitNode.TitleOf(answer.Node, what)}, so nothing was changed: {why}",
+                    UnfitNode.RemedyOf(answer.Node, what));
+            }
+        }
+    }
+
     /// <summary>New hostnames of nodes that cannot be asked, one line each.</summary>
     public static IEnumerable<string> Unproven(ClusterDefinition next, ImmutableArray<NodeLine> nodes) =>
         from line in nodes

@@ -48,7 +48,7 @@ internal sealed class Dismissal(NodeId self, IReplicatedLog log, NodeLoop loop, 
         {
             return Done(
                 $"{id} has left the cluster. Its daemon could not be asked to end: {e.Message}",
-                "If that host is used again, run there: systemctl disable --now drcm");
+                "As soon as that host is up, run there: systemctl disable --now drcm");
         }
 
         static CommandAnswer Done(params string[] lines) => new(CommandOutcome.Committed, 0, [.. lines]);

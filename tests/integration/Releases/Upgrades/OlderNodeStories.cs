@@ -118,6 +118,25 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         Assert.Contains(Health.Of(status).Sentences, s => s.StartsWith("n3 runs drcm 2.0.0-dev+370a1c6 or older", StringComparison.Ordinal) && s.EndsWith("upgrade drcm there.", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Remove_BesideAnOlderNodeAndTheStartFails_TheNodeStaysAndRunsItAgain()
+    {
+        using var services = new StandIns();
+        var text = _cluster.Text([1, 2, 3], n => n == 3 ? "node_services = web\n" : "node_backup_services = n3:web\n")
+            + $"[CM_SERVICES]\nweb, web, {services.Script}\n[CM_OPTIONS]\nservice:web, migration_threshold=1\n";
+        _cluster.Start(1, text);
+        _cluster.Start(2, text, await releases.DaemonAsync(EarlierReleases.Third));
+        _cluster.Start(3, text);
+        await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
+        foreach (var node in new[] { 1, 2 }) services.Break(node, "web");
+
+        var failed = await _cluster.RunAsync(
+            1, ["node", "remove", "n3", "--yes", "--config", _cluster.ConfigOf(1)], Test);
+
+        Assert.Contains("n3 stays in the cluster: service:web has failed on", failed.Errors, StringComparison.Ordinal);
+        await _cluster.UntilAsync(1, "it is back", _ => services.Runs(3, "web"), Test);
+    }
+
     private async Task ReplaceAsync(int node, string text)
     {
         Assert.Equal(0, await _cluster.TerminateAsync(node, Test));

@@ -64,7 +64,8 @@ public sealed class JoinStories
 
         Assert.Contains("/etc/init.d/drcm start has failed", failed.Output, StringComparison.Ordinal);
         Assert.Equal(
-            ".\n./a\n./a/b\n./postgres\n./postgres/c\n", await site.MustAsync(1, "cd /var/spool/drcm; find . | sort"));
+            "audit.db.copy dumps dumps/shop postgres.drcm-old postgres.drcm-old/shop raft-notes\n",
+            await site.MustAsync(1, "cd /var/spool/drcm; find * | LC_ALL=C sort | xargs"));
     }
 
     [Fact]
@@ -106,6 +107,24 @@ public sealed class JoinStories
             grep -q join.admitted /run/report
             ! grep -r -e {first.Split(' ')[4]} -e {words[4]} /run/report /var/log/drcm /var/spool/drcm
             """);
+    }
+
+    [Fact]
+    public async Task Remove_RemainingNodeHasNoRoomForItsSpool_IsRefused()
+    {
+        await using var site = await JoinSite.StartAsync(3, JoinSite.File);
+        await site.MustAsync(2, "mount -t tmpfs -o size=200m,mode=750 spool /var/spool/drcm");
+        foreach (var node in new[] { 2, 3 }) await site.MustAsync(node, await site.InviteAsync());
+        await site.UntilVotersAsync("node1", "node2", "node3");
+        await site.MustAsync(2, """
+            used=$(df -k --output=used /var/spool/drcm | tail -n 1)
+            fallocate -l $((195 * 1024 - used))K /var/spool/drcm/filler
+            """);
+
+        var refused = await site.RunAsync(1, "drcm node remove node3 --yes");
+
+        Assert.Contains("node2 runs out of room, so nothing was changed", refused.Output, StringComparison.Ordinal);
+        Assert.Contains("nodename = node3", site.Read(1, "cm.cfg"), StringComparison.Ordinal);
     }
 
     [Fact]
