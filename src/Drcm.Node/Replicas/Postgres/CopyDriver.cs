@@ -54,9 +54,10 @@ internal sealed class CopyDriver : ICopyDriver
     /// </summary>
     private long _unconnectedAt;
 
-    /// <summary>What the nodes had reported at the first look at a standby, before it is known which one it follows.
-    /// </summary>
-    private CopyReport[]? _heardFirst;
+    /// <summary>A standby: the last known report of a primary. It stays while that one's daemon restarts.</summary>
+    private CopyReport? _primary;
+
+    private bool _hasLookedAtStandby;
 
     public CopyDriver(CopySite site)
     {
@@ -179,7 +180,7 @@ internal sealed class CopyDriver : ICopyDriver
         var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
         await _state.PortClosed;
         var look = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
-        if (look is { IsPrimary: false }) _heardFirst ??= await _site.HeardCopies().WaitAsync(cancellationToken);
+        if (look is { IsPrimary: false }) await HearPrimaryAsync(cancellationToken);
         if (look is not null) _site.Memory.Know(copy, look.Known);
         var memory = _site.Memory.Memory;
         if (look is { IsStreaming: true }) _unconnectedAt = 0;
@@ -252,10 +253,16 @@ internal sealed class CopyDriver : ICopyDriver
     /// <summary>A WAL receiver that hangs keeps the last end that it has seen, so the primary's own report counts, too.</summary>
     private long? PrimaryEndOf(CopyProgress progress, ServerFacts standby) =>
         standby.PrimaryEnd is not { } seen || (progress.Followed is not null && !standby.IsStreaming) ? null
-        : HeardPrimary?.End is { } heard && heard.Timeline == standby.End.Timeline ? Math.Max(seen, heard.Position)
+        : _primary?.End is { } heard && heard.Timeline == standby.End.Timeline ? Math.Max(seen, heard.Position)
         : seen;
 
-    private CopyReport? HeardPrimary => _care.Primary ?? _heardFirst?.FirstOrDefault(c => c.Role == CopyRole.Primary);
+    /// <summary>At the first look, it is not known yet which primary the standby follows.</summary>
+    private async Task HearPrimaryAsync(CancellationToken cancellationToken)
+    {
+        var heard = _hasLookedAtStandby ? [] : await _site.HeardCopies().WaitAsync(cancellationToken);
+        _primary = _care.Primary ?? heard.FirstOrDefault(copy => copy.Role == CopyRole.Primary) ?? _primary;
+        _hasLookedAtStandby = true;
+    }
 
     /// <summary>A standby has ended by itself, somebody has promoted it, or somebody has started a stopped server.</summary>
     private bool IsUndone(CopyOrder order) => order is StayStopped ? !_hold.IsOn && _server.Running is not null
