@@ -156,7 +156,7 @@ internal sealed partial class NewHost(string config, bool isSure)
     ];
 
     [GeneratedRegex(
-        @"^(raft-\d.*|audit\.db(\.damaged)?(-wal|-shm|-journal)?)$",
+        @"^(raft-\d+-.+-\d+|audit\.db(\.damaged)?(-wal|-shm|-journal)?)$",
         RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex LogOrHistory();
 

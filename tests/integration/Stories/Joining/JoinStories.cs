@@ -54,8 +54,8 @@ public sealed class JoinStories
             #!/bin/sh
             [ $1 = start ] || exit 0
             cd /var/spool/drcm
-            mkdir raft copies dumps postgres
-            touch promises audit.db audit.db-wal audit.db.copy raft-notes dumps/shop postgres/shop
+            mkdir raft raft-1-n1-2 copies dumps postgres
+            touch promises audit.db audit.db-wal audit.db.copy raft-2-notes dumps/shop postgres/shop
             false
             END
             """);
@@ -64,7 +64,7 @@ public sealed class JoinStories
 
         Assert.Contains("/etc/init.d/drcm start has failed", failed.Output, StringComparison.Ordinal);
         Assert.Equal(
-            "audit.db.copy dumps dumps/shop postgres.drcm-old postgres.drcm-old/shop raft-notes\n",
+            "audit.db.copy dumps dumps/shop postgres.drcm-old postgres.drcm-old/shop raft-2-notes\n",
             await site.MustAsync(1, "cd /var/spool/drcm; find * | LC_ALL=C sort | xargs"));
     }
 
