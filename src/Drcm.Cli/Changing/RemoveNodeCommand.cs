@@ -107,13 +107,7 @@ internal static class RemoveNodeCommand
                 status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm");
         }
         RequireOtherCopies(name, status);
-        if (status.Cluster.FeatureLevel < FeatureLevel.Fourth
-            && status.Slots.FirstOrDefault(s => s.Home == name && s.StoppedWith is not null) is { } stopped)
-        {
-            throw ControlException.NeedsUpgrade(
-                $"{stopped.Resource} is stopped, and nodes of the earlier release would start it when {name} is gone",
-                "upgrade all nodes first, or start it");
-        }
+        if (status.Cluster.FeatureLevel < FeatureLevel.Fourth) RequireNoOlderHeir(name, status);
         var owners = new Dictionary<SlotId, NodeId>();
         foreach (var slot in status.Slots)
         {
@@ -126,6 +120,27 @@ internal static class RemoveNodeCommand
         foreach (var obstacle in removal.Obstacles) Console.Error.WriteLine(obstacle.Render(file.Path));
         throw ControlException.Invalid(
             $"{name} is still needed, nothing was changed", "change these lines first with drcm config edit");
+    }
+
+    /// <summary>Earlier releases make mistakes when a resource gets a new home node.</summary>
+    private static void RequireNoOlderHeir(string name, ClusterStatus status)
+    {
+        var older = status.Nodes.Where(n => n.Status == NodeStatus.Up && n.Name != name).Select(n => n.Name)
+            .Intersect(status.UpgradeWaitsFor.Select(behind => behind.Node), StringComparer.Ordinal).ToArray();
+        foreach (var slot in status.Slots.Where(s => s.Home == name))
+        {
+            if (slot.StoppedWith is not null)
+            {
+                throw ControlException.NeedsUpgrade(
+                    $"{slot.Resource} is stopped, and nodes of the earlier release would start it when {name} is gone",
+                    "upgrade all nodes first, or start it");
+            }
+            // Such a node never stops the former slot of a group that it runs.
+            if (older.FirstOrDefault(slot.Backups.Contains) is not { } heir) continue;
+            throw ControlException.NeedsUpgrade(
+                $"{heir} has an earlier release, and cannot become the home of {slot.Resource}; nothing was changed",
+                $"upgrade {heir} first");
+        }
     }
 
     private static void RequireOtherCopies(string name, ClusterStatus status)

@@ -118,23 +118,25 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         Assert.Contains(Health.Of(status).Sentences, s => s.StartsWith("n3 runs drcm 2.0.0-dev+370a1c6 or older", StringComparison.Ordinal) && s.EndsWith("upgrade drcm there.", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task Remove_BesideAnOlderNodeAndTheStartFails_TheNodeStaysAndRunsItAgain()
+    [Theory]
+    [InlineData(2, "n2 has an earlier release, and cannot become the home of")]
+    [InlineData(3, "n3 stays in the cluster: service:web has failed on")]
+    public async Task Remove_OneNodeIsOlderAndTheStartWouldFail_TheNodeStaysAndRunsIt(int older, string expected)
     {
         using var services = new StandIns();
+        var old = await releases.DaemonAsync(EarlierReleases.Third);
         var text = _cluster.Text([1, 2, 3], n => n == 3 ? "node_services = web\n" : "node_backup_services = n3:web\n")
             + $"[CM_SERVICES]\nweb, web, {services.Script}\n[CM_OPTIONS]\nservice:web, migration_threshold=1\n";
-        _cluster.Start(1, text);
-        _cluster.Start(2, text, await releases.DaemonAsync(EarlierReleases.Third));
-        _cluster.Start(3, text);
+        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text, node == older ? old : null);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
+        await _cluster.UntilAsync(1, "one node is waited for", s => s.UpgradeWaitsFor.Length == 1, Test);
         foreach (var node in new[] { 1, 2 }) services.Break(node, "web");
 
         var failed = await _cluster.RunAsync(
             1, ["node", "remove", "n3", "--yes", "--config", _cluster.ConfigOf(1)], Test);
 
-        Assert.Contains("n3 stays in the cluster: service:web has failed on", failed.Errors, StringComparison.Ordinal);
-        await _cluster.UntilAsync(1, "it is back", _ => services.Runs(3, "web"), Test);
+        Assert.Contains(expected, failed.Errors, StringComparison.Ordinal);
+        await _cluster.UntilAsync(1, "n3 runs it", _ => services.Runs(3, "web"), Test);
     }
 
     private async Task ReplaceAsync(int node, string text)
