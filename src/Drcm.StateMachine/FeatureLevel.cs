@@ -14,9 +14,12 @@ public static class FeatureLevel
     /// <summary>Level of 2.0.0 of commit fc604ebd.</summary>
     public const int Third = 3;
 
-    /// <summary>Level of this release.</summary>
+    /// <summary>Level of 2.0.0 of commit a082b0a6.</summary>
     public const int Fourth = 4;
 
+    /// <summary>Level of this release.</summary>
+    public const int Fifth = 5;
+
     /// <summary>The newest level that this release knows.</summary>
-    public const int Newest = Fourth;
+    public const int Newest = Fifth;
 }
