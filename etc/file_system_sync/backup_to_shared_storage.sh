@@ -3,6 +3,7 @@
 # node that serves them, so that there is one backup and not one of each node. RsyncMirror and RsyncCopy mean there what they mean between the nodes.
 # usage: backup_to_shared_storage.sh, as BACKUP_USER, from cron of both nodes. Exit: 0 done, or it is not for this node to do; 1 not done, with the reason.
 set -u
+unset SERVICENAME
 
 # shellcheck source-path=SCRIPTDIR source=sync_file_system_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/sync_file_system_include.sh" || exit 1
@@ -28,12 +29,12 @@ back_up() {
     for list in "$DRCMdir"/my_cluster_conf/*_sync_list.sh; do
         # The sync_*.sh write lists that nobody may need.
         if [ ! -e "$list" ] || is_blank "$list"; then continue; fi
-        check_list "$list"
+        check_lists "$list"
         [ "$list_is_good" = yes ] || return 1
         lists+=("$list")
     done
     [ ${#lists[@]} -gt 0 ] || { echo "ERROR - no *_sync_list.sh in $DRCMdir/my_cluster_conf names a directory; the sync_*.sh write them" >&2; return 1; }
-    for list in "${lists[@]}"; do run_list "$list" || sync_failures=$((sync_failures + 1)); done
+    for list in "${lists[@]}"; do run_lists "$list" || sync_failures=$((sync_failures + 1)); done
     [ "$sync_failures" = 0 ]
 }
 

@@ -1,6 +1,7 @@
 #!/bin/bash
 # What the scripts of two-way replication share. Sourced from beside them, after which they call sync_list NAME.
-# my_cluster_info.sh says which two nodes; NAME_sync_list.sh which directories, one function call a line:
+# A script of DataReel's form sets SERVICENAME=NAME before it sources this file, which then makes that call.
+# my_cluster_info.sh says which two nodes; NAME_sync_list.sh and HOST_NAME_sync_list.sh say which directories:
 #   RsyncMirror DIR   an exact copy: what is gone here is deleted there
 #   RsyncCopy DIR     what is gone here is kept there
 # The list is run twice: first with functions that only note its directories. When a line is not understood, nothing is copied.
@@ -16,6 +17,10 @@ sync_overwrite=''
 
 # shellcheck source-path=SCRIPTDIR source=../utils/utils_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/../utils/utils_include.sh" || exit 1
+# shellcheck source-path=SCRIPTDIR source=sync_lists_include.sh
+. "$(dirname -- "${BASH_SOURCE[0]}")/sync_lists_include.sh" || exit 1
+# shellcheck source-path=SCRIPTDIR source=rsync_options_include.sh
+. "$(dirname -- "${BASH_SOURCE[0]}")/rsync_options_include.sh" || exit 1
 : "${DRCM:=drcm}"
 
 RSYNC_VANISHED=24
@@ -40,80 +45,34 @@ log_errors() {
     done
 }
 
+# The log file $1.log in LOGdir, or /dev/null if this user cannot write it.
+log_file() {
+    local file=${LOGdir:-/var/log/drcm}/$1.log
+    if [ ! -L "$file" ] && { : >>"$file"; } 2>/dev/null; then echo "$file"; else echo /dev/null; fi
+}
+
+# Runs a function; what it prints also replaces the content of the file $1. Returns its exit code.
+logged_in() {
+    local file=$1 -
+    shift
+    set -o pipefail
+    date -u >"$file"
+    { { set +o pipefail; "$@"; } 2>&1 >&3 3>&- | append_to "$file" >&2; } 3>&1 | append_to "$file"
+}
+
+# A full disk must not fail a push.
+append_to() { tee -a -- "$1" 2>/dev/null || :; }
+
 sync_error() {
     echo "ERROR - $*" >&2
     sync_failures=$((sync_failures + 1))
-    # For run_list, which has 5 open.
+    # For run_lists, which has 5 open.
     { echo failed >&5; } 2>/dev/null || :
-}
-
-# The list of a script, by its name without _sync_list.sh.
-list_of() { echo "$DRCMdir/my_cluster_conf/$1_sync_list.sh"; }
-make_list() { make_settings "$(list_of "$1")" sync_list_template 'name the directories in it'; }
-
-# Prints what is noted on descriptor 5 while the list $1 runs, then "end". Pipes, subshells and background jobs of the list note there too, and are waited for.
-# What the list itself prints goes to descriptor 4.
-notes_of_list() {
-    if plain_text "$1" | cmp -s -- - "$1"; then source_leniently "$1" 5>&1 >&4; else source_leniently <(plain_text "$1") 5>&1 >&4; fi
-    echo end
-}
-
-# What RsyncMirror and RsyncCopy do while a list is checked. $1: which of them, $2: the line; then what the list gave it.
-note_directory() {
-    local name=$1 line=$2
-    shift 2
-    if [ $# = 1 ]; then echo directory >&5; else echo "line $line: $name takes one directory, not $#" >&5; fi
-}
-
-# Runs the list $1 without copying anything. Sets list_is_good to yes, or prints the lines that are not understood: a directory that is left out must not count as copied.
-# Not to be called in a condition: there bash ignores that a command fails.
-check_list() {
-    local list=$1 line notes usage='write RsyncMirror DIRECTORY or RsyncCopy DIRECTORY, one a line'
-    list_is_good=no
-    check_settings "$list" || return 0
-    # shellcheck disable=SC2317 # The list calls them.
-    { notes=$(
-        RsyncMirror() { note_directory RsyncMirror "${BASH_LINENO[0]}" "$@"; }
-        RsyncCopy() { note_directory RsyncCopy "${BASH_LINENO[0]}" "$@"; }
-        # A word that is no command, wherever it stands; it ends with 1, which the trap passes over.
-        command_not_found_handle() { echo "line ${BASH_LINENO[0]}: $*: there is no such command" >&5; return 1; }
-        # 126 and 127: a path that is no program. Other failures are the list's own affair. A list of another system is read from a pipe, /dev/fd/N.
-        set -E
-        trap 'case $?:${BASH_SOURCE[0]} in 12[67]:"$list" | 12[67]:/dev/fd/*) echo "line $LINENO: $BASH_COMMAND: this is no program" >&5 ;; esac' ERR
-        notes_of_list "$list"
-    ); } 4>/dev/null
-    notes+=$(plain_text "$list" | grep -nm1 '^[[:space:]]*Rsync\(Mirror\|Copy\)=' | sed 's/^\([0-9]*\):\(.*\)/\nline \1: \2: a blank belongs before the directory, not =/')
-    while IFS= read -r line; do
-        printf '%s\n' "ERROR - $list, $line; $usage" >&2
-    done < <(grep '^line ' <<<"$notes")
-    case $notes in
-        *line\ *) ;;
-        *directory*end* | *end*directory*) list_is_good=yes ;;
-        *end*) echo "ERROR - $list names no directory; $usage" >&2 ;;
-        *) echo "ERROR - $list ends the script that reads it, so the rest of it would be left out; remove exit" >&2 ;;
-    esac
-}
-
-# Runs the list $1. 1: a directory of it was not copied.
-run_list() {
-    local notes
-    { notes=$(notes_of_list "$1"); } 4>&1
-    [ "$notes" = end ]
-}
-
-sync_list_template() {
-    cat <<'END'
-# Directories to replicate, one a line. Both nodes need them before the first run.
-# RsyncMirror makes an exact copy: files that are gone here are deleted on the other node.
-##RsyncMirror /testfs
-# RsyncCopy keeps files that are gone here.
-##RsyncCopy /testfs
-END
 }
 
 # 1 with the reason: DIR is not fit to be pushed. A mount that is missing looks like an empty directory.
 check_source() {
-    local directory=$1 device point rest
+    local directory=$1 device point options
     case $directory in
         /*) ;;
         *) sync_error "$directory is no absolute path; correct the list"; return 1 ;;
@@ -126,39 +85,46 @@ check_source() {
         return 1
     fi
     # Whatever fstab would mount there has to be mounted.
-    while read -r device point rest; do
+    while read -r device point _ options _; do
         case $device in '' | \#*) continue ;; esac
         case $point in / | none | swap) continue ;; esac
-        case ${directory%/}/ in
-            "${point%/}"/*)
-                if ! mountpoint -q -- "$point"; then
-                    sync_error "$point is not mounted: $directory is not pushed over a copy that may be full"
-                    return 1
-                fi
-                ;;
-        esac
+        # At or above the directory; or below it, unless it is mounted only on demand.
+        [[ $directory/ == "${point%/}"/* || ($point == "$directory"/* && ,$options, != *,noauto,*) ]] || continue
+        if ! mountpoint -q -- "$point"; then
+            sync_error "$point is not mounted: $directory is not pushed over a copy that may be full"
+            return 1
+        fi
     done < <(cat /etc/fstab 2>/dev/null)
     if [ ! -r "$directory" ] || [ ! -x "$directory" ]; then
         sync_error "$directory cannot be read by $(id -un)"
         return 1
     fi
-    if [ -z "$(ls -A -- "$directory")" ]; then
+    # A new file system has only lost+found.
+    if [ -z "$(ls -A --ignore=lost+found -- "$directory")" ]; then
         sync_error "$directory is empty: it is not pushed over a copy that may be full"
         return 1
     fi
 }
 
-# $1: directory; then more options of rsync. Where to, and what to run there, is in push_*; push_to empty: nowhere.
+# $1: directory, $2: the site's options as one word; then more options of rsync.
+# Where to, and what to run there, is in push_*; push_to empty: nowhere.
 push_directory() {
-    local directory=${1%/} status=0 errors
-    shift
+    local directory=${1%/} status=0 errors rsync_options rsync_command
+    local ssh="${SSH:-ssh} -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10"
+    read -ra rsync_command <<<"${RYSNC:-rsync}"
+    choose_options "$2" || return 0
+    shift 2
     check_source "$directory" || return 0
     [ -n "$push_to" ] || return 0
-    { errors=$(rsync --archive --hard-links --numeric-ids --delay-updates --protect-args --timeout=60 ${push_base:+--relative} "$@" \
-        ${BACKUP_SYNC_KBPS:+--bwlimit="$BACKUP_SYNC_KBPS"} \
-        --rsh 'ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -o ServerAliveCountMax=3' \
+    { errors=$("${rsync_command[@]}" "${rsync_options[@]}" ${push_base:+--relative} "$@" \
+        --rsh "$ssh -o ServerAliveInterval=10 -o ServerAliveCountMax=3" \
         --rsync-path "{ test -d '${push_needs:-$directory}' || { echo '$SAYS_NO_TARGET' >&2; exit 1; }; } && $push_by" \
         -- "$directory/" "$BACKUP_USER@$push_to:${push_base:-$directory}/" 2>&1 >&3) || status=$?; } 3>&1
+    if only_attributes_failed "$status" "$errors"; then
+        status=0
+        errors="WARNING - $push_to could not store ACLs or extended attributes of $directory, so other users may have \
+access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$errors")"
+    fi
     [ -z "$errors" ] || echo "$errors" >&2
     case $status:$errors in
         0:* | "$RSYNC_VANISHED":*) echo "INFO - $directory replicated to $push_to" ;;
@@ -171,8 +137,8 @@ push_directory() {
     esac
 }
 
-RsyncMirror() { push_directory "$1" --delete-delay; }
-RsyncCopy() { push_directory "$1"; }
+RsyncMirror() { push_directory "$1" "${RYSNCargs:---delete}"; }
+RsyncCopy() { push_directory "$1" "${RYSNCcopyargs:-}"; }
 
 # What the cluster says, as variables.
 ask_cluster() {
@@ -224,9 +190,12 @@ replicate_list() {
     [ "${DRCM_ACTION:-}" != push ] || patience=--timeout=30
     sync_failures=0 push_to='' push_base='' push_needs='' push_by=''
     read_cluster_info || exit 1
+    BACKUP_USER=${CLUSTER_BACKUP_USER:-${BACKUP_USER:-}}
     require_settings PRIMARY_FILESYSTEMS_IP BACKUP_FILESYSTEMS_IP BACKUP_USER || exit 1
-    for tool in rsync ssh flock mountpoint; do
-        command -v "$tool" >/dev/null || { echo "ERROR - $tool not found; install rsync, openssh-client and util-linux" >&2; exit 1; }
+    for tool in "${RYSNC:-rsync}" "${SSH:-ssh}" flock mountpoint; do
+        command -v "${tool%% *}" >/dev/null && continue
+        echo "ERROR - $tool not found; install rsync, openssh-client and util-linux" >&2
+        exit 1
     done
     ask_cluster "$name" || exit 1
     if ! may_push "$name"; then
@@ -235,18 +204,26 @@ replicate_list() {
         exit "$sync_failures"
     fi
     make_list "$name" || exit 1
-    check_list "$(list_of "$name")"
-    [ "$list_is_good" = yes ] || exit 1
-    exec 9>>"$own_lock" || exit 1
-    flock "$patience" 9 || { echo "ERROR - another push of $name is under way on this node; the next run will do" >&2; exit 1; }
     case $side in
         primary) push_to=${BACKUP_FILESYSTEMS_RSYNC_IP:-$BACKUP_FILESYSTEMS_IP} ;;
         *) push_to=${PRIMARY_FILESYSTEMS_RSYNC_IP:-$PRIMARY_FILESYSTEMS_IP} ;;
     esac
+    # For the commands of a list, as in DataReel.
+    # shellcheck disable=SC2034
+    local SERVICENAME=$name BACKUPNODE=$push_to LOGfile
+    LOGfile=$(log_file "${HOSTNAME%%.*}-$name-filesystem-sync")
+    find_lists "$name"
+    [ ${#sync_lists[@]} -gt 0 ] || sync_lists=("$(list_of "$name")")
+    check_lists "${sync_lists[@]}"
+    [ "$list_is_good" = yes ] || exit 1
+    exec 9>>"$own_lock" || exit 1
+    flock "$patience" 9 || { echo "ERROR - another push of $name is under way on this node; the next run will do" >&2; exit 1; }
     case $push_to in *:*) push_to="[$push_to]" ;; esac
     push_by="sh -c 'flock $patience --conflict-exit-code 75 \"\$0\" rsync \"\$@\"; status=\$?; [ \$status != 75 ] || echo \"$SAYS_BUSY\" >&2; exit \$status' '$peer_lock'"
-    run_list "$(list_of "$name")" || exit 1
+    logged_in "$LOGfile" run_lists "${sync_lists[@]}" || exit 1
     # Only a complete push makes the other node's copy a copy.
     "$DRCM" sync end "$name" "$(primary_node)" "$(backup_node)" --token "$token" ${sync_overwrite:+"$sync_overwrite"} >/dev/null || exit 1
     exit 0
 }
+
+[ -z "${SERVICENAME:-}" ] || sync_list "${SERVICENAME/#otherfilesystems/other}"

@@ -2,6 +2,7 @@
 # Replicates the directories of PostgreSQL, for a cold spare: those of my_cluster_conf/pgsql_sync_list.sh, between the primary and the backup node.
 # usage: sync_pgsql.sh, as BACKUP_USER, from cron of both nodes. Exit: 0 done, or it is not for this node to do; 1 not done, with the reason.
 set -u
+unset SERVICENAME
 
 # shellcheck source-path=SCRIPTDIR source=sync_file_system_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/sync_file_system_include.sh" || exit 1

@@ -7,6 +7,8 @@ set -u
 here=$(dirname -- "${BASH_SOURCE[0]}")
 # shellcheck source-path=SCRIPTDIR source=utils_include.sh
 . "$here/utils_include.sh" || exit 1
+# shellcheck source-path=SCRIPTDIR source=../file_system_sync/sync_lists_include.sh
+. "$here/../file_system_sync/sync_lists_include.sh" || exit 1
 
 fail() { echo "ERROR - $*" >&2; exit 1; }
 
@@ -43,11 +45,13 @@ if [ "$answer" != yes ]; then
     exit 1
 fi
 echo "Backing up 2-way file systems from primary to backup node"
-for name in mysql pgsql testfs cifs nfs www other; do
+# The site's own scripts count too.
+for script in "$DRCMdir"/file_system_sync/sync_*.sh; do
+    name=${script##*/sync_} name=${name%.sh}
     # What has no list, or one that nobody has filled in, replicates nothing.
-    list=$DRCMdir/my_cluster_conf/${name}_sync_list.sh
-    if [ ! -e "$list" ] || is_blank "$list"; then continue; fi
-    "$DRCMdir/file_system_sync/sync_$name.sh" ||
+    find_lists "$name"
+    [ ${#sync_lists[@]} -gt 0 ] || continue
+    "$script" ||
         fail "sync_$name.sh failed: the backup node does not have the latest files. The cluster goes on here; see the messages above"
 done
 echo "Stopping the DRCM cluster service"
