@@ -217,7 +217,8 @@ replicate_list() {
     check_lists "${sync_lists[@]}"
     [ "$list_is_good" = yes ] || exit 1
     exec 9>>"$own_lock" || exit 1
-    flock "$patience" 9 || { echo "ERROR - another push of $name is under way on this node; the next run will do" >&2; exit 1; }
+    flock "$patience" 9 ||
+        { echo "ERROR - another push of $name is under way on this node; the next run will do" >&2; exit 1; }
     case $push_to in *:*) push_to="[$push_to]" ;; esac
     push_by="sh -c 'flock $patience --conflict-exit-code 75 \"\$0\" rsync \"\$@\"; status=\$?; [ \$status != 75 ] || echo \"$SAYS_BUSY\" >&2; exit \$status' '$peer_lock'"
     logged_in "$LOGfile" run_lists "${sync_lists[@]}" || exit 1
