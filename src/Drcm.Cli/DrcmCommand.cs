@@ -13,6 +13,7 @@ using Drcm.Cli.Migration.Import;
 using Drcm.Cli.Replicas.Directories;
 using Drcm.Cli.Replicas.Drbd;
 using Drcm.Cli.Replicas.Postgres;
+using Drcm.Cli.Replicas.SetAside;
 using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching;
 using Drcm.Cli.Watching.Events;
@@ -29,7 +30,7 @@ internal static class DrcmCommand
     internal static GroupedHelp Help { get; } = new(
         ("See what runs, and why", "status why events audit ping"),
         ("Run the cluster", "resource node maintenance cluster alerts"),
-        ("Replicated data", "postgres drbd sync"),
+        ("Replicated data", "postgres drbd sync aside"),
         ("Set up and change", "config auth agents import"),
         ("Try things out", "simulate drill demo"),
         ("Support", "report log version"));
@@ -83,6 +84,7 @@ internal static class DrcmCommand
             MaintenanceCommand.Create(),
             PostgresCommand.Create(),
             SyncCommand.Create(),
+            AsideCommand.Create(),
             AlertsCommand.Create(),
             CommandAction.Family(
                 "config", "check, show, edit and apply configuration files, and return to earlier ones",

@@ -80,6 +80,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("the databases", parts.Databases.Failed.WaitAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the key rotation", parts.Rotator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the replication", parts.Replicator.RunAsync(_stopping.Token)));
+        _pumps.Add(WatchAsync("the data that are set aside", parts.SetAside.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the table of mounts", parts.Mounts.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the replicated disks", parts.FollowDisks(_stopping.Token)));
         _pumps.Add(WatchAsync("the readiness of this host", parts.Readiness.RunAsync(_stopping.Token)));
@@ -308,4 +309,5 @@ internal sealed record DaemonParts(
     ExitMonitor<ResourceId> Exits,
     ResourceLogs Logs,
     OwnFileMonitor OwnFile,
-    Task Dismissed);
+    Task Dismissed,
+    Service.SetAside.SetAsideKeeper SetAside);

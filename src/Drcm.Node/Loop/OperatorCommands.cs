@@ -58,6 +58,9 @@ internal static class OperatorCommands
         [JobStop] = (actor, r) => OfJob(actor, r with { Command = ResourceStopUntil }),
         [JobStart] = (actor, r) => OfJob(actor, r with { Command = ResourceStart }),
         [JoinReport] = (_, r) => ReadJoin(r),
+        [ControlProtocol.DataReport] = (_, r) => r.Node is { } node && r.Data?.CommandOf(new(node)) is { } report
+            ? (report, [])
+            : (null, ["there are no data in the report"]),
         [SyncReport] = (_, r) => ReadPush(r.Push),
         [AlertsDelivered] = ReadDelivery,
     };

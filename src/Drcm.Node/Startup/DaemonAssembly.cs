@@ -35,6 +35,7 @@ using Drcm.Node.Service.Scraping;
 using Drcm.Node.Service.Support;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
+using Drcm.Node.Spool.Safety;
 using Drcm.Node.Spool.Storage;
 using Drcm.Node.Startup.Drbd;
 using Drcm.Node.Startup.Postgres;
@@ -96,8 +97,10 @@ internal static class DaemonAssembly
         var floating = Floating(identity, holder, interfaces, loggers);
         var logs = new ResourceLogs(local, TimeProvider.System) { Writer = writer };
         var configuration = new ConfigurationWriter(identity.ConfigFile, local.SpoolDir, applied, edited, loggers.CreateLogger<ConfigurationWriter>());
+        var safetyLog = loggers.CreateLogger<DataSafety>();
+        var safety = new DataSafety(local.SpoolDir) { Notice = text => safetyLog.LogWarning("{Text}", text) };
         var databases = new OwnCopies(identity.Id, spool.Incarnation);
-        var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases);
+        var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases, safety);
         var copies = new CopyHistory(local.SpoolDir);
         var gates = new PushGates(local.RunDir, local.ClusterGroup);
         var replicator = new Replicator(identity.Id, copies, gates, TimeProvider.System, loggers.CreateLogger<Replicator>());
@@ -195,9 +198,10 @@ internal static class DaemonAssembly
         compaction.BeforeCompaction = audit.ReachAsync;
         var auditFile = Path.Combine(local.SpoolDir, AuditDatabase.FileName);
         var forecasts = new ForecastHandler(identity.Id.Value, log, log.Requests, loop, auditFile);
+        var aside = SetAsideAssembly.Keeper(identity.Id, safety, loop, commands);
         var view = new NodeView(
             identity, loop, history, log, udp, ring, () => Protection(watch, guard, floating, local), agents, forecasts,
-            new ReportGenerator(auditFile, identity.ConfigFile, TimeProvider.System));
+            new ReportGenerator(auditFile, identity.ConfigFile, TimeProvider.System), aside);
         var alerts = new AlertDispatcher(
             identity, spool.Incarnation, loop, log, view.StatusOf, commands,
             new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock()),
@@ -211,6 +215,7 @@ internal static class DaemonAssembly
         words.AddJoining(guests, ring, loggers.CreateLogger<Reception>());
         words.AddAlerts(alerts);
         words.AddDirectories(replicator);
+        SetAsideAssembly.AddRemoval(words, aside);
         PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>());
         var steps = new CopySteps(identity.Id, log.Requests, databases);
         var jobs = new JobParts(loop, view, commands, forecasts, steps, identity.ConfigFile);
@@ -229,7 +234,7 @@ internal static class DaemonAssembly
             figures.RefreshAsync,
             loggers);
         return new DaemonParts(identity, log, log.Peers, udp, loop, control, rotator, guard, watch, floating, audit, http, replicator, alerts, addresses, mounts, links, checks, readiness, databases, disks, exits, logs,
-            new OwnFileMonitor(identity.ConfigFile, configuration), dismissal.Dismissed);
+            new OwnFileMonitor(identity.ConfigFile, configuration), dismissal.Dismissed, aside);
     }
 
     private static void Replicate(
@@ -283,16 +288,17 @@ internal static class DaemonAssembly
             removed => new AddressMonitor(holder, removed, loggers.CreateLogger<AddressMonitor>()));
     }
 
-    public static CrontabPlace Crontabs(NodeIdentity identity, ILoggerFactory loggers) =>
+    public static CrontabPlace Crontabs(NodeIdentity identity, ILoggerFactory loggers, DataSafety? safety = null) =>
         new(identity.Local.RunDir, identity.Local.GuardsCrontabs, TimeProvider.System, HostCron.Rules())
         {
             Logger = loggers.CreateLogger<CrontabPlace>(),
+            Safety = safety,
         };
 
     public static ActionExecutor Actions(NodeIdentity identity, StartedGroups groups, AddressHolder addresses, Func<IpAddressDefinition, string?> takeRemoval, ResourceLogs logs, ILoggerFactory loggers,
-        OwnCopies? databases = null)
+        OwnCopies? databases = null, DataSafety? safety = null)
     {
-        var crontabs = Crontabs(identity, loggers);
+        var crontabs = Crontabs(identity, loggers, safety);
         return new ActionExecutor(
             identity.Id,
             new ScriptRunner(),

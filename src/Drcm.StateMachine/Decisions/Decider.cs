@@ -82,6 +82,9 @@ public static class Decider
             case AdvanceKeyRotation c: KeyRotationCommand.Run(plan, c); break;
             case ConfirmFenced or ConfirmCutOff or ReportFencing: FenceReports.Run(plan, command); break;
             case ReportJoin c: JoinReports.Run(plan, c); break;
+            case ReportSetAside c: DataReports.Run(plan, c); break;
+            case ReportRemoved c: DataReports.Run(plan, c); break;
+            case ReportReplaced c: DataReports.Run(plan, c); break;
             case RaiseAlerts c: AlertCommands.Raise(plan, c); break;
             case ReportDelivery c: AlertCommands.Report(plan, c); break;
             case SilenceAlerts c: AlertCommands.Silence(plan, c); break;

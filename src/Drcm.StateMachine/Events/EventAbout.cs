@@ -11,6 +11,10 @@ public readonly record struct EventAbout(NodeId? Node = null, SlotId? Slot = nul
     internal static EventAbout Of(string database, NodeId? node = null) =>
         new(node) { Resource = ResourceKinds.Database(database) };
 
+    /// <param name="subject">A resource, or the name of a replicated directory.</param>
+    internal static EventAbout Data(string subject, NodeId node, string detail) =>
+        new(node, Detail: detail) { Resource = ResourceId.TryParse(subject, out var resource) ? resource : null };
+
     /// <param name="name">A node, a slot or a group.</param>
     internal static EventAbout Part(string name)
     {

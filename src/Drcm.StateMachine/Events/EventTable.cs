@@ -347,6 +347,18 @@ internal static class EventTable
     public static readonly EventType NodeRemained = Add<NodeRemained>(
         "node.remained", (ref f, e) => new(f.Node(e?.Node)), (e, _) => new(e.Node), FeatureLevel.Fourth);
 
+    public static readonly EventType DataSetAside = Add<DataSetAside>(
+        "data.set_aside", (ref f, e) => new(f.Node(e?.Node), f.Part(e?.Data, SetAsideData.Fields)),
+        (e, _) => EventAbout.Data(e.Data.Subject, e.Node, e.Data.Path), FeatureLevel.Fifth);
+
+    public static readonly EventType DataRemoved = Add<DataRemoved>(
+        "data.removed", (ref f, e) => new(f.Node(e?.Node), f.Text(e?.Path)),
+        (e, _) => new(e.Node, Detail: e.Path), FeatureLevel.Fifth);
+
+    public static readonly EventType DataReplaced = Add<DataReplaced>(
+        "data.replaced", (ref f, e) => new(f.Node(e?.Node), f.Text(e?.Subject), f.Text(e?.Path), f.Member(e?.Ground)),
+        (e, _) => EventAbout.Data(e.Subject, e.Node, $"{Words.Of(e.Ground)}: {e.Path}"), FeatureLevel.Fifth);
+
     private static readonly FrozenDictionary<string, EventType> ByName = Rows.ToFrozenDictionary(t => t.Name, StringComparer.Ordinal);
 
     /// <summary>All events, in the order in which they were introduced.</summary>

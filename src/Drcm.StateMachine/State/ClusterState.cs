@@ -192,6 +192,9 @@ public sealed record NodeState
     /// <summary>What this node cannot serve at present, such as <c>check:haproxy</c>.</summary>
     public ImmutableSortedDictionary<string, Unfitness> Unfit { get; init; } = Unfitness.None;
 
+    /// <summary>Data that this node has set aside, by path.</summary>
+    public ImmutableSortedDictionary<string, SetAsideData> SetAside { get; init; } = SetAsideRecords.None;
+
     /// <summary>Orderly shutdowns of other nodes have left it without a majority, and it has not been heard since.
     /// The log cannot have its own shutdown then, so its absence counts as one.</summary>
     public bool IsStranded { get; init; }

@@ -79,6 +79,9 @@ internal static class StateFields
                 : n.Unfit,
             Deaths = f.HasValue(n.Deaths is not null) ? f.Part(n.Deaths, Died) : null,
             IsStranded = f.HasMore(n.IsStranded) && f.Flag(n.IsStranded),
+            SetAside = f.HasMore(n.SetAside.Count > 0)
+                ? f.Rows(n.SetAside, static d => d.Path, SetAsideData.Fields)
+                : n.SetAside,
         };
     }
 

@@ -57,4 +57,7 @@ internal static class PeerKind
 
     /// <summary>Lifts DRBD's mark from the named resource. The answer is a line for the operator, or empty.</summary>
     public const byte DiskMark = 45;
+
+    /// <summary>The node is to delete data that it has set aside.</summary>
+    public const byte SetAsideRemoval = 46;
 }

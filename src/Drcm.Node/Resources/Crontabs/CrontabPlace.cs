@@ -4,6 +4,7 @@ using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Probes;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax.Crontabs;
@@ -32,6 +33,9 @@ internal sealed partial class CrontabPlace(
     private const UnixFileMode UserMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
+
+    /// <summary>Null in a process that is not the daemon. The daemon records its files at the next start.</summary>
+    public DataSafety? Safety { get; init; }
 
     /// <param name="token">Token of the assignment under which the crontab is installed.</param>
     public WorkStep Start(CrontabDefinition crontab, LogIndex token)
@@ -143,14 +147,33 @@ internal sealed partial class CrontabPlace(
     /// is nowhere else. Cron ignores the copy, because its name begins with a dot.</summary>
     private void KeepForeign(CrontabDefinition crontab)
     {
-        if (TextOf(crontab.InstalledFile) is not { } text || IsOwn(crontab, text)) return;
-        if (text.AsSpan().SequenceEqual(TextOf(crontab.TemplateFile))) return;
-        // The name follows from the text, so a program that keeps putting its file back leaves one copy.
-        var copy = $"{crontab.HiddenFile}-old-{Convert.ToHexStringLower(SHA256.HashData(text), 0, 4)}";
-        // A new name needs no room on the disk. An operator's script may need the file.
-        if (BuiltInScript.Is(crontab)) File.Move(crontab.InstalledFile, copy, overwrite: true);
-        else Replace(crontab.HiddenFile, copy, text, UserMode);
-        LogKept(Logger, crontab.InstalledFile, copy);
+        var prefix = $"{crontab.HiddenFile}-old-";
+        if (IsForeign(crontab))
+        {
+            // The name follows from the text, so a program that keeps putting its file back leaves one copy.
+            var copy = prefix + DigestOf(crontab.InstalledFile);
+            // A new name needs no room on the disk. An operator's script may need the file.
+            if (BuiltInScript.Is(crontab)) File.Move(crontab.InstalledFile, copy, overwrite: true);
+            else if (!File.Exists(copy)) File.Copy(crontab.InstalledFile, copy);
+            LogKept(Logger, crontab.InstalledFile, copy);
+        }
+        if (Safety is not { } safety) return;
+        // The copies are safe without a record, so a full spool does not keep the crontab from running.
+        BestEffort.Do(() =>
+        {
+            foreach (var copy in Directory.GetFiles(crontab.InstallLocation, $"{Path.GetFileName(prefix)}????????"))
+                safety.SetAside($"{crontab.Id}", copy, $"somebody else had written {crontab.InstalledFile}");
+        });
+    }
+
+    private bool IsForeign(CrontabDefinition crontab) => FileFacts.Of(crontab.InstalledFile) is { IsRegular: true }
+        && (TextOf(crontab.InstalledFile) is not { } text
+            || !(IsOwn(crontab, text) || text.AsSpan().SequenceEqual(TextOf(crontab.TemplateFile))));
+
+    private static string DigestOf(string path)
+    {
+        using var file = File.OpenRead(path);
+        return Convert.ToHexStringLower(SHA256.HashData(file), 0, 4);
     }
 
     private bool TryContent(CrontabDefinition crontab, out byte[] content, out string problem)

@@ -6,6 +6,7 @@ using Drcm.Node.Loop;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.Node.Protection.Fencing;
 using Drcm.Node.Service.Commands;
+using Drcm.Node.Service.SetAside;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine;
@@ -31,7 +32,8 @@ internal sealed class NodeView(
     Func<ProtectionFacts> protection,
     FenceAgents agents,
     ForecastHandler forecasts,
-    ReportGenerator reports) : INodeView
+    ReportGenerator reports,
+    SetAsideKeeper aside) : INodeView
 {
     /// <summary>Members try to connect several times a second. One that was not refused for this long was accepted, or is gone.</summary>
     private static readonly TimeSpan RefusedWindow = TimeSpan.FromSeconds(15);
@@ -59,6 +61,7 @@ internal sealed class NodeView(
             Without = RefusalLine.Of(facts.Refused, definition, identity.Id),
             Fencing = FenceLine.Of(definition, means, seen.Fencing.IsEmpty ? ReportedFencing(seen.State, status.At) : seen.Fencing, status.At),
             Flapping = flapping,
+            SetAside = SetAsideLine.Of(seen.State, identity.Id, aside.Own),
             Cluster = status.Cluster.Pair is { } pair
                 ? status.Cluster with { Pair = pair with { ConflictAt = conflictAt } }
                 : status.Cluster,

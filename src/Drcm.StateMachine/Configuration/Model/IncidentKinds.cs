@@ -78,6 +78,9 @@ public enum IncidentKind
 
     /// <summary>The copy of a database at another site lacks newer rows than <c>remote_delay</c> allows.</summary>
     RemoteBehind,
+
+    /// <summary>A node has set data aside that may exist nowhere else.</summary>
+    SetAside,
 }
 
 /// <summary>The kinds as words. <c>IncidentRow</c> has everything else.</summary>

@@ -67,6 +67,9 @@ public static class FeatureTable
         ShortForm,
         new(FeatureLevel.Fourth, "an address without netmask and interface",
             d => d.Resources.Any(r => r is IpAddressDefinition { IsAuto: true })),
+        new(FeatureLevel.Fifth, "data in the state that nodes have set aside"),
+        new(FeatureLevel.Fifth, "set-aside in the events of a row of [CM_ALERTS]",
+            d => d.Alerts.Any(row => row.Events.Contains(IncidentKind.SetAside.Word()))),
         .. KindLayout.All.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
         .. ServerSection.All.Select(s =>
             new Feature(s.Level, $"[{s.Name}]", d => d.ServerLines.Any(line => line.Section == s.Name))),

@@ -136,7 +136,12 @@ public sealed class AlertSchedule
         var labels = Recipients(wall, state, rows, incident);
         if (labels.IsEmpty) return null;
         if (known is { IsOpen: true })
-            return (wall - known.At).Duration() >= Repeat ? incident.Notice(AlertStep.Repeated, number, labels) : null;
+        {
+            var isDue = IncidentRow.Of(incident.Kind).IsRepeated
+                ? (wall - known.At).Duration() >= Repeat
+                : incident.Since > known.Since;
+            return isDue ? incident.Notice(AlertStep.Repeated, number, labels) : null;
+        }
         if (!isRipe) return null;
         // During maintenance, the operator expects warnings; critical incidents are still reported.
         return IsExpected(state, incident.Subject) && incident.Severity < AlertSeverity.Critical ? null : incident.Notice(AlertStep.Opened, number, labels);

@@ -18,6 +18,9 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
     /// a copy.</summary>
     private const int Takeover = 10;
 
+    /// <summary>False: it gets another alert only if it has begun again, not because it lasts.</summary>
+    public bool IsRepeated { get; private init; } = true;
+
     public static IncidentRow Of(IncidentKind kind) => kind switch
     {
         IncidentKind.NodeDown => new(Warning, Takeover,
@@ -83,6 +86,10 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
             n => new("Decide which copy has the data that you need, and save the other one first if you need any of it. "
                 + "The reason has the commands for each.", ["drcm status", $"drcm events tail --resource {n.Resource} --since 1d"]),
             e => e.Of("has one history again")),
+        IncidentKind.SetAside => new(Warning, Takeover,
+            _ => new("These data may exist nowhere else. Copy back what you need, then remove them. Until then, they "
+                + "take room on that host.", ["drcm aside list"]),
+            e => new($"the data that {e.Subject} had set aside are removed")) { IsRepeated = false },
         IncidentKind.NoSpareVoter => new(Warning, Takeover,
             _ => new("Bring the missing voter back before another one fails; restart no other node until then.",
                 ["drcm status"]),

@@ -70,7 +70,8 @@ public sealed record ControlRequest(
     SyncRequest? Sync = null,
     PushedReport? Push = null,
     DiskOrder? Disk = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool AcceptsGap = false);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool AcceptsGap = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DataReport? Data = null);
 
 
 /// <summary>One line of an answer. Exactly one of the parts is set; the last line has <see cref="Done"/> or
@@ -184,13 +185,14 @@ internal sealed class WordOf<T>() : JsonStringEnumConverter<T>(System.Text.Json.
         typeof(WordOf<AlertSeverity>),
         typeof(WordOf<StepKind>), typeof(WordOf<HaltCause>), typeof(WordOf<WishKind>),
         typeof(WordOf<SyncMode>), typeof(WordOf<CopyRole>), typeof(WordOf<DiskStep>),
-        typeof(WordOf<GuestStep>), typeof(WordOf<CopyOutcome>)])]
+        typeof(WordOf<GuestStep>), typeof(WordOf<CopyOutcome>), typeof(WordOf<ReplacementGround>)])]
 [JsonSerializable(typeof(ControlRequest))]
 [JsonSerializable(typeof(NodeAnswer))]
 [JsonSerializable(typeof(ControlAnswer))]
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(EventLine))]
 [JsonSerializable(typeof(DatabaseLine))]
+[JsonSerializable(typeof(SetAsideLine))]
 [JsonSerializable(typeof(PingAnswer))]
 [JsonSerializable(typeof(VersionAnswer))]
 [JsonSerializable(typeof(CommandAnswer))]

@@ -45,6 +45,12 @@ public static partial class ControlProtocol
     /// <summary>Between nodes only: a node reports to the leader what happens to its invitations.</summary>
     public const string JoinReport = "join_report";
 
+    /// <summary>Between nodes: data that a node keeps or destroys.</summary>
+    public const string DataReport = "data_report";
+
+    /// <summary>Deletes data that a node has set aside. The path is in <c>file</c>.</summary>
+    public const string AsideRemove = "aside_remove";
+
     public const string ConfirmDown = "node_confirm_down";
 
     /// <summary>Reports what <see cref="ClusterRecover"/> would do, and changes nothing.</summary>

@@ -77,6 +77,9 @@ public sealed record ClusterStatus(
     /// <summary>DRBD resources of file systems.</summary>
     public ImmutableArray<DiskLine> Disks { get => field.IsDefault ? [] : field; init; } = [];
 
+    /// <summary>Data that nodes keep, because drcm would otherwise have destroyed them.</summary>
+    public ImmutableArray<SetAsideLine> SetAside { get => field.IsDefault ? [] : field; init; } = [];
+
     /// <summary>Slots that no other node could run now.</summary>
     public ImmutableArray<LastHomeLine> LastHomes { get => field.IsDefault ? [] : field; init; } = [];
 

@@ -97,6 +97,6 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
             .. ReplicaStatus.All.SelectMany(kind => kind.Findings(status)),
             .. SlotFindings.Of(status), .. HaltFindings.Of(status),
             .. ProtectionFindings.Of(status), .. ClusterFindings.OfKeysAndAlerts(status), .. WishFindings.Of(status),
-            .. RiskFindings.Of(status),
+            .. RiskFindings.Of(status), .. SetAsideFindings.Of(status),
         ];
 }
