@@ -14,10 +14,11 @@ internal static class ClusterCommand
         failing scripts, full disks and operators' commands, and checks that nothing exclusive is ever active twice; then everything is healed, and every slot
         must be owned within its time budget. --minutes: how long faults go on. --brief: a line for each violation, and no stop at the first.
         --pair: two nodes without a witness that may go on alone: three in four ask a gateway, the fourth has fence agents.
-        --upgraded: every node begins with the first release, and is upgraded in the midst of the faults.
+        --upgraded: every node begins with an earlier release, and is upgraded in the midst of the faults: with the
+        previous one for odd seeds, databases and disks, otherwise with the first one.
         --recovered: a majority is lost for good, an operator has the rest continue, and the lost hosts return with their old spools.
         --databases: a replicated PostgreSQL with clients and an operator who works by hand; no acknowledged row may be lost unless the log announces it. Without
-        --pair and --recovered, a quarter of the seeds are of each of these kinds. Not with --upgraded.
+        --pair and --recovered, a quarter of the seeds are of each of these kinds.
         --disks: the same for a DRBD resource whose disks and link fail; no acknowledged write may be lost. With --databases, each cluster has both.
         --digests: prints for each seed a hash of all decisions, to compare two programs with diff.
         --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant must be caught by its own story, and
@@ -80,7 +81,6 @@ internal static class ClusterCommand
                     return Refuse();
             }
         }
-        if (options.IsUpgraded && (options.HasDatabase || options.HasDisk)) return Refuse();
         if (options.Break == "list")
         {
             Console.WriteLine(string.Join('\n', ClusterBreaks.All.Keys));

@@ -32,7 +32,7 @@ internal sealed record ClusterOptions
     /// <summary>The cluster is a pair, and either node may continue alone.</summary>
     public bool IsPair { get; init; }
 
-    /// <summary>Every node begins with the first release, and is upgraded while faults are injected.</summary>
+    /// <summary>Every node begins with an earlier release, and is upgraded while faults are injected.</summary>
     public bool IsUpgraded { get; init; }
 
     /// <summary>A majority is lost for good, the rest is recovered, and the lost hosts return.</summary>
@@ -44,7 +44,15 @@ internal sealed record ClusterOptions
     /// <summary>The cluster has a DRBD resource, and a program that writes to it.</summary>
     public bool HasDisk { get; init; }
 
-    public ClusterStory StoryOf(ulong seed) => HasDisk ? DiskStories.Of(seed, this)
+    /// <summary>The first release has neither databases nor disks. A recovery is not mixed with an upgrade.</summary>
+    public ClusterStory StoryOf(ulong seed)
+    {
+        var story = FaultsOf(seed);
+        var isFromPrevious = IsUpgraded && !story.LosesMajority && (HasDatabase || HasDisk || seed % 2 == 1);
+        return isFromPrevious ? story.FromPreviousRelease() : story;
+    }
+
+    private ClusterStory FaultsOf(ulong seed) => HasDisk ? DiskStories.Of(seed, this)
         : HasDatabase ? DatabaseStories.Of(seed, this)
         : IsRecovered ? ClusterStory.OfLostMajority(seed, Nodes)
         : ClusterStory.Of(seed, Nodes, Faulty, IsPair, IsUpgraded);

@@ -10,7 +10,7 @@ namespace Drcm.Simulation.Cluster;
 /// <param name="Seed">For the cluster, its clocks, and all random behaviour of a calm network and calm scripts.</param>
 /// <param name="Nodes">Number of nodes.</param>
 /// <param name="Snapshots">Percentage of starts and of lagging reads that get a snapshot.</param>
-/// <param name="IsUpgraded">Every node begins with the first release, and each is upgraded at some time.</param>
+/// <param name="IsUpgraded">Every node begins with an earlier release, and each is upgraded at some time.</param>
 /// <param name="Shape">Name of a fixed cluster, one of <see cref="Shapes"/>. Empty: the seed determines the cluster. "pair": the same, for two nodes that may continue
 /// alone.</param>
 internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadOnlyList<FaultStep> Steps, string Shape = "", bool IsUpgraded = false)
@@ -51,13 +51,19 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
 
     private const string Upgraded = "upgraded";
 
+    /// <summary>Before <see cref="EarlierLevel"/>, at the end of the first line.</summary>
+    private const string From = "from=";
+
     private const string Migrated = "migrated";
 
     /// <summary>Every host begins with the DataReel Cluster Manager, and the steps upgrade one after the other.</summary>
     public bool IsMigrated { get; init; }
 
+    /// <summary>Feature level of the earlier release: hosts are upgraded from it, and downgraded to it.</summary>
+    public int EarlierLevel { get; init; } = FeatureLevel.First;
+
     /// <summary>Feature level of the release that every host begins with.</summary>
-    public int FirstLevel => IsMigrated ? WorldHost.BeforeDrcm : IsUpgraded ? FeatureLevel.First : FeatureLevel.Newest;
+    public int FirstLevel => IsMigrated ? WorldHost.BeforeDrcm : IsUpgraded ? EarlierLevel : FeatureLevel.Newest;
 
     /// <summary>The remainder of the seeds whose addresses have a check.</summary>
     private const int ChecksTurn = 2;
@@ -99,6 +105,15 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
             steps.Insert(random.Below(steps.Count + 1), new FaultStep(TimeSpan.FromMilliseconds(random.Below(800)), verb, names[random.Below(names.Length)], [], 1 + random.Below(20_000)));
     }
 
+    /// <summary>The same story in a cluster that begins with the release before this one.</summary>
+    public ClusterStory FromPreviousRelease()
+    {
+        var steps = Steps.ToList();
+        NodeId[] names = [.. Enumerable.Range(1, Nodes).Select(n => new NodeId($"n{n}"))];
+        if (!IsUpgraded) AddUpgrades(steps, names, new SplitMix64(Seed ^ 0x2545F491));
+        return this with { Steps = steps, IsUpgraded = true, EarlierLevel = FeatureLevel.Newest - 1 };
+    }
+
     private static void AddUpgrades(List<FaultStep> steps, NodeId[] names, SplitMix64 random)
     {
         foreach (var name in names)
@@ -112,7 +127,7 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
     private static readonly int[] Sizes = [3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7, 9];
 
     /// <summary>The configuration that the cluster begins with. The release that every host begins with knows all of it.</summary>
-    public ClusterDefinition Definition => Of(IsUpgraded ? FeatureLevel.First : FeatureLevel.Newest);
+    public ClusterDefinition Definition => Of(IsUpgraded ? EarlierLevel : FeatureLevel.Newest);
 
     /// <summary>The same configuration with the features of the newest release. An operator applies it after the upgrade.</summary>
     public ClusterDefinition DefinitionAfterUpgrade => Of(FeatureLevel.Newest);
@@ -120,6 +135,7 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
     public override string ToString()
     {
         var text = new StringBuilder($"cluster seed={Seed} nodes={Nodes} snapshots={Snapshots}{(Shape.Length > 0 ? $" {Shape}" : "")}{(IsUpgraded ? $" {Upgraded}" : "")}{(IsMigrated ? $" {Migrated}" : "")}\n");
+        if (EarlierLevel != FeatureLevel.First) text.Insert(text.Length - 1, $" {From}{EarlierLevel}");
         foreach (var step in Steps) text.Append(step).Append('\n');
         return text.ToString();
     }
@@ -129,6 +145,11 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
     public static ClusterStory Parse(string text)
     {
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Where(l => l[0] != '#').ToArray();
+        if (lines.Length > 0 && Value(lines[0].Split(' ')[^1], From) is { } level and < FeatureLevel.Newest)
+        {
+            lines[0] = lines[0][..lines[0].LastIndexOf(' ')];
+            return Parse(string.Join('\n', lines)) with { EarlierLevel = (int)level };
+        }
         var isMigrated = lines.Length > 0 && lines[0].EndsWith($" {Migrated}", StringComparison.Ordinal);
         if (isMigrated) lines[0] = lines[0][..^(Migrated.Length + 1)];
         var isUpgraded = lines.Length > 0 && lines[0].EndsWith($" {Upgraded}", StringComparison.Ordinal);

@@ -56,7 +56,8 @@ internal static class FaultVerbs
         ["return"] = (0, 1, (_, h, _) => h.Return()),
         ["erase"] = (0, 1, LostMajority.Replace),
         ["upgrade"] = (0, 1, (_, h, _) => h.Install(FeatureLevel.Newest)),
-        ["downgrade"] = (0, 1, (_, h, _) => h.Install(FeatureLevel.First)),
+        ["downgrade"] = (0, 1, (w, h, _) => h.Install(
+            w.FirstLevel is > FeatureLevel.First and < FeatureLevel.Newest ? w.FirstLevel : FeatureLevel.First)),
         ["wait"] = (0, 1, (_, _, _) => { }),
         ["mend"] = (80, 1, (w, _, _) => w.Network.Heal()),
         ["lose-leader"] = (40, 1, (w, _, _) => w.Log.LoseLeader()),
