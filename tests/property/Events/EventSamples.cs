@@ -72,7 +72,9 @@ internal static class EventSamples
     [
         Node, Slot, Token, Run, "größer", 3, 4L, true, new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero), ImmutableArray.Create(new NodeId("n2"), new NodeId("n3")),
         ImmutableArray.Create("mail:root"), LinkFault.NoCarrier, AddressTrouble.Claimed,
-        new WalEnd(2, 0x3000148), SyncList.Of(["n2.1", "n3.1"], 1),
+        new WalEnd(2, 0x3000148), SyncList.Of(["n2.1", "n3.1"], 1), ReplacementGround.Confirmed,
+        new SetAsideData(
+            "www", "/srv/größer", 4711, "a push", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(7)),
     ];
 
     public static ClusterEvent[] All { get; } = [.. EventTable.All.Select(t => Written.SingleOrDefault(e => e.Type == t) ?? Made(t.Record))];

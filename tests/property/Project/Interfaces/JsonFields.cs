@@ -38,6 +38,8 @@ internal static class JsonFields
         ("drcm alerts list", ControlJson.Default.AlertsStatus),
         ("drcm alerts silence", ControlJson.Default.CommandAnswer),
         ("drcm alerts test", ControlJson.Default.CommandAnswer),
+        ("drcm aside list", ControlJson.Default.SetAsideLine),
+        ("drcm aside remove", ControlJson.Default.CommandAnswer),
         ("drcm audit", AuditJson.Default.AuditJsonReport),
         ("drcm audit --at", AuditJson.Default.AuditJsonAt),
         ("drcm audit --outages", AuditJson.Default.AuditJsonOutages),
