@@ -10,7 +10,8 @@ namespace Drcm.Node.Startup;
 /// <summary>Connects what this node has set aside with the log and the control socket.</summary>
 internal static class SetAsideAssembly
 {
-    public static SetAsideKeeper Keeper(NodeId self, DataSafety safety, NodeLoop loop, CommandForwarder commands) => new(
+    public static SetAsideKeeper Keeper(
+        NodeId self, DataSafety safety, NodeLoop loop, CommandForwarder commands) => new(
         self, safety, () => loop.State,
         async (report, stop) =>
         {

@@ -20,9 +20,11 @@ internal sealed class KeptFiles(DataSafety safety)
     /// <returns>The room that the item takes; null: it is a folder without files.</returns>
     public async Task<long?> MeasureAsync(KeptItem item, CancellationToken cancellationToken)
     {
-        var first = await RunAsync(["find", item.Path, "-xdev", "!", "-type", "d", "-print", "-quit"], cancellationToken);
+        var first = await RunAsync(
+            ["find", item.Path, "-xdev", "!", "-type", "d", "-print", "-quit"], cancellationToken);
         if (first is { Succeeded: true, Output.Length: 0 }) return null;
-        var sizes = await RunAsync(["du", "-sxc", "-B1", "--", .. Present(item).Select(p => p.Path)], cancellationToken);
+        var sizes = await RunAsync(
+            ["du", "-sxc", "-B1", "--", .. Present(item).Select(p => p.Path)], cancellationToken);
         var total = sizes.Output.TrimEnd().Split('\n')[^1].Split('\t')[0];
         return long.TryParse(total, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0;
     }

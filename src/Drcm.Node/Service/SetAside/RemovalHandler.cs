@@ -29,7 +29,8 @@ internal sealed class RemovalHandler
 
     public async Task<CommandAnswer?> RunAsync(ForwardedCommand asked, CancellationToken cancellationToken)
     {
-        if (asked.Request.Node is not { } node || node == _self.Value) return await RemoveAsync(asked, cancellationToken);
+        if (asked.Request.Node is not { } node || node == _self.Value)
+            return await RemoveAsync(asked, cancellationToken);
         try
         {
             return await Call.AskAsync(_peers, node, asked, cancellationToken);

@@ -105,14 +105,16 @@ internal sealed class SetAsideKeeper(
         {
             var isKnown = _sizes.TryGetValue(item.Place, out var bytes);
             // Whoever fills a folder may end before it can say so.
-            var isFilled = bytes is null && BestEffort.Read(() => Directory.EnumerateFileSystemEntries(item.Path).Any(), true);
+            var isFilled = bytes is null
+                && BestEffort.Read(() => Directory.EnumerateFileSystemEntries(item.Path).Any(), true);
             if (safety.TakeChange(item) || !isKnown || isFilled)
             {
                 _sizes[item.Place] = bytes = await _files.MeasureAsync(item, cancellationToken);
                 // The name of something deleted may be in use again.
                 if (item.Place.IsThere) _deleted.TryRemove(item.Path, out _);
             }
-            if (bytes is { } size) measured.Add(new(item.Subject, item.Path, size, item.Reason, item.Since, item.Until));
+            if (bytes is { } size)
+                measured.Add(new(item.Subject, item.Path, size, item.Reason, item.Since, item.Until));
         }
         return measured;
     }

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Events;
 namespace Drcm.StateMachine.Views.Protocol;
 
 /// <summary>A node's report about its data, on the way to the leader. One of the parts is set.</summary>
-public sealed record DataReport(SetAsideData? SetAside = null, RemovedData? Removed = null, ReplacedPath? Replaced = null)
+public sealed record DataReport(
+    SetAsideData? SetAside = null, RemovedData? Removed = null, ReplacedPath? Replaced = null)
 {
     /// <returns>Null: the report is empty, or a path does not fit into an event.</returns>
     public Command? CommandOf(NodeId node) => this switch

@@ -57,7 +57,8 @@ public sealed class SetAsideKeeperTests : IDisposable
 
         Assert.Equal([true, false, false], ((string[])[kept, retired, wal]).Select(Directory.Exists));
         Assert.Equal(kept, Assert.Single(Listed).Path);
-        Assert.EndsWith("deleted after 7 days, because n2 has every commit", _events[^1].Reason, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "deleted after 7 days, because n2 has every commit", _events[^1].Reason, StringComparison.Ordinal);
     }
 
     [Fact]
