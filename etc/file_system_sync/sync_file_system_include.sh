@@ -8,7 +8,8 @@
 # Which of the two pushes is said by the cluster (drcm sync begin): the one that runs what is exclusive, under its lease. While a push
 # runs, rsync holds a lock file on both nodes. When its node loses the right to push, the daemons kill the processes that hold these files.
 # DRCM (default drcm) is the command. BACKUP_SYNC_KBPS limits rsync, in KiB/s.
-# SYNC_OVERWRITE=yes in the environment, for one run by hand: pushes over a copy that has what never came to this node; that is lost.
+# SYNC_OVERWRITE=yes in the environment, for one run by hand: pushes over a copy with changes that this node lacks.
+# They are set aside on that node (drcm aside list).
 # What goes wrong is in the system's log as well (journalctl -t drcm-sync): cron is told to throw away what is said.
 
 # Read before any file could set it for good.
@@ -21,6 +22,8 @@ sync_overwrite=''
 . "$(dirname -- "${BASH_SOURCE[0]}")/sync_lists_include.sh" || exit 1
 # shellcheck source-path=SCRIPTDIR source=rsync_options_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/rsync_options_include.sh" || exit 1
+# shellcheck source-path=SCRIPTDIR source=set_aside_include.sh
+. "$(dirname -- "${BASH_SOURCE[0]}")/set_aside_include.sh" || exit 1
 : "${DRCM:=drcm}"
 
 RSYNC_VANISHED=24
@@ -107,19 +110,30 @@ check_source() {
 }
 
 # $1: directory, $2: the site's options as one word; then more options of rsync.
-# Where to, and what to run there, is in push_*; push_to empty: nowhere.
+# Where to, and what to run there, is in push_*; push_to empty: nowhere. push_list empty: not to a node.
 push_directory() {
-    local directory=${1%/} status=0 errors rsync_options rsync_command
+    local directory=${1%/} status=0 errors rsync_options rsync_command remote_options aside='' aside_room=''
     local ssh="${SSH:-ssh} -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10"
     read -ra rsync_command <<<"${RYSNC:-rsync}"
     choose_options "$2" || return 0
     shift 2
     check_source "$directory" || return 0
     [ -n "$push_to" ] || return 0
+    [ -z "${push_list:-}" ] || begin_directory "$directory" || return 0
+    local check="{ test -d '${push_needs:-$directory}' || { echo '$SAYS_NO_TARGET' >&2; exit 1; }; }"
+    # The umask applies only to the folders that rsync makes for what it keeps.
+    remote_options=(--rsh "$ssh -o ServerAliveInterval=10 -o ServerAliveCountMax=3"
+        --rsync-path "$check && ${aside:+umask 077 && }$push_by")
+    rsync_options=(--filter="P $ASIDE_PATTERN" --exclude="$ASIDE_PATTERN" "${rsync_options[@]}")
+    [ -z "$aside_room" ] || check_room "$directory" "${rsync_options[@]}" || return 0
     { errors=$("${rsync_command[@]}" "${rsync_options[@]}" ${push_base:+--relative} "$@" \
-        --rsh "$ssh -o ServerAliveInterval=10 -o ServerAliveCountMax=3" \
-        --rsync-path "{ test -d '${push_needs:-$directory}' || { echo '$SAYS_NO_TARGET' >&2; exit 1; }; } && $push_by" \
+        ${aside:+--backup --backup-dir="$aside"} "${remote_options[@]}" \
         -- "$directory/" "$BACKUP_USER@$push_to:${push_base:-$directory}/" 2>&1 >&3) || status=$?; } 3>&1
+    if [ -n "$aside" ] && has_not_kept "$errors"; then
+        echo "$errors" >&2
+        sync_error "files of $directory on $push_to could not be moved to ${aside%/*}, see above, so they stay"
+        return 0
+    fi
     if only_attributes_failed "$status" "$errors"; then
         status=0
         errors="WARNING - $push_to could not store ACLs or extended attributes of $directory, so other users may have \
@@ -127,7 +141,10 @@ access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$e
     fi
     [ -z "$errors" ] || echo "$errors" >&2
     case $status:$errors in
-        0:* | "$RSYNC_VANISHED":*) echo "INFO - $directory replicated to $push_to" ;;
+        0:* | "$RSYNC_VANISHED":*)
+            echo "INFO - $directory replicated to $push_to"
+            [ -z "${push_list:-}" ] || end_directory "$directory"
+            ;;
         *"$SAYS_NO_TARGET"*) sync_error "${push_needs:-$directory} is not there on $push_to; make it, or mount it" ;;
         *"$SAYS_BUSY"*) sync_error "another push to $push_to is under way; the next run will do" ;;
         # When ssh ends before rsync has sent anything, rsync does not always pass its 255 on.
@@ -140,16 +157,21 @@ access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$e
 RsyncMirror() { push_directory "$1" "${RYSNCargs:---delete}"; }
 RsyncCopy() { push_directory "$1" "${RYSNCcopyargs:-}"; }
 
-# What the cluster says, as variables.
+# What the cluster says about the list $1, as variables; then more options of drcm sync begin.
 ask_cluster() {
     local answer key value
-    answer=$("$DRCM" sync begin "$1" "$(primary_node)" "$(backup_node)" ${sync_overwrite:+"$sync_overwrite"}) || {
+    answer=$("$DRCM" sync begin "$1" "$(primary_node)" "$(backup_node)" --sets-aside "${@:2}" \
+        ${sync_overwrite:+"$sync_overwrite"}) || {
         echo "ERROR - the cluster cannot be asked who may push, see above; nothing is replicated" >&2
         return 1
     }
-    side='' active='' may_push='' why_not='' token='' peer_lock='' own_lock=''
+    side='' active='' may_push='' why_not='' token='' peer_lock='' own_lock='' aside='' aside_room=''
     while IFS='=' read -r key value; do
-        case $key in side | active | may_push | why_not | token | peer_lock | own_lock) printf -v "$key" '%s' "$value" ;; esac
+        case $key in
+            side | active | may_push | why_not | token | peer_lock | own_lock | aside | aside_room)
+                printf -v "$key" '%s' "$value"
+                ;;
+        esac
     done <<<"$answer"
 }
 
@@ -188,7 +210,7 @@ replicate_list() {
     local name=$1 patience=--nonblock
     # Run by the daemon before a move, there is no next run: an earlier one is waited for.
     [ "${DRCM_ACTION:-}" != push ] || patience=--timeout=30
-    sync_failures=0 push_to='' push_base='' push_needs='' push_by=''
+    sync_failures=0 push_to='' push_base='' push_needs='' push_by='' push_list=$name
     read_cluster_info || exit 1
     BACKUP_USER=${CLUSTER_BACKUP_USER:-${BACKUP_USER:-}}
     require_settings PRIMARY_FILESYSTEMS_IP BACKUP_FILESYSTEMS_IP BACKUP_USER || exit 1

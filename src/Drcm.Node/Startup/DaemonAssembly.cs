@@ -185,7 +185,7 @@ internal static class DaemonAssembly
         };
         floating.Start(identity.Definition, adopted, lease.Inherited, local.AnnounceInterval);
         var commands = new CommandForwarder(identity.Id.Value, log, log.Requests, loop);
-        Replicate(identity, replicator, copies, gates, loop, log, commands, groups, logs);
+        Replicate(identity, replicator, copies, gates, loop, log, commands, groups, logs, safety);
         var readiness = ReadinessAssembly.Assemble(identity, loop, log.Requests, udp, configuration);
         var rotator = new KeyRotator(identity.Id, ring, loop, log, log.Requests, loggers.CreateLogger<KeyRotator>());
         var watch = new GuardSupervisor(guard, (isGuarded, why) => loop.Notice((host, _) => host.GuardChanged(isGuarded, why)), loggers.CreateLogger<GuardSupervisor>());
@@ -239,10 +239,10 @@ internal static class DaemonAssembly
 
     private static void Replicate(
         NodeIdentity identity, Replicator replicator, CopyHistory copies, PushGates gates, NodeLoop loop, ClusterLog log, CommandForwarder commands, StartedGroups groups,
-        ResourceLogs logs)
+        ResourceLogs logs, DataSafety safety)
     {
         Func<Task<ClusterState>> look = () => loop.AskAsync((core, _) => core.State);
-        var sync = new PushReceiver(identity.Id, log.Requests, copies, gates, look);
+        var sync = new PushReceiver(identity.Id, log.Requests, copies, gates, safety, look);
         replicator.Connect(
             look,
             async (push, cancellationToken) =>

@@ -17,14 +17,24 @@ internal static class ListCommands
         var list = new Argument<string>("LIST") { Description = "as in LIST_sync_list.sh" };
         var primary = new Argument<string>("PRIMARY") { Description = "keep_alive_ip, hostname or nodename of the primary node" };
         var backup = new Argument<string>("BACKUP") { Description = "of the backup node" };
-        var overwrite = new Option<bool>("--overwrite") { Description = "push over a copy with changes that this node lacks; they are lost" };
-        var command = new Command(name, description) { list, primary, backup, overwrite };
-        if (token is not null) command.Options.Add(token);
+        var overwrite = new Option<bool>("--overwrite")
+        {
+            Description = "push over a copy with changes that this node lacks",
+        };
+        var directory = new Option<string>("--directory") { Description = "only this directory of the list" };
+        var setsAside = new Option<bool>("--sets-aside")
+        {
+            Description = "the script asks again with --directory, and keeps replaced files where the answer says",
+        };
+        var user = new Option<string>("--user") { Description = "account on the other node; default: root" };
+        var command = new Command(name, description) { list, primary, backup, overwrite, directory };
+        foreach (var option in token is null ? [setsAside, user] : new Option[] { token }) command.Options.Add(option);
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
             var request = new SyncRequest(
                 parsed.GetRequiredValue(list), Overwrite: parsed.GetValue(overwrite), Primary: parsed.GetRequiredValue(primary), Backup: parsed.GetRequiredValue(backup),
-                Token: token is null ? 0 : parsed.GetValue(token));
+                Token: token is null ? 0 : parsed.GetValue(token), SetsAside: parsed.GetValue(setsAside),
+                Directory: parsed.GetValue(directory) ?? "", User: parsed.GetValue(user) ?? "root");
             await foreach (var answer in client.SyncAsync(what, request, cancellationToken))
             {
                 if (answer.Grant is { } grant) Print(grant);
@@ -42,5 +52,7 @@ internal static class ListCommands
         Console.Out.WriteLine($"token={grant.Token.ToString(CultureInfo.InvariantCulture)}");
         Console.Out.WriteLine($"peer_lock={grant.PeerLock}");
         Console.Out.WriteLine($"own_lock={grant.OwnLock}");
+        Console.Out.WriteLine($"aside={grant.Aside}");
+        Console.Out.WriteLine($"aside_room={grant.AsideRoom?.ToString(CultureInfo.InvariantCulture)}");
     }
 }

@@ -22,7 +22,7 @@ internal static class SyncCommand
         var dryRun = new Option<bool>("--dry-run") { Description = "only show what would be done" };
         var overwrite = new Option<bool>("--overwrite")
         {
-            Description = "push over copies with changes that this node lacks; they are lost, so compare the copies first",
+            Description = "push over copies with changes that this node lacks; what it replaces is set aside there",
         };
         var command = new Command("run", "push a directory now and wait for the end; use it on the owner") { name, dryRun, overwrite };
         return Asking(

@@ -17,6 +17,15 @@ internal sealed class CopyHistory(string spoolDir)
     private readonly ConcurrentDictionary<string, CopyLineage> _known = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
 
+    /// <summary>Which pushes each directory of these copies has had.</summary>
+    public CopyRecords Records
+    {
+        get
+        {
+            lock (_lock) return field ??= new CopyRecords(_directory, Write);
+        }
+    }
+
     public static string KeyOf(CopyName name) => name.IsList ? ListPrefix + name.Name : $"row-{name.Name}";
 
     /// <exception cref="IOException">The file is damaged or cannot be read. Then no push to or from this copy is allowed.</exception>
@@ -53,14 +62,18 @@ internal sealed class CopyHistory(string spoolDir)
 
     private void Store(CopyName name, CopyLineage lineage)
     {
+        Write(KeyOf(name), lineage + "\n");
+        _known[KeyOf(name)] = lineage;
+    }
+
+    private void Write(string key, string text)
+    {
         if (!Directory.Exists(_directory))
         {
             Directory.CreateDirectory(_directory);
             DurableFile.FlushDirectory(spoolDir);
         }
-        var key = KeyOf(name);
-        DurableFile.Replace(Path.Combine(_directory, key), Encoding.ASCII.GetBytes(lineage + "\n"));
-        _known[key] = lineage;
+        DurableFile.Replace(Path.Combine(_directory, key), Encoding.ASCII.GetBytes(text));
     }
 }
 

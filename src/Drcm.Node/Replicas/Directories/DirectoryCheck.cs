@@ -13,7 +13,7 @@ internal static class DirectoryCheck
         if (WhyNotTarget(row) is { } whyNot) return whyNot;
         try
         {
-            return Directory.EnumerateFileSystemEntries(row.Directory).Any()
+            return !DirectoryLook.IsEmpty(row.Directory)
                 ? null
                 : $"{row.Directory} is empty, and is not pushed because that could empty the other copies; mount it, or create a file in it";
         }

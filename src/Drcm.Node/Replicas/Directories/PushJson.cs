@@ -9,11 +9,24 @@ namespace Drcm.Node.Replicas.Directories;
 /// <param name="IsDone">True: reports a complete push. False: asks whether a push may begin.</param>
 /// <param name="Primary">For a list: the primary node in <c>my_cluster_info.sh</c>; empty for a row.</param>
 /// <param name="IsOverwriting">An operator has given up changes that only the other node has.</param>
-internal sealed record PeerQuestion(string Name, long Token, string Lineage, bool IsDone, string Primary, string Backup, bool IsOverwriting = false);
+/// <param name="SetsAside">The asking side can keep what it replaces. False before feature level 5.</param>
+/// <param name="Directory">The directory whose push begins or ends; empty: nothing will be changed yet.</param>
+/// <param name="Rules">Whatever decides which files the push replaces.</param>
+/// <param name="Versions">What the source descends from; the last one is its present version.</param>
+/// <param name="User">Account of the receiving rsync.</param>
+/// <param name="IsDirectoryDone">The push of the directory is complete. A list may have further ones.</param>
+internal sealed record PeerQuestion(
+    string Name, long Token, string Lineage, bool IsDone, string Primary, string Backup, bool IsOverwriting = false,
+    bool SetsAside = false, string Directory = "", string Rules = "", string Versions = "", string User = "",
+    bool IsDirectoryDone = false);
 
 /// <param name="WhyNot">The reason for a refusal, one sentence; empty: the push may begin, or its end was recorded.</param>
 /// <param name="Lock">Lock file that the receiving rsync has to hold.</param>
-internal sealed record PeerAnswer(string WhyNot, string Lock);
+/// <param name="IsJudged">The node has decided whether files are set aside. False before feature level 5.</param>
+/// <param name="Aside">Folder that keeps what the push replaces; empty: nothing has to be kept, or was.</param>
+/// <param name="Room">Bytes that fit into that folder; null: files are only renamed, which needs no room.</param>
+internal sealed record PeerAnswer(
+    string WhyNot, string Lock, bool IsJudged = false, string Aside = "", long? Room = null);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(PeerQuestion))]

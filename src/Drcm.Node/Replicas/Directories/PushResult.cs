@@ -23,12 +23,15 @@ internal sealed record PushResult(NodeId To, LogIndex Token, PushOutcome Outcome
 {
     /// <summary>Monotonic time of its end.</summary>
     public TimeSpan EndedAt { get; init; }
+
+    /// <summary>What a complete copy lacks, such as ACLs; empty: nothing.</summary>
+    public string Warning { get; init; } = "";
 }
 
 /// <summary>Options of one push.</summary>
 /// <param name="Limit">A timeout shorter than that of the row; null: the row's.</param>
 /// <param name="IsDryRun">Nothing is changed.</param>
-/// <param name="IsOverwriting">Gives up changes that only the other node has.</param>
+/// <param name="IsOverwriting">Replaces changes that only the other node has; they are set aside.</param>
 /// <param name="IsHandover">This is the last push before an orderly handover.</param>
 internal sealed record PushOptions(TimeSpan? Limit = null, bool IsDryRun = false, bool IsOverwriting = false, bool IsHandover = false)
 {

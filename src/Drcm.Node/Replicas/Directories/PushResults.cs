@@ -26,15 +26,15 @@ internal sealed class PushResults
 
     /// <param name="epoch">Epoch of the receiving node.</param>
     /// <returns>Whether the push is reported to the log: the first complete one under a token, after a failure, or since the other node came up; a failure
-    /// with a new reason; and the last one of a handover.</returns>
+    /// with a new reason; a new warning; and the last one of a handover.</returns>
     public bool Add(ReplicationDefinition row, PushResult result, PushOptions options, LogIndex epoch)
     {
         var key = (row.Name, result.To);
         _newest[key] = result;
         _counts.AddOrUpdate((row.Name, result.Outcome), 1, (_, count) => count + 1);
         if (result.Outcome == PushOutcome.Ended) return false;
-        var text = result.Outcome == PushOutcome.Complete ? "" : result.Detail;
-        if (text.Length == 0) _completeAt[key] = result.EndedAt;
+        var text = result.Outcome == PushOutcome.Complete ? result.Warning : result.Detail;
+        if (result.Outcome == PushOutcome.Complete) _completeAt[key] = result.EndedAt;
         var isNews = options.IsHandover || !_told.TryGetValue(key, out var told) || told != (result.Token, epoch, text);
         _told[key] = (result.Token, epoch, text);
         return isNews;

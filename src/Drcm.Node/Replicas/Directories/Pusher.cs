@@ -3,7 +3,6 @@ using Drcm.Node.Host.Scripts;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
-using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
 
@@ -17,9 +16,9 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
     {
         try
         {
-            var (outcome, detail) = await PushAsync(row, to, token, options, cancellationToken);
-            if (cancellationToken.IsCancellationRequested) (outcome, detail) = (PushOutcome.Ended, "this node lost the resource before the push ended; the next owner continues");
-            return Result(outcome, detail);
+            var ending = await PushAsync(row, to, token, options, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            return Result(ending.Outcome, ending.Detail) with { Warning = ending.Warning };
         }
         catch (OperationCanceledException)
         {
@@ -33,40 +32,62 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
         PushResult Result(PushOutcome outcome, string detail) => new(to.Id, token, outcome, detail, time.GetUtcNow()) { EndedAt = MonotonicClock.Now };
     }
 
-    private async Task<(PushOutcome, string)> PushAsync(
-        ReplicationDefinition row, NodeDefinition to, LogIndex token, PushOptions options, CancellationToken cancellationToken)
+    private async Task<Ending> PushAsync(
+        ReplicationDefinition row, NodeDefinition to, LogIndex token, PushOptions options,
+        CancellationToken cancellationToken)
     {
-        if (DirectoryCheck.WhyNotSource(row) is { } unfit) return (PushOutcome.Refused, unfit);
-        if (WhyNoTools(row) is { } missing) return (PushOutcome.Refused, missing);
-        var lineage = copies.Of(new CopyName(row.Name, IsList: false));
-        if (lineage.Newest != token) return (PushOutcome.Refused, $"{self} has not noted yet that it owns {row.Follows} under token {token}");
-        var question = new PeerQuestion(row.Name, token.Value, lineage.ToString(), IsDone: false, "", "", options.IsOverwriting);
-        var leave = await receiver.AskAsync(to.Id, question, cancellationToken);
-        if (leave.WhyNot.Length > 0) return (PushOutcome.Refused, leave.WhyNot);
-        var address = to.KeepAliveAddresses[0];
-        var call = new ScriptCall
+        if (DirectoryCheck.WhyNotSource(row) is { } unfit) return new(PushOutcome.Refused, unfit);
+        if (WhyNoTools(row) is { } missing) return new(PushOutcome.Refused, missing);
+        var place = CopyPlace.Of(row);
+        var lineage = copies.Of(place.Name);
+        if (lineage.Newest != token)
+            return new(PushOutcome.Refused, $"{self} has not noted yet that it owns {row.Follows} under token {token}");
+        var question = new PeerQuestion(
+            row.Name, token.Value, lineage.ToString(), IsDone: false, "", "", options.IsOverwriting, SetsAside: true);
+        if (!options.IsDryRun)
         {
-            Resource = row.Follows,
-            Action = ScriptAction.Push,
-            Context = new ScriptContext(self, token, $"push {row.Name} to {to.Id}"),
-            Words = RsyncWords.Of(row, address, leave.Lock, options.IsDryRun),
-            Timeout = options.Limit is { } limit && limit < row.Timeout ? limit : row.Timeout,
-            IsAcquirer = true,
-            OnStarted = group => groups.Remember(row.Follows, group),
-        };
-        var result = await runner.RunAsync(call, cancellationToken);
-        logs.Append(call, result);
-        groups.Tidy(row.Follows);
-        var output = RsyncOutput.Read(result.Output);
-        if (result.TimedOut) return (PushOutcome.Failed, $"it took longer than {call.Timeout.TotalSeconds:0} s and was ended; allow more, or less at a time");
-        if (!result.HasStarted) return (PushOutcome.Failed, result.Output);
-        if (!RsyncOutput.IsComplete(result.ExitCode))
-            return (PushOutcome.Failed, RsyncOutput.Explain(result.ExitCode, result.Output, $"{row.User}@{address}", row.Directory));
-        if (options.IsDryRun) return (PushOutcome.Complete, $"would push {output.Text}");
-        var noted = await receiver.AskAsync(to.Id, question with { IsDone = true }, cancellationToken);
-        return noted.WhyNot.Length == 0
-            ? (PushOutcome.Complete, output.Text)
-            : (PushOutcome.Failed, $"the files were copied, but {to.Id} could not record it: {noted.WhyNot}");
+            var versions = copies.Records.Pushing(place, token);
+            question = question with
+            {
+                Directory = row.Directory, Rules = place.Rules, Versions = versions, User = row.User,
+            };
+        }
+        var leave = await (options.IsDryRun
+            ? receiver.AskAsync(to.Id, question, cancellationToken)
+            : receiver.AskToBeginAsync(to.Id, question, cancellationToken));
+        if (leave.WhyNot.Length > 0) return new(PushOutcome.Refused, leave.WhyNot);
+        var limit = options.Limit is { } shorter && shorter < row.Timeout ? shorter : row.Timeout;
+        var transfer = new Transfer(row, to, leave, limit, RsyncAsync);
+        var ending = await transfer.RunAsync(options.IsDryRun);
+        if (options.IsDryRun || ending.Outcome != PushOutcome.Complete) return ending;
+        var done = question with { IsDone = true, IsDirectoryDone = true };
+        var noted = await receiver.AskAsync(to.Id, done, cancellationToken);
+        if (noted.WhyNot.Length > 0)
+            return new(PushOutcome.Failed, $"the files were copied, but {to.Id} could not record it: {noted.WhyNot}");
+        BestEffort.Do(() => copies.Records.Change(place, record => record.Pushed()));
+        var aside = noted.IsJudged ? noted.Aside : Path.GetDirectoryName(leave.Aside);
+        return string.IsNullOrEmpty(aside)
+            ? ending
+            : ending with { Detail = $"{ending.Detail}; any files that it replaced are in {aside} on {to.Id}" };
+
+        async Task<ScriptResult> RsyncAsync(ImmutableArray<string> words, TimeSpan left)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var call = new ScriptCall
+            {
+                Resource = row.Follows,
+                Action = ScriptAction.Push,
+                Context = new ScriptContext(self, token, $"push {row.Name} to {to.Id}"),
+                Words = words,
+                Timeout = left,
+                IsAcquirer = true,
+                OnStarted = group => groups.Remember(row.Follows, group),
+            };
+            var result = await runner.RunAsync(call, cancellationToken);
+            logs.Append(call, result);
+            groups.Tidy(row.Follows);
+            return result;
+        }
     }
 
     private static string? WhyNoTools(ReplicationDefinition row)

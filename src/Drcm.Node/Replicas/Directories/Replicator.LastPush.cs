@@ -57,10 +57,18 @@ internal sealed partial class Replicator
 
         async Task PushListAsync(string list, uint user, CancellationToken ended)
         {
+            NoteStopped(new CopyName(list, IsList: true), last.Token);
             if (await _scripts!.RunAsync(list, user, follows, last.Token, LastPushMax, ended) is not { } result) return;
             if (result.Succeeded) LogPushed($"list {list}", to, StatusReport.Word(PushOutcome.Complete), "last push before the move");
             else LogNotHandedOver(list, result.Summary);
         }
+    }
+
+    /// <summary>Without these records, the next push to this node sets files aside.</summary>
+    private void NoteStopped(CopyName list, LogIndex token)
+    {
+        foreach (var (directory, _) in BestEffort.Read(() => _copies.Records.All(list).ToList(), []))
+            BestEffort.Do(() => _copies.Records.Stopping(new CopyPlace(list, directory), token));
     }
 
     private static List<ResourceId> Moving(ClusterState state, NodePair pair) =>

@@ -55,11 +55,22 @@ internal sealed partial class Replicator
         if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot) return [Grant(whyNot)];
         var other = _self == primary ? backup : primary;
         if (state.Nodes.GetValueOrDefault(other)?.Status != NodeStatus.Up) return [Grant($"{other} is down")];
-        var leave = await _receiver!.AskAsync(other, Question(request, side.Token, primary, backup, isDone: false), cancellationToken);
+        var question = Question(request, side.Token, primary, backup);
+        if (request.Directory.Length > 0)
+        {
+            var versions = _copies.Records.Pushing(new CopyPlace(name, request.Directory), side.Token);
+            question = question with { Versions = versions, User = request.User };
+        }
+        var leave = await (request.Directory.Length == 0
+            ? _receiver!.AskAsync(other, question, cancellationToken)
+            : _receiver!.AskToBeginAsync(other, question, cancellationToken));
         if (leave.WhyNot.Length > 0) return [Grant(leave.WhyNot)];
         var gate = PushGates.Pushing(name);
         await _gates.CloseAsync(gate, side.Token.Value, cancellationToken);
-        return [new ControlAnswer(Grant: new SyncGrant(Side(), Active(), true, "", side.Token.Value, leave.Lock, _gates.Open(gate, side.Token.Value)))];
+        var ownLock = _gates.Open(gate, side.Token.Value);
+        var grant = new SyncGrant(
+            Side(), Active(), true, "", side.Token.Value, leave.Lock, ownLock, leave.Aside, leave.Room);
+        return [new ControlAnswer(Grant: grant)];
 
         ControlAnswer Grant(string why) => new(Grant: new SyncGrant(Side(), Active(), false, why, side.Token.Value));
         string Side() => _self == primary ? "primary" : "backup";
@@ -74,22 +85,36 @@ internal sealed partial class Replicator
         var side = ActiveSide.OfPair(state, primary, backup);
         if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot) return [Refused(whyNot)];
         if (side.Token.Value != request.Token) return [Refused($"the push was begun under token {request.Token}, it is {side.Token} by now")];
-        var noted = await _receiver!.AskAsync(
-            _self == primary ? backup : primary, Question(request, side.Token, primary, backup, isDone: true), cancellationToken);
-        return noted.WhyNot.Length > 0
-            ? [Refused(noted.WhyNot)]
-            : [new ControlAnswer(Grant: new SyncGrant(_self == primary ? "primary" : "backup", _self == primary ? "primary" : "backup", true, "", side.Token.Value))];
+        var isDirectory = request.Directory.Length > 0;
+        var question = Question(request, side.Token, primary, backup) with
+        {
+            IsDone = !isDirectory, IsDirectoryDone = isDirectory,
+        };
+        var noted = await _receiver!.AskAsync(_self == primary ? backup : primary, question, cancellationToken);
+        if (noted.WhyNot.Length > 0) return [Refused(noted.WhyNot)];
+        var place = new CopyPlace(new CopyName(request.Name, IsList: true), request.Directory);
+        if (isDirectory) BestEffort.Do(() => _copies.Records.Change(place, record => record.Pushed()));
+        var own = _self == primary ? "primary" : "backup";
+        return [new ControlAnswer(Grant: new SyncGrant(own, own, true, "", side.Token.Value, Aside: noted.Aside))];
 
         static ControlAnswer Refused(string why) => ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
     }
 
-    private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup, bool isDone) =>
-        new(request.Name, token.Value, _copies.Of(new CopyName(request.Name, IsList: true)).ToString(), isDone, primary.Value, backup.Value, request.Overwrite);
+    private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup) => new(
+        request.Name, token.Value, _copies.Of(new CopyName(request.Name, IsList: true)).ToString(), IsDone: false,
+        primary.Value, backup.Value, request.Overwrite, request.SetsAside || request.Directory.Length > 0,
+        request.Directory);
 
     private ControlAnswer? Pair(ClusterState state, SyncRequest request, out NodeId primary, out NodeId backup)
     {
         (primary, backup) = (default, default);
         if (!ReplicationDefinition.IsName(request.Name)) return ControlAnswer.Refused($"'{request.Name}' is not the name of a list", "use letters, digits, . _ and -", UsageCode);
+        if (request.Directory.Length > 0 && !ReplicationDefinition.IsDirectory(request.Directory))
+        {
+            return ControlAnswer.Refused(
+                $"'{request.Directory}' is not a directory to replicate",
+                "name an absolute path below /, without .. and quotes", UsageCode);
+        }
         if (state.Definition is not { } definition) return ControlAnswer.Refused("the cluster is not configured yet", "wait until it is", RefusedCode);
         if (Node(definition, request.Primary) is not { } first) return Unknown(request.Primary, "PRIMARY_FILESYSTEMS_IP");
         if (Node(definition, request.Backup) is not { } second) return Unknown(request.Backup, "BACKUP_FILESYSTEMS_IP");

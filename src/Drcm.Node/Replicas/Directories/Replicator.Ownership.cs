@@ -45,6 +45,8 @@ internal sealed partial class Replicator
         {
             var side = ActiveSide.OfResource(state, row.Follows);
             if (side.Token != request.Token || !IsRevoked(state, row.Follows) || PushRule.WhyNotPush(side, _self, LeaseLeft) is not null) continue;
+            // Without this record, the next push to this node sets files aside.
+            BestEffort.Do(() => _copies.Records.Stopping(CopyPlace.Of(row), side.Token));
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             patience.CancelAfter(row.Handover);
             await PushToAllAsync(state, row, side.Token, new PushOptions(Limit: row.Handover, IsHandover: true), patience.Token);

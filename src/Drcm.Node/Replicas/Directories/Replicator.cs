@@ -138,6 +138,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                     if (options.IsDryRun) continue;
                     var isNews = Results.Add(row, result, options, epoch);
                     if (isNews || result.Outcome != PushOutcome.Refused) LogPushed(row.Name, target.Value, StatusReport.Word(result.Outcome), result.Detail);
+                    if (isNews && result.Warning.Length > 0) LogIncomplete(row.Name, result.Warning);
                     var isTold = !isNews || await _tell(Report(state, row, result, options), cancellationToken);
                     if (!isTold) Results.Untell(row.Name, target);
                     if (!isTold || result.Outcome == PushOutcome.Refused) standing.SoonAgain(target);
@@ -194,6 +195,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
     [LoggerMessage(2802, LogLevel.Warning, "sync_{List}.sh failed before the move, so the other node lacks the newest changes: {Why}")]
     private partial void LogNotHandedOver(string list, string why);
+
+    [LoggerMessage(2803, LogLevel.Warning, "push of {Name}: {Warning}")]
+    private partial void LogIncomplete(string name, string warning);
 
     [LoggerMessage(2800, LogLevel.Information, "push of {Name} to {To}: {Outcome}: {Detail}")]
     private partial void LogPushed(string name, string to, string outcome, string detail);

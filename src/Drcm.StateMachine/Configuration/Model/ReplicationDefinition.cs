@@ -48,6 +48,34 @@ public sealed record ReplicationDefinition
     /// <summary>The directory is pushed and received only while something is mounted there (<c>mounted</c>).</summary>
     public bool MustBeMounted { get; init; }
 
+    /// <summary>Users and groups are matched by name instead of by number (<c>owners</c>).</summary>
+    public bool HasOwnersByName { get; init; }
+
+    /// <summary>Patterns of rsync, separated by blanks: files that are neither copied nor deleted (<c>exclude</c>).
+    /// </summary>
+    public string Exclude { get; init; } = "";
+
+    /// <summary><c>NODE:ADDRESS</c>, separated by blanks: where those nodes receive pushes (<c>via</c>).</summary>
+    public string Via { get; init; } = "";
+
+    /// <summary>The words of <see cref="Via"/>, split at their first colon.</summary>
+    internal IEnumerable<string[]> Routes =>
+        Via.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => word.Split(':', 2));
+
+    /// <summary>The address at which a node receives pushes.</summary>
+    public string AddressOf(NodeDefinition node)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        return Routes.FirstOrDefault(r => r[0] == node.Id.Value) is [_, var address]
+            ? address
+            : node.KeepAliveAddresses[0];
+    }
+
+    /// <summary>True for an absolute path below <c>/</c>, without <c>..</c> and characters that a shell interprets.
+    /// </summary>
+    public static bool IsDirectory(string path) =>
+        path is ['/', _, ..] && !path.Split('/').Contains("..") && path.IndexOfAny(['\'', '"', '\\', '$', '`']) < 0;
+
     /// <summary>The values of the row as in cm.cfg.</summary>
     internal IEnumerable<string> Values => [Name, Follows.ToString(), Directory, Mode == ReplicationMode.Mirror ? "mirror" : "copy", .. ReplicationKeys.All.Pieces(this)];
 

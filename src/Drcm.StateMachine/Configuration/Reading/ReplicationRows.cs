@@ -55,14 +55,15 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
         if (_rows.Any(r => r.Name == row.Name)) return (values[0].At, $"{row.Name} is listed twice", "give it another name");
         if (!TypedValues.IsOneOf(values[3].Text, "mirror", "copy"))
             return (values[3].At, $"{Diagnostic.Shown(values[3].Text)} is neither mirror nor copy", "mirror also deletes files on the other nodes, copy keeps them there");
-        if (!IsPath(row.Directory) || row.Directory == "/")
+        if (!ReplicationDefinition.IsDirectory(row.Directory))
             return (values[2].At, $"{Diagnostic.Shown(row.Directory)} is not a directory to replicate", "write an absolute path below /, without .. and quotes");
         if (_rows.FirstOrDefault(r => Overlap(r.Directory, row.Directory)) is { } other)
             return (values[2].At, $"{row.Directory} overlaps {other.Directory} of {other.Name}", "let one row have it");
-        if (row.KeyFile.Length > 0 && (!IsPath(row.KeyFile) || row.KeyFile.Contains(' ', StringComparison.Ordinal)))
+        if (row.KeyFile.Length > 0
+            && (!ReplicationDefinition.IsDirectory(row.KeyFile) || row.KeyFile.Contains(' ', StringComparison.Ordinal)))
             return (options.PositionOf("key"), $"{Diagnostic.Shown(row.KeyFile)} is not a key file", "write an absolute path without blanks");
         if (!ReplicationDefinition.IsName(row.User)) return (options.PositionOf("user"), $"{Diagnostic.Shown(row.User)} is no account", "name one");
-        return Followed(row, values[1]);
+        return Routes(row, options) ?? Followed(row, values[1]);
     }
 
     private (SourcePosition At, string What, string Remedy)? Followed(ReplicationDefinition row, CmToken at)
@@ -78,9 +79,29 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
             : (at.At, $"{resource.Id} has no backup node to push to", "list it in node_backup_* of one");
     }
 
-    /// <summary>True for an absolute path without .. and without characters that a shell could interpret.</summary>
-    private static bool IsPath(string path) =>
-        path.StartsWith('/') && !path.Split('/').Contains("..") && path.IndexOfAny(['\'', '"', '\\', '$', '`']) < 0;
+    private (SourcePosition At, string What, string Remedy)? Routes(ReplicationDefinition row, KeyValues options)
+    {
+        var named = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var route in row.Routes)
+        {
+            var at = options.PositionOf("via");
+            if (route is not [var node, var address] || !IsAddress(address))
+            {
+                return (at, $"{Diagnostic.Shown(string.Join(':', route))} is not NODE:ADDRESS",
+                    "write for example via=n1:10.9.0.1 n2:10.9.0.2");
+            }
+            if (!named.Add(node)) return (at, $"via names {Diagnostic.Shown(node)} twice", "give it one address");
+            // No error, so that the row outlives the removal of a node.
+            if (!definition.Nodes.Any(n => n.Id.Value == node))
+                bag.Warn(at, $"via names {Diagnostic.Shown(node)}, which is not a node", "correct or remove it");
+        }
+        return null;
+
+        static bool IsAddress(string text) => IPAddress.TryParse(text, out var parsed)
+            && (text.Contains(':', StringComparison.Ordinal) ? text.All(IsOfIpV6) : parsed.ToString() == text);
+
+        static bool IsOfIpV6(char c) => c == ':' || char.IsAsciiHexDigit(c);
+    }
 
     private static bool Overlap(string a, string b) => (a + "/").StartsWith(b + "/", StringComparison.Ordinal) || (b + "/").StartsWith(a + "/", StringComparison.Ordinal);
 }

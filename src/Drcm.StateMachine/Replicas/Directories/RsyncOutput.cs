@@ -9,9 +9,40 @@ public sealed record RsyncOutput(long Files, long Deleted, long Bytes)
     /// <summary>Exit code if files disappeared while they were read: the directory is in use.</summary>
     private const int Vanished = 24;
 
+    /// <summary>Exit code if some files or attributes were not transferred.</summary>
+    private const int Partial = 23;
+
+    /// <summary>A file takes up to one block more than its size.</summary>
+    private const int BlockBytes = 4096;
+
+    /// <summary>Room that these files need on a disk.</summary>
+    public long DiskBytes => Bytes + (Files * BlockBytes);
+
     public string Text => $"{Files} files, {Bytes} bytes, {Deleted} deleted";
 
     public static bool IsComplete(int? exitCode) => exitCode is 0 or Vanished;
+
+    public static bool HasStatistics(string output) => Has(output, "Total transferred file size:");
+
+    public static bool IsFull(string output) => Has(output, "No space left", "quota exceeded");
+
+    /// <summary>Whether a file could not be set aside. rsync leaves it in place then, and may still exit with 0.
+    /// </summary>
+    public static bool HasNotKept(string output) => Has(output, "keep_backup failed", "make_backup", "backup mkdir");
+
+    /// <summary>What the receiving side could not store. The messages of rsync name the function that failed.</summary>
+    public static FileExtras Refused(int? exitCode, string output) => exitCode != Partial
+        ? FileExtras.None
+        : (Has(output, " set_acl: ") ? FileExtras.Acls : FileExtras.None)
+            | (Has(output, " rsync_xal_set: ", " copy_xattrs: ") ? FileExtras.Attributes : FileExtras.None);
+
+    /// <returns>Empty: nothing was refused.</returns>
+    public static string Warning(FileExtras refused, NodeId to) =>
+        refused.HasFlag(FileExtras.Acls)
+            ? $"{to} cannot store ACLs{(refused.HasFlag(FileExtras.Attributes) ? " and extended attributes" : "")}, "
+                + "so users whom an ACL denies may read its copy; use a file system that has them"
+        : refused == FileExtras.Attributes ? $"{to} cannot store extended attributes; use a file system that has them"
+        : "";
 
     /// <summary>Never fails: a number that is missing counts as 0.</summary>
     public static RsyncOutput Read(string output)
@@ -55,6 +86,9 @@ public sealed record RsyncOutput(long Files, long Deleted, long Bytes)
         if (output.Contains("Permission denied", StringComparison.Ordinal)) return $"files under {directory} cannot be read here or written by {to}";
         return $"rsync ended with {exitCode?.ToString(CultureInfo.InvariantCulture) ?? "a signal"}{LastLine(output)}";
     }
+
+    private static bool Has(string output, params string[] marks) =>
+        marks.Any(mark => output.Contains(mark, StringComparison.Ordinal));
 
     private static string LastLine(string output)
     {

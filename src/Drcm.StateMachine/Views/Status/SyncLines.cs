@@ -9,8 +9,12 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="Primary">sync_begin, sync_end: nodename, hostname or address of the primary node.</param>
 /// <param name="Backup">sync_begin, sync_end: the same for the backup node.</param>
 /// <param name="Token">sync_end: from the answer to sync_begin.</param>
+/// <param name="SetsAside">sync_begin: the script asks again for each directory, and keeps what it replaces.</param>
+/// <param name="Directory">sync_begin, sync_end: the directory of the list whose push begins or ends.</param>
+/// <param name="User">sync_begin with a directory: account on the other node.</param>
 public sealed record SyncRequest(
-    string Name = "", bool DryRun = false, bool Overwrite = false, string Primary = "", string Backup = "", long Token = 0);
+    string Name = "", bool DryRun = false, bool Overwrite = false, string Primary = "", string Backup = "",
+    long Token = 0, bool SetsAside = false, string Directory = "", string User = "");
 
 /// <summary>Result of one push, as the owner reports it to the leader.</summary>
 public sealed record PushedReport(string Name, string Slot, long Token, string From, string To, bool IsComplete, string Detail);
@@ -48,6 +52,8 @@ public sealed record SyncLine(
 /// <param name="WhyNot">Why the node may not push, in one sentence.</param>
 /// <param name="PeerLock">File that the receiving rsync has to lock with flock(1), on the other node.</param>
 /// <param name="OwnLock">File that the pushing rsync has to lock, on this node.</param>
+/// <param name="Aside">Folder on the other node that keeps what the push of a directory replaces; empty: none.</param>
+/// <param name="AsideRoom">Bytes that fit into that folder; null: files are only renamed.</param>
 public sealed record SyncGrant(
     string Side,
     string Active,
@@ -55,4 +61,6 @@ public sealed record SyncGrant(
     string WhyNot,
     long Token,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string PeerLock = "",
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string OwnLock = "");
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string OwnLock = "",
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string Aside = "",
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long? AsideRoom = null);

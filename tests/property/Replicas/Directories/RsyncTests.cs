@@ -1,4 +1,5 @@
 using Drcm.Property.Tests.Configuration;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
@@ -38,6 +39,9 @@ public sealed class RsyncTests
     [InlineData("www, ip:web, /srv, copy\nx, ip:web, /srv/x, copy", "/srv/x overlaps /srv of www")]
     [InlineData("www, ip:web, /srv, copy, every", "\"every\" is not key=value")]
     [InlineData("www, ip:web, /srv, copy, key=id", "\"id\" is not a key file")]
+    [InlineData("www, ip:web, /srv, copy, via=10.9.0.2", "\"10.9.0.2\" is not NODE:ADDRESS")]
+    [InlineData("www, ip:web, /srv, copy, via=b:-oProxy", "\"b:-oProxy\" is not NODE:ADDRESS")]
+    [InlineData("www, ip:web, /srv, copy, via=b:10.9.0.2 b:10.9.0.3", "via names \"b\" twice")]
     public void Read_BadRow_IsNamedAndLeftOut(string rows, string what)
     {
         var finding = Sample.Single(Text(rows));
@@ -48,10 +52,13 @@ public sealed class RsyncTests
     [Fact]
     public void Of_MirrorWithLimits_OneArgumentVector()
     {
-        var words = RsyncWords.Of(Sample.Good(Text(Row)).Replications[0], "10.0.0.2", "/run/drcm/sync/row-www.in/7/lock", isDryRun: false);
+        var words = RsyncWords.Of(
+            Sample.Good(Text(Row)).Replications[0], new("10.0.0.2", "/run/drcm/sync/row-www.in/7/lock"),
+            FileExtras.Acls | FileExtras.Attributes, isDryRun: false);
 
         Assert.Equal("rsync", words[0]);
-        Assert.Contains("--delay-updates", words);
+        Assert.Empty(((string[])["--delay-updates", "--acls", "--xattrs", "--sparse", "--numeric-ids"]).Except(words));
+        Assert.DoesNotContain("--backup", words);
         Assert.Contains("--delete-delay", words);
         Assert.Contains("--bwlimit=500", words);
         Assert.DoesNotContain("--dry-run", words);
@@ -63,11 +70,31 @@ public sealed class RsyncTests
     [Fact]
     public void Of_CopyToIpV6_DeletesNothing()
     {
-        var words = RsyncWords.Of(Sample.Good(Text("www, ip:web, /srv, copy")).Replications[0], "fd00::2", "/l", isDryRun: true);
+        var words = RsyncWords.Of(
+            Sample.Good(Text("www, ip:web, /srv, copy")).Replications[0], new("fd00::2", "/l"), FileExtras.None,
+            isDryRun: true);
 
         Assert.DoesNotContain("--delete-delay", words);
         Assert.Contains("--dry-run", words);
         Assert.Equal("root@[fd00::2]:/srv/", words[^1]);
+    }
+
+    [Fact]
+    public void Of_OwnersByNameExclusionsAndAnotherNetwork_AreObeyedAndNeedLevelFive()
+    {
+        var definition = Sample.Good(Text("www, ip:web, /srv, mirror, owners=name, exclude=/a/ *.tmp, via=b:fd00::9"));
+        var row = Assert.Single(definition.Replications);
+
+        var words = RsyncWords.Of(row, new(row.AddressOf(definition.Nodes[1]), "/l"), FileExtras.None, isDryRun: false);
+
+        Assert.DoesNotContain("--numeric-ids", words);
+        Assert.Equal(
+            ["--filter=- /a/", "--filter=- *.tmp"], words.Where(w => w.StartsWith("--f", StringComparison.Ordinal)));
+        Assert.Equal("root@[fd00::9]:/srv/", words[^1]);
+        Assert.Equal(definition.Nodes[0].KeepAliveAddresses[0], row.AddressOf(definition.Nodes[0]));
+        Assert.Equal(row, CmConfigReader.Read(CanonicalText.Render(definition)).Definition!.Replications[0]);
+        Assert.Equal(3, FeatureTable.Missing(FeatureTable.All, definition, FeatureLevel.Fourth).Length);
+        Assert.Empty(FeatureTable.Missing(FeatureTable.All, Sample.Good(Text(Row)), FeatureLevel.Fourth));
     }
 
     [Fact]

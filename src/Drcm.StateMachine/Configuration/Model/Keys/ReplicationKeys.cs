@@ -18,13 +18,25 @@ internal static class ReplicationKeys
         Key("port", KeyTypes.Port, 22, r => r.SshPort, (r, value) => r with { SshPort = value }, "Port of sshd on the other node."),
         Key("mounted", KeyTypes.YesNo, false, r => r.MustBeMounted, (r, value) => r with { MustBeMounted = value },
             "yes: a node pushes or receives only while a file system is mounted on the directory."),
+        Key("owners", KeyTypes.Word(("number", false), ("name", true)), false, r => r.HasOwnersByName,
+            (r, value) => r with { HasOwnersByName = value },
+            "Whether files and ACLs keep the numbers or the names of their users and groups.",
+            "owners=name", FeatureLevel.Fifth, leftOut: "number"),
+        Key("exclude", KeyTypes.Text, new(_ => "", "none"), r => r.Exclude, (r, value) => r with { Exclude = value },
+            "Patterns of rsync, separated by blanks. Matching files are neither copied nor deleted.",
+            "exclude=/cache/ *.tmp", FeatureLevel.Fifth),
+        Key("via", KeyTypes.Text, new(_ => "", "the first keep_alive_ip"), r => r.Via,
+            (r, value) => r with { Via = value },
+            "NODE:ADDRESS, separated by blanks: the addresses at which these nodes receive pushes.",
+            "via=n1:10.9.0.1 n2:10.9.0.2", FeatureLevel.Fifth),
     ];
 
     private static ConfigKey<ReplicationDefinition, T> Key<T>(
         string name, KeyType<T> type, KeyDefault<ReplicationDefinition, T> otherwise, Func<ReplicationDefinition, T> get, Func<ReplicationDefinition, T, ReplicationDefinition> set,
-        string meaning, string? example = null) => new(name, FeatureLevel.First)
+        string meaning, string? example = null, int level = FeatureLevel.First,
+        string? leftOut = null) => new(name, level)
         {
             Type = type, Default = otherwise, Get = get, Set = set, Meaning = meaning, Example = example ?? $"{name}={type.Write(otherwise.Of(null!))}",
-            Change = KeyChange.AtOnce,
+            Change = KeyChange.AtOnce, LeftOut = leftOut,
         };
 }

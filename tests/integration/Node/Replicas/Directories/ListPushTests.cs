@@ -4,6 +4,7 @@ using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Replicas.Directories;
+using Drcm.Node.Spool.Safety;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -63,9 +64,11 @@ public sealed class ListPushTests : IDisposable
         var runner = new ScriptRunner();
         var gates = new PushGates(_directory["a"], "");
         _replicator = new Replicator(A, _ownBook, gates, TimeProvider.System, NullLogger<Replicator>.Instance);
-        _ = new PushReceiver(B, _wire, _otherBook, new PushGates(_directory["b"], ""), Look);
+        var safety = new DataSafety(_directory.Root);
+        _ = new PushReceiver(B, _wire, _otherBook, new PushGates(_directory["b"], ""), safety, Look);
         _replicator.Connect(
-            Look, (_, _) => Task.FromResult(true), new PushReceiver(A, new Wire { Other = _wire }, _ownBook, gates, Look), null!,
+            Look, (_, _) => Task.FromResult(true),
+            new PushReceiver(A, new Wire { Other = _wire }, _ownBook, gates, safety, Look), null!,
             new ListScripts(
                 A, _directory.Root, runner, new StartedGroups(_directory.Root, isSameBoot: false), new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System)));
         _replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));

@@ -87,6 +87,8 @@ public sealed class ReplicationStories
         await cluster.Daemons[0].StartAsync(Test);
         await cluster.UntilAllAsync("front is at home again", Owns("node1"), Test);
         Assert.Equal("fourth kept", await ListAsync(one));
+        // What only node1 had is not destroyed.
+        Assert.Equal("3\n3\n2\n", await SyncHost.ShellAsync(one, $"cat {Directory}.drcm-aside-*/*/*", Test));
         // Cron on node2 has not run the script yet, so the daemon of node2 has. Otherwise node1 could never push again.
         Assert.Equal("first\nsecond\n", await SyncHost.ShellAsync(one, $"ls {Listed}; {Script} >/dev/null", Test));
         Assert.Equal("1\n", await SyncHost.ShellAsync(one, $"cat {Directory}/kept", Test));

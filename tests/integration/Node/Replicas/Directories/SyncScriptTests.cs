@@ -64,7 +64,14 @@ public sealed class SyncScriptTests
         Assert.DoesNotContain("--overwrite", await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test), StringComparison.Ordinal);
         await SyncHost.ShellAsync(one, "SYNC_OVERWRITE=yes DRCM=/etc/drcm/bin/drcm /etc/drcm/file_system_sync/sync_www.sh", Test);
         Assert.EndsWith(
-            "sync begin www node1 10.88.0.12 --overwrite\nsync end www node1 10.88.0.12 --token 7 --overwrite\n", await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test), StringComparison.Ordinal);
+            $"""
+            sync begin www node1 10.88.0.12 --sets-aside --overwrite
+            sync begin www node1 10.88.0.12 --sets-aside --directory {Files} --user root --overwrite
+            sync end www node1 10.88.0.12 --token 7 --directory {Files} --overwrite
+            sync end www node1 10.88.0.12 --token 7 --overwrite
+
+            """,
+            await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test), StringComparison.Ordinal);
 
         // The script refuses to push while another push to the host runs, if fstab would mount the directory, or if it is empty. It never reports such a push as complete.
         await SyncHost.ShellAsync(one, "rm /etc/drcm/asked", Test);

@@ -1,0 +1,56 @@
+#!/bin/bash
+# Keeps what a push would destroy on the other node. Sourced by sync_file_system_include.sh.
+# Before each directory, drcm names a folder there, unless that copy is shown to be an older state of this one.
+# shellcheck disable=SC2034,SC2154 # The variables are shared with the including script.
+
+# Folders with files that were set aside are neither copied nor deleted, wherever they lie.
+ASIDE_PATTERN='*.drcm-aside-*/'
+# A file takes up to one block more than its size.
+BLOCK_BYTES=4096
+
+# Asks whether the directory $1 may be pushed, and sets aside and aside_room. 1 with the reason: it may not.
+begin_directory() {
+    local begun=$token token side active may_push why_not peer_lock own_lock
+    ask_cluster "$push_list" --directory "$1" --user "$BACKUP_USER" || why_not='the cluster cannot be asked'
+    [ "${may_push:-}" = yes ] && [ "$token" = "$begun" ] && return 0
+    sync_error "$1 is not pushed: ${why_not:-the resources have moved meanwhile}"
+    return 1
+}
+
+# Reports that the directory $1 is complete.
+end_directory() {
+    local answer folder
+    if ! answer=$("$DRCM" sync end "$push_list" "$(primary_node)" "$(backup_node)" --token "$token" --directory "$1" \
+        ${sync_overwrite:+"$sync_overwrite"}); then
+        sync_error "$1 was copied, but $push_to could not record it, see above"
+        return 0
+    fi
+    folder=$(sed -n 's/^aside=//p' <<<"$answer")
+    [ -z "$folder" ] || echo "INFO - the files that the push has replaced are in $folder on $push_to"
+}
+
+# 1 with the reason: the files that a push of $1 would replace do not fit into aside_room. Then the options of the push.
+# They are the files that a copy in the opposite direction would transfer.
+check_room() {
+    local directory=$1 word options=() only=--existing counted files bytes
+    shift
+    for word; do
+        case $word in --delete*) only='' ;; -u | --update | -q | --quiet) ;; *) options+=("$word") ;; esac
+    done
+    counted=$("${rsync_command[@]}" --dry-run "${options[@]}" ${only:+"$only"} --stats --no-h \
+        "${remote_options[@]}" -- "$BACKUP_USER@$push_to:$directory/" "$directory/" 2>&1) || :
+    files=$(sed -n 's/^Number of regular files transferred: \([0-9]*\).*/\1/p' <<<"$counted")
+    bytes=$(sed -n 's/^Total transferred file size: \([0-9]*\).*/\1/p' <<<"$counted")
+    if [ -z "$files" ] || [ -z "$bytes" ]; then
+        sync_error "cannot measure what a push of $directory would replace on $push_to: ${counted:-rsync is quiet}"
+        return 1
+    fi
+    bytes=$((bytes + files * BLOCK_BYTES))
+    [ "$bytes" -gt "$aside_room" ] || return 0
+    sync_error "$push_to has no room in ${aside%/*} to keep the $bytes bytes that the push would replace;" \
+        "make room there, or move those files out of $directory on $push_to"
+    return 1
+}
+
+# Do the messages $1 say that a file could not be set aside? rsync leaves it in place then, and may exit with 0.
+has_not_kept() { grep -qE 'keep_backup failed|make_backup|backup mkdir' <<<"$1"; }

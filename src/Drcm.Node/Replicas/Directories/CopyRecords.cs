@@ -1,0 +1,118 @@
+using System.Security.Cryptography;
+using Drcm.Node.Host.Files;
+using Drcm.Node.Spool.Identity;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Replicas.Directories;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>The directory of a row, or one directory of a list.</summary>
+/// <param name="Rules">Whatever decides which files a push replaces.</param>
+internal sealed record CopyPlace(CopyName Name, string Directory, string Rules = "")
+{
+    public static CopyPlace Of(ReplicationDefinition row) =>
+        new(new CopyName(row.Name, IsList: false), row.Directory, $"{row.Mode} {row.Exclude}");
+}
+
+/// <summary>Stores the <see cref="CopyRecord"/> of each directory beside the lineages, flushed before it counts.
+/// All members throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> if the spool or the
+/// directory fails. Thread-safe.</summary>
+internal sealed class CopyRecords(string folder, Action<string, string> store)
+{
+    /// <summary>Directories of one list. Each has a file in the spool.</summary>
+    private const int DirectoriesMax = 10_000;
+
+    private const int NameBytes = 8;
+
+    private readonly Lock _lock = new();
+
+    public string BootId { get => field ??= IdentityReader.ReadBootId(); set; }
+
+    public DirectoryFacts FactsOf(CopyPlace place) => DirectoryLook.FactsOf(place.Directory, place.Rules, BootId);
+
+    /// <returns>Null: there is none.</returns>
+    public CopyRecord? Of(CopyPlace place) =>
+        Path.Combine(folder, KeyOf(place)) is var path && File.Exists(path) ? Read(path).Record : null;
+
+    /// <summary>The records of all directories of a row or list.</summary>
+    public IEnumerable<(string Directory, CopyRecord Record)> All(CopyName name) => Files(name).Select(Read);
+
+    /// <summary>Whether the newest complete push of the row or list has left a record of each directory. Releases
+    /// before feature level 5 leave only the lineage.</summary>
+    public bool AreComplete(CopyName name) => File.Exists(Path.Combine(folder, MarkOf(name)));
+
+    public void MarkComplete(CopyName name)
+    {
+        if (!AreComplete(name) && Files(name).Length > 0) store(MarkOf(name), "");
+    }
+
+    /// <summary>A push that leaves no records makes the former ones untrue.</summary>
+    public void Forget(CopyName name)
+    {
+        lock (_lock)
+        {
+            if (Files(name) is not [_, ..] files) return;
+            foreach (var file in files.Append(Path.Combine(folder, MarkOf(name)))) File.Delete(file);
+            DurableFile.FlushDirectory(folder);
+        }
+    }
+
+    /// <summary>Records that the owner begins a push.</summary>
+    /// <returns>The versions that the push offers.</returns>
+    public string Pushing(CopyPlace place, LogIndex token)
+    {
+        var facts = FactsOf(place);
+        try
+        {
+            return CopyVersion.TextOf(Change(place, record => record.Pushing(token, facts, NewName())).AtLeast);
+        }
+        catch (IOException) when (Of(place) is { } stored)
+        {
+            // A full spool makes a node hand over, and must not prevent the last push. Each such push is a new run.
+            var ended = stored with { Stage = CopyStage.Received };
+            return CopyVersion.TextOf(ended.Pushing(token, facts, NewName()).AtLeast);
+        }
+    }
+
+    /// <summary>Records that the resource has stopped in order, before the last push.</summary>
+    public void Stopping(CopyPlace place, LogIndex token)
+    {
+        var facts = FactsOf(place);
+        Change(place, record => record.Stopping(token, facts, NewName()));
+    }
+
+    /// <returns>The record that is on disk now.</returns>
+    public CopyRecord Change(CopyPlace place, Func<CopyRecord, CopyRecord> change)
+    {
+        lock (_lock)
+        {
+            var before = Of(place);
+            if (before is null && Files(place.Name).Length >= DirectoriesMax)
+                throw new IOException($"{place.Name.Name} has more than {DirectoriesMax} directories; list a parent");
+            var after = change(before ?? new CopyRecord());
+            if (!ReferenceEquals(after, before))
+                store(KeyOf(place), $"{Uri.EscapeDataString(place.Directory)}\n{after}");
+            return after;
+        }
+    }
+
+    /// <summary>A name that nothing has had before.</summary>
+    public static string NewName() => RandomNumberGenerator.GetHexString(2 * NameBytes, lowercase: true);
+
+    private static (string Directory, CopyRecord Record) Read(string path) =>
+        File.ReadAllText(path).Split('\n', 2) is [var directory, var text]
+            ? (Uri.UnescapeDataString(directory), CopyRecord.Parse(text))
+            : ("", new CopyRecord());
+
+    private static string MarkOf(CopyName name) => $"{CopyHistory.KeyOf(name)}@";
+
+    private static string KeyOf(CopyPlace place) => MarkOf(place.Name)
+        + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(place.Directory)), 0, NameBytes);
+
+    private string[] Files(CopyName name) => Directory.Exists(folder)
+        ? [.. Directory.EnumerateFiles(folder, $"{MarkOf(name)}*")
+            .Where(path => Path.GetFileName(path).Length == MarkOf(name).Length + (2 * NameBytes))
+            .Where(path => !path.EndsWith(PlacedFiles.Unfinished, StringComparison.Ordinal))]
+        : [];
+}

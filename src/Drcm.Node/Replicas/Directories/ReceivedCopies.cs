@@ -1,0 +1,142 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Scripts.Native;
+using Drcm.Node.Spool.Safety;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Replicas.Directories;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>Applies <see cref="AsideRule"/> to the pushes that this node receives, and provides the folders into which
+/// rsync moves what it replaces. All members throw <see cref="IOException"/> or
+/// <see cref="UnauthorizedAccessException"/> if a disk fails; the push is refused then.</summary>
+internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety safety)
+{
+    /// <summary>Stays free beside a mount point. That file system often has the spool and the logs.</summary>
+    private const long ReserveBytes = 64 << 20;
+
+    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    /// <summary>Records that a push begins.</summary>
+    /// <param name="user">Account of the receiving rsync.</param>
+    /// <returns>The answer without its lock.</returns>
+    public PeerAnswer Begin(
+        CopyPlace place, NodeId from, LogIndex token, ImmutableArray<CopyVersion> offered, string user)
+    {
+        var (records, lineage) = (copies.Records, copies.Of(place.Name));
+        var (record, facts) = (records.Of(place), records.FactsOf(place));
+        // An earlier release has recorded a complete push of this owner, but not its version.
+        var verdict = record is null && !records.AreComplete(place.Name) && lineage.Newest == token
+            ? CopyVerdict.Continued
+            : AsideRule.Judge(record, lineage, facts, offered, at => DirectoryLook.IsQuietSince(place.Directory, at));
+        if (record is null) Sweep(place, token);
+        var answer = new PeerAnswer("", "", IsJudged: true);
+        if (verdict.SetsAside())
+        {
+            var folder = MakeFolder(FolderOf(place, token), user);
+            if (!safety.All.Any(item => item.Path == folder))
+                safety.SetAside(place.Name.Name, folder, Reason(verdict, place, from));
+            var isCopied = DirectoryLook.IsMountPoint(place.Directory);
+            answer = answer with
+            {
+                Aside = folder,
+                Room = isCopied ? Math.Max(0, new DriveInfo(folder).AvailableFreeSpace - ReserveBytes) : null,
+            };
+        }
+        records.Change(place, known => known.Receiving(token, offered, facts, verdict));
+        if (verdict == CopyVerdict.Older)
+            safety.Verified(place.Name.Name, place.Directory, $"the files are an older state of those on {from}");
+        return answer;
+    }
+
+    /// <summary>Records that the push which has begun is complete.</summary>
+    /// <returns>The folder with the files that the pushes under this token have set aside; empty: none.</returns>
+    public string Complete(CopyPlace place, LogIndex token)
+    {
+        var facts = copies.Records.FactsOf(place);
+        var (folder, wasKeeping) = (FolderOf(place, token), copies.Records.Of(place) is { AtMost: null });
+        if (wasKeeping) Sweep(place, token);
+        var hasKept = wasKeeping && Directory.Exists(folder);
+        if (hasKept)
+        {
+            // Otherwise a power cut could put the files back, where the next push would destroy them.
+            DirectoryLook.Flush(folder);
+            DirectoryLook.Flush(place.Directory);
+        }
+        copies.Records.Change(place, known => known.Received(token, facts)
+            ?? throw new IOException($"no push of {place.Directory} has begun under token {token}"));
+        return hasKept ? folder : "";
+    }
+
+    /// <summary>Lets a node push that cannot set files aside, unless this copy is known to have more.</summary>
+    /// <returns>Why it may not; null: it may.</returns>
+    public string? WhyNotWithoutKeeping(CopyName name, NodeId from, bool isOverwriting)
+    {
+        var lineage = copies.Of(name);
+        var unsent = copies.Records.All(name).Where(r => r.Record.HasUnsent(lineage)).Select(r => r.Directory).ToList();
+        if (unsent.Count > 0 && !isOverwriting)
+        {
+            return $"{self} may have changes in {Words.List(unsent)} that {from} lacks, and "
+                + $"{(name.IsList ? "the scripts" : "the release")} of {from} cannot set them aside; upgrade {from}, "
+                + $"or compare the two copies and discard those changes with {name.Overwriting}";
+        }
+        foreach (var directory in unsent) safety.Confirmed(name.Name, directory, $"an operator on {from}");
+        copies.Records.Forget(name);
+        return null;
+    }
+
+    private static string FolderOf(CopyPlace place, LogIndex token) =>
+        AsideRule.FolderOf(FileFacts.RealPath(place.Directory), token);
+
+    private string Reason(CopyVerdict verdict, CopyPlace place, NodeId from) =>
+        $"files in {place.Directory} that a push from {from} has deleted or overwritten; " + verdict switch
+        {
+            CopyVerdict.Unsent => $"{from} may never have received the newest changes on {self}",
+            CopyVerdict.Touched => $"files may have changed on {self} after the last complete push",
+            _ => $"{self} had no record of this copy",
+        };
+
+    /// <summary>Only the receiving account may enter it, because the files lose the protection of the directory.
+    /// </summary>
+    private static string MakeFolder(string folder, string user)
+    {
+        if (!Accounts.TryFindUser(user, out var account)) throw new IOException($"there is no account {user}");
+        try
+        {
+            Directory.CreateDirectory(folder, Private);
+            OpenFolder.Use(Path.GetDirectoryName(folder)!, folder, open =>
+            {
+                var isOwn = FileFacts.Of(open.Place)?.User == account.User;
+                if (!isOwn && Directory.EnumerateFileSystemEntries(open.Place).Any())
+                    throw new IOException($"it does not belong to {user}; rename it");
+                if (!isOwn) new Ownership(account.User, account.Group).GiveTo(open.Handle);
+                File.SetUnixFileMode(open.Handle, Private);
+            });
+            return folder;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException($"the push needs the folder {folder} to keep the files it replaces: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Removes the folders that nothing was moved to, and reports the others: also those that were filled
+    /// while this node ran an earlier release, or before it lost its spool.</summary>
+    private void Sweep(CopyPlace place, LogIndex token)
+    {
+        var (real, newest) = (FileFacts.RealPath(place.Directory), FolderOf(place, token));
+        var folders = Directory.GetDirectories(Path.GetDirectoryName(real) ?? real, $"*{AsideRule.Mark}*")
+            .Where(path => path.StartsWith(real + AsideRule.Mark, StringComparison.Ordinal))
+            .Where(path => new DirectoryInfo(path).LinkTarget is null);
+        foreach (var folder in folders)
+        {
+            if (!Directory.EnumerateFileSystemEntries(folder).Any())
+            {
+                Directory.Delete(folder);
+                continue;
+            }
+            var known = safety.All.FirstOrDefault(item => item.Path == folder);
+            var reason = known?.Reason ?? $"files in {place.Directory} that a push has deleted or overwritten";
+            if (known is null || folder == newest) safety.SetAside(place.Name.Name, folder, reason);
+        }
+    }
+}

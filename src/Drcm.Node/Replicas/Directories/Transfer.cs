@@ -1,0 +1,73 @@
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Scripts;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Replicas.Directories;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>How a push has ended.</summary>
+/// <param name="Warning">What a complete copy lacks; empty: nothing. The detail contains it.</param>
+internal sealed record Ending(PushOutcome Outcome, string Detail, string Warning = "");
+
+/// <summary>The runs of rsync for one push that the other node has allowed.</summary>
+/// <param name="limit">Time for all runs together.</param>
+/// <param name="rsync">Runs the words within a time.</param>
+internal sealed class Transfer(
+    ReplicationDefinition row, NodeDefinition to, PeerAnswer leave, TimeSpan limit,
+    Func<ImmutableArray<string>, TimeSpan, Task<ScriptResult>> rsync)
+{
+    private readonly TimeSpan _end = MonotonicClock.Now + limit;
+    private readonly RsyncTarget _target = new(row.AddressOf(to), leave.Lock, leave.Aside);
+
+    public async Task<Ending> RunAsync(bool isDryRun)
+    {
+        if (leave.Room is { } room && await WithoutRoomAsync(room) is { } stopped) return stopped;
+        // A source that cannot have ACLs would remove those of the other copy.
+        var extras = DirectoryLook.ExtrasOf(row.Directory);
+        var result = await StartAsync(RsyncWords.Of(row, _target, extras, isDryRun));
+        var (first, refused) = (RsyncOutput.Read(result.Output), RsyncOutput.Refused(result.ExitCode, result.Output));
+        if (refused != FileExtras.None && !RsyncOutput.HasNotKept(result.Output))
+        {
+            // Only a run without these errors shows that all files have arrived.
+            var again = _target.Aside.Length == 0 ? _target : _target with { Aside = $"{_target.Aside}-2" };
+            result = await StartAsync(RsyncWords.Of(row, again, extras & ~refused, isDryRun));
+        }
+        if (!RsyncOutput.IsComplete(result.ExitCode) || result.TimedOut || RsyncOutput.HasNotKept(result.Output))
+            return Failure(result);
+        var warning = RsyncOutput.Warning(refused, to.Id);
+        var detail = isDryRun ? $"would push {first.Text}" : first.Text;
+        return new(PushOutcome.Complete, warning.Length == 0 ? detail : $"{detail}; warning: {warning}", warning);
+    }
+
+    /// <returns>Null: everything that the push would replace fits.</returns>
+    private async Task<Ending?> WithoutRoomAsync(long room)
+    {
+        var result = await StartAsync(RsyncWords.Measuring(row, _target));
+        if (result.TimedOut || !RsyncOutput.HasStatistics(result.Output)) return Failure(result);
+        return RsyncOutput.Read(result.Output).DiskBytes is var needed && needed > room
+            ? new(PushOutcome.Failed, NoRoom($"the {Words.Size(needed)}"))
+            : null;
+    }
+
+    private Task<ScriptResult> StartAsync(ImmutableArray<string> words) =>
+        rsync(words, TimeSpan.FromTicks(Math.Max((_end - MonotonicClock.Now).Ticks, TimeSpan.TicksPerMillisecond)));
+
+    private Ending Failure(ScriptResult result) => new(PushOutcome.Failed, result switch
+    {
+        { TimedOut: true } =>
+            $"it took longer than {limit.TotalSeconds:0} s and was ended; allow more, or less at a time",
+        { HasStarted: false } => result.Output,
+        _ when RsyncOutput.HasNotKept(result.Output) => RsyncOutput.IsFull(result.Output)
+            ? NoRoom("the files")
+            : $"{row.User} cannot move the files that the push replaces to {Folder} on {to.Id}, so they stay; "
+                + "correct the permissions there",
+        _ => RsyncOutput.Explain(result.ExitCode, result.Output, $"{row.User}@{_target.Address}", row.Directory),
+    });
+
+    private string? Folder => Path.GetDirectoryName(leave.Aside);
+
+    private string NoRoom(string what) =>
+        $"{to.Id} has no room in {Folder} to keep {what} that the push would replace; make room there, or move "
+        + $"those files out of {row.Directory} on {to.Id}";
+}

@@ -1,0 +1,31 @@
+namespace Drcm.StateMachine.Replicas.Directories;
+
+/// <summary>The state of a replicated directory that one push carries.</summary>
+/// <param name="Run">Unique name of a period in which one node wrote: one token, one boot, one file system.</param>
+/// <param name="Serial">Counts the pushes of that run.</param>
+public sealed record CopyVersion(string Run, long Serial)
+{
+    /// <summary>Runs that a copy remembers. The files of a copy from an earlier run are set aside.</summary>
+    public const int RunsMax = 32;
+
+    /// <summary>Reads <c>RUN:SERIAL</c>, separated by blanks; null if the text is anything else.</summary>
+    public static ImmutableArray<CopyVersion>? ParseAll(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        var versions = new List<CopyVersion>();
+        foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (versions.Count == RunsMax || word.Split(':') is not [var run, var number]) return null;
+            if (!ReplicationDefinition.IsName(run)) return null;
+            if (!long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var serial)) return null;
+            versions.Add(new CopyVersion(run, serial));
+        }
+        return [.. versions];
+    }
+
+    public static string TextOf(IEnumerable<CopyVersion> versions) => string.Join(' ', versions);
+
+    public bool Includes(CopyVersion other) => other is not null && Run == other.Run && Serial >= other.Serial;
+
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Run}:{Serial}");
+}

@@ -1,0 +1,72 @@
+using Drcm.Integration.Tests.Releases.Upgrades;
+using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Directories;
+
+/// <summary>Pushes between this release and the last one that sets nothing aside.</summary>
+[Calm]
+public sealed class MixedPushStories(EarlierReleases releases)
+{
+    private const string Www = "/var/www1";
+    private const string Push = "drcm sync run www";
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Upgrade_OwnerFirst_PushesGoOnAndNothingIsSetAside()
+    {
+        await using var cluster = await StartAsync("");
+
+        await UpgradeAsync(cluster, 1);
+        await cluster.OnAsync(1, $"echo 22 >{Www}/index");
+        await cluster.UntilPushedAsync(1);
+        await cluster.OnAsync(1, $"echo 333 >{Www}/index");
+        await UpgradeAsync(cluster, 2);
+        await cluster.UntilPushedAsync(1);
+
+        Assert.Equal($"{Www} 333", await cluster.OnAsync(2, $"echo {Www}* $(cat {Www}/index)"));
+    }
+
+    [Fact]
+    public async Task Move_WithoutALastPush_NeitherReleaseDestroysChanges()
+    {
+        await using var cluster = await StartAsync(", handover=0");
+        await UpgradeAsync(cluster, 1);
+        await cluster.UntilPushedAsync(1);
+        await cluster.OnAsync(1, $"echo one >{Www}/of-one");
+
+        await cluster.MoveAsync(2);
+        await cluster.UntilEventAsync("sync.failed", "the release of node2 cannot set them aside; upgrade node2");
+        await cluster.OnAsync(2, $"echo two >{Www}/of-two");
+        await cluster.MoveAsync(1);
+        await cluster.OnAsync(1, $"{Push} --overwrite");
+
+        Assert.Equal("index of-one", await cluster.OnAsync(2, $"ls {Www} | xargs"));
+        Assert.Equal("of-two=two", await cluster.AsideAsync(2, Www));
+        Assert.Equal("700", await cluster.OnAsync(2, $"stat -c %a {Www}.drcm-aside-*"));
+        await UpgradeAsync(cluster, 2);
+        await cluster.UntilPushedAsync(1);
+        await cluster.Hosts.UntilAsync(
+            "node2 reports the folder",
+            async _ => await cluster.OnAsync(2, "grep -c drcm-aside /var/spool/drcm/set-aside || :") == "1", Test);
+    }
+
+    private async Task<SyncCluster> StartAsync(string options)
+    {
+        var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror{options}", $"mkdir {Www}; echo 1 >{Www}/index", $"mkdir {Www}",
+            await releases.DaemonAsync("a082b0a6"));
+        await cluster.Hosts.ReadyAsync(() => cluster.UntilEventAsync("sync.finished", "node2 has a complete copy"));
+        return cluster;
+    }
+
+    private static async Task UpgradeAsync(SyncCluster cluster, int node)
+    {
+        var daemon = cluster.Hosts.Daemons[node - 1];
+        await daemon.KillAsync(Test);
+        daemon.Program = TestPrograms.Daemon;
+        await daemon.StartAsync(Test);
+    }
+}

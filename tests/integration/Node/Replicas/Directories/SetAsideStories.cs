@@ -1,0 +1,151 @@
+using Drcm.Integration.Tests.Stories.Clusters;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Directories;
+
+/// <summary>What a push keeps of the files that it replaces, and what it carries beside their content.</summary>
+[Calm]
+public sealed class SetAsideStories
+{
+    private const string Www = "/var/www1";
+    private const string Push = "drcm sync run www";
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Push_NodeLostTheResourceWithoutALastPush_KeepsWhatItReplacesUntilOneIsComplete()
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror, handover=0",
+            $"mkdir {Www}; cd {Www}; echo 1 >index; echo 1 >order", $"mkdir {Www}");
+        await cluster.UntilPushedAsync(1);
+        await cluster.OnAsync(1, $"cd {Www}; echo new >index; echo new >file; mkdir folder; echo new >folder/a");
+        await cluster.OnAsync(2, $"cd {Www}; mkdir file; echo 2 >file/b; echo 2 >folder; echo 2 >unread");
+
+        // The first pushes of node2 replace everything but one file, and fail.
+        await cluster.OnAsync(1, $"mkdir {Www}/unread; mount -t tmpfs busy {Www}/unread");
+        await cluster.MoveAsync(2);
+        await cluster.UntilEventAsync("sync.failed", "node2 could not push www to node1");
+        await cluster.Hosts.Daemons[0].KillAsync(Test);
+        await cluster.OnAsync(1, $"echo newer >{Www}/index; umount {Www}/unread; rmdir {Www}/unread");
+        await cluster.Hosts.Daemons[0].StartAsync(Test);
+        await cluster.UntilPushedAsync(2);
+
+        const string kept = "file=new folder/a=new index=new index=newer";
+        Assert.Equal(kept, await cluster.AsideAsync(1, Www));
+        Assert.Equal("700", await cluster.OnAsync(1, $"stat -c %a {Www}.drcm-aside-*"));
+        await cluster.UntilEventAsync("data.set_aside", $"{Www}.drcm-aside-");
+        await cluster.OnAsync(2, $"rm {Www}/order; {Push}; echo only >{Www}/of-two");
+        Assert.Equal("file folder index unread", await cluster.OnAsync(1, $"ls {Www} | xargs"));
+        Assert.Equal(kept, await cluster.AsideAsync(1, Www));
+
+        // node1 regains the resource with another directory, as if its disk were not mounted.
+        await cluster.OnAsync(1, $"mv {Www} {Www}.away");
+        await cluster.MoveAsync(1);
+        await cluster.OnAsync(1, $"mkdir {Www}.new; echo x >{Www}.new/stray; mv {Www}.new {Www}; {Push} --overwrite");
+        Assert.Equal("file/b=2 folder=2 index=1 of-two=only unread=2", await cluster.AsideAsync(2, Www));
+    }
+
+    [Fact]
+    public async Task Move_LastPushIsComplete_SetsNothingAsideAndCopiesAclsAttributesAndHoles()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/setfacl") && File.Exists("/usr/bin/setfattr"), "needs acl and attr");
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror, exclude=/local, via=node2:10.88.0.12",
+            $"""
+            mkdir {Www}; cd {Www}; echo 1 >index; echo 1 >salaries; echo one >local; truncate -s 30M image
+            setfacl -m u:nobody:rw,g::- salaries; setfattr -n user.dos -v 1 salaries
+            """,
+            $"mkdir {Www}");
+        await cluster.OnAsync(1, $"{Push}; rm {Www}/index; echo 2 >{Www}/second");
+        await cluster.OnAsync(2, $"echo two >{Www}/local");
+
+        await cluster.MoveAsync(2);
+        await cluster.OnAsync(2, $"rm {Www}/second; {Push}");
+
+        await cluster.UntilEventAsync("data.replaced", "an older state of those on node2");
+        Assert.Equal(Www, await cluster.OnAsync(1, $"echo {Www}*"));
+        Assert.Equal(Www, await cluster.OnAsync(2, $"echo {Www}*"));
+        Assert.Equal("image local salaries", await cluster.OnAsync(1, $"ls {Www} | xargs"));
+        Assert.Equal(
+            "two user:nobody:rw- group::--- 1 0",
+            await cluster.OnAsync(2, $"""
+                cd {Www}; echo $(cat local; getfacl salaries | grep -e nobody -e ^group) \
+                    $(getfattr --only-values -n user.dos salaries) $(stat -c %b image)
+                """));
+    }
+
+    [Fact]
+    public async Task Push_MountPointWithoutAclsAndRoomBesideIt_StopsUntilThereIsRoomAndThenWarns()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/setfacl"), "needs acl");
+        const string share = "/var/small/share";
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {share}, mirror",
+            $"mkdir -p {share}; echo 1 >{share}/index; setfacl -m u:nobody:rw,g::- {share}/index",
+            $"""
+            mkdir /var/small; mount -t tmpfs -o size=65M small /var/small; mkdir {share}; mount -t ramfs bare {share}
+            head -c 2M /dev/zero >{share}/large; echo only >{share}/index
+            """);
+
+        await cluster.UntilEventAsync("sync.failed", $"node2 has no room in {share}.drcm-aside-");
+        Assert.Equal("only", await cluster.OnAsync(2, $"test -e {share}/large; cat {share}/index"));
+        await cluster.OnAsync(2, "mount -o remount,size=70M /var/small");
+        await cluster.OnAsync(1, Push);
+
+        await cluster.UntilEventAsync("sync.finished", "node2 cannot store ACLs, so users whom an ACL denies may read");
+        Assert.Equal("index 1", await cluster.OnAsync(2, $"echo $(ls {share}; cat {share}/index)"));
+        Assert.Equal(
+            "only 2097152",
+            await cluster.OnAsync(2, $"cd {share}.drcm-aside-*/*; echo $(cat index; stat -c %s large)"));
+    }
+
+    [Fact]
+    public async Task Push_AccountIsNotRootAndNodeHasNoRecord_KeepsWhatItOverwrites()
+    {
+        const string account = "useradd -p '*' -s /bin/sh -d / -g root pusher";
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, copy, user=pusher",
+            $"mkdir {Www}; echo 1 >{Www}/index",
+            $"""
+            {account}; chmod 755 /var/run/drcm; chmod 644 /etc/ssh/authorized_of_test
+            mkdir {Www}; echo only >{Www}/index; echo stays >{Www}/other; chown -R pusher {Www}
+            """);
+
+        await cluster.OnAsync(1, Push);
+
+        Assert.Equal("index=only", await cluster.AsideAsync(2, Www));
+        Assert.Equal("1 stays", await cluster.OnAsync(2, $"cat {Www}/* | xargs"));
+    }
+
+    [Fact]
+    public async Task Script_EachDirectoryOfAList_IsKeptUnlessItIsAnOlderState()
+    {
+        const string site = $"""
+            mkdir {Www} /var/other; mount -t tmpfs other /var/other
+            printf 'RsyncMirror %s\n' {Www} /var/other >/etc/drcm/my_cluster_conf/testfs_sync_list.sh
+            """;
+        await using var cluster = await SyncCluster.StartAsync(
+            "", $"{site}\necho 1 >{Www}/index; echo 1 >{Www}/old; echo 1 >/var/other/a",
+            $"{site}\necho only >/var/other/b");
+
+        var said = await cluster.OnAsync(1, SyncCluster.Script);
+        Assert.Contains("that the push has replaced are in /var/other.drcm-aside-", said, StringComparison.Ordinal);
+        Assert.Equal("b=only", await cluster.AsideAsync(2, "/var/other"));
+
+        // The last push is complete, but something writes to one of the directories after it.
+        await cluster.MoveAsync(2);
+        await cluster.OnAsync(1, "echo late >/var/other/c");
+        await cluster.OnAsync(2, $"rm {Www}/old; {SyncCluster.Script}");
+        Assert.Equal($"{Www} index", await cluster.OnAsync(1, $"echo {Www}* $(ls {Www})"));
+        Assert.Equal("c=late", await cluster.AsideAsync(1, "/var/other"));
+
+        // A script of an earlier release cannot keep anything, so it may not push over unsent changes.
+        await cluster.OnAsync(2, $"echo unsent >{Www}/index; mv {SyncCluster.Script} {SyncCluster.Script}.away");
+        await cluster.MoveAsync(1);
+        said = await cluster.OnAsync(1, "drcm sync begin testfs node1 node2");
+        Assert.Contains("the scripts of node1 cannot set them aside", said, StringComparison.Ordinal);
+        await cluster.OnAsync(1, SyncCluster.Script);
+        Assert.Equal("index=unsent", await cluster.AsideAsync(2, Www));
+    }
+}
