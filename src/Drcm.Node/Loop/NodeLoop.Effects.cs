@@ -96,6 +96,7 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.Lease.Write(leaseEnd);
         _parts.FloatingAddresses.LeaseMoved(leaseEnd);
         _parts.Replicator.LeaseMoved(leaseEnd);
+        _parts.Databases.Watch?.LeaseMoved(leaseEnd);
     }
 
     void INodeEffects.Discarded(ClusterDefinition definition) =>

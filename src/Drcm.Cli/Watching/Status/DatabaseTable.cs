@@ -12,7 +12,7 @@ internal static class DatabaseTable
         [
             .. status.Databases.SelectMany(line => line.Copies.Select((copy, index) => (Cell[])
             [
-                index == 0 ? line.Database : "", copy.Node, Role(line, copy), Behind(copy), Age(copy), TakesOver(line, copy), copy.Note,
+                index == 0 ? line.Database : "", copy.Node, .. Cells(status, line, copy),
             ])),
         ]);
 
@@ -46,6 +46,12 @@ internal static class DatabaseTable
         : !line.Successors.Contains(copy.Node) ? new Cell("no", Tone.Bad)
         : copy.Note.Length > 0 ? new Cell("yes, but", Tone.Warn)
         : new Cell("yes", Tone.Good);
+
+    /// <summary>Without a quorum, a node knows only its own server: the others may have another primary.</summary>
+    private static Cell[] Cells(ClusterStatus status, DatabaseLine line, CopyLine copy) => status.Cluster.HasQuorum
+        ? [Role(line, copy), Behind(copy), Age(copy), TakesOver(line, copy), copy.Note]
+        : copy.Node == status.Cluster.Node ? [Role(line, copy), "-", "-", "-", copy.Note]
+        : [new Cell("unknown", Tone.Warn), "-", "-", "-", ""];
 
     private static string Ago(TimeSpan time) => time switch
     {

@@ -32,6 +32,7 @@ internal sealed unsafe class GuardLoop : IDisposable
     private readonly GuardEffects _effects;
     private readonly HostFence _fence;
     private readonly GuardProofSender _proof;
+    private readonly GuardedPrimaries _primaries;
     private readonly FollowedProcess _daemon = new();
     private readonly Descriptor _timer;
     private readonly Descriptor _wake;
@@ -48,6 +49,9 @@ internal sealed unsafe class GuardLoop : IDisposable
         _stays = stays;
         _fence = fence;
         _proof = new GuardProofSender(memory, log);
+        _primaries = StartupException.Unless(
+            () => new GuardedPrimaries(memory, runDir, log),
+            $"the guard cannot use {PrimaryTable.FileName} in {runDir}", "see that it may write there");
         _effects = new GuardEffects(memory, _table, _scripts, _fence, log);
         _timer = RawPosix.TimerDescriptor(RawPosix.ClockBoottime, Posix.CloseOnExec | Posix.NonBlocking);
         _wake = OpenWake(Path.Combine(runDir, WakeName));
@@ -90,6 +94,7 @@ internal sealed unsafe class GuardLoop : IDisposable
         _effects.LeavesScripts = order.IsAcknowledged && now.Ticks - Volatile.Read(ref header->DaemonBeat) <= header->Lease
             && GroupKiller.IsSame((int)header->DaemonId, header->DaemonStart);
         _core.Step(now, order, _effects);
+        _primaries.Step(now);
         if (!_core.IsOverdue) _fence.Feed(now);
         if (order.Deadline is { } deadline && now >= deadline) Tell(now - deadline);
         Volatile.Write(ref header->IsReleasing, _core.IsReleasing ? 1 : 0);
@@ -106,6 +111,7 @@ internal sealed unsafe class GuardLoop : IDisposable
         _scripts.Dispose();
         _fence.Dispose();
         _proof.Dispose();
+        _primaries.Dispose();
     }
 
     private void Load()
@@ -164,7 +170,8 @@ internal sealed unsafe class GuardLoop : IDisposable
         if (RawPosix.Status((int)_memory.Handle.DangerousGetHandle(), answer, EmptyPath, LinkCount, answer) == 0
             && System.Runtime.CompilerServices.Unsafe.ReadUnaligned<int>(answer + LinkCountPlace) == 0) return true;
         // The guard first has to send its message often enough. Without it, the other node of a pair assumes that a host with a silent daemon may still run something.
-        return !_stays && Volatile.Read(ref _memory.Header->HasLeft) != 0 && _memory.TableNumber == _loaded && _table.Count == 0 && !_proof.HasMore;
+        return !_stays && Volatile.Read(ref _memory.Header->HasLeft) != 0 && _memory.TableNumber == _loaded
+            && _table.Count == 0 && !_proof.HasMore && !_primaries.HasAny;
     }
 
     private void Wait()
@@ -173,7 +180,8 @@ internal sealed unsafe class GuardLoop : IDisposable
         var beat = lease / BeatsPerLease;
         if (beat < BeatLeast) beat = BeatLeast;
         if (beat > BeatMax || lease == TimeSpan.Zero) beat = BeatMax;
-        var left = _core.NextWake == TimeSpan.MaxValue ? beat : _core.NextWake - MonotonicClock.Now;
+        var wake = _primaries.NextWake < _core.NextWake ? _primaries.NextWake : _core.NextWake;
+        var left = wake == TimeSpan.MaxValue ? beat : wake - MonotonicClock.Now;
         if (left > beat) left = beat;
         if (left <= TimeSpan.Zero) return;
         var time = RawPosix.TimerTime.Of(left);

@@ -17,6 +17,7 @@ internal static unsafe class GuardWarming
         typeof(GuardCore), typeof(GuardLoop), typeof(GuardEffects), typeof(GuardTable), typeof(StopScripts), typeof(GuardLog), typeof(GuardMemory),
         typeof(GroupKiller), typeof(FollowedProcess), typeof(ProcessStat), typeof(AddressRemoval), typeof(NetlinkRequest), typeof(NetlinkAttributes), typeof(NetlinkMessage),
         typeof(RawPosix), typeof(Posix), typeof(Descriptor), typeof(HostFence), typeof(WatchdogDevice), typeof(WatchdogDriver), typeof(SysrqTrigger),
+        typeof(GuardedPrimaries), typeof(PrimaryTable), typeof(PrimaryDeadline),
     ];
 
     public static void Run()

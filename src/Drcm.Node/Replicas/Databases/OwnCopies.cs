@@ -28,6 +28,9 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     /// <summary>The servers of each kind of database. Filled before the first <see cref="Follow"/>.</summary>
     public Dictionary<ResourceKind, IDatabaseServers> Servers { get; } = [];
 
+    /// <summary>Is disposed of with the copies. Null: a primary runs on without a lease.</summary>
+    public IPrimaryWatch? Watch { get; init; }
+
     /// <summary>Receives all copies, and why some cannot do what the log orders.</summary>
     public Action<ImmutableArray<CopyReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
 
@@ -124,6 +127,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         }
         var ended = Task.WhenAll(ending);
         await ended.WaitAsync(ShutdownPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (Watch is { } watch) await watch.DisposeAsync();
         if (ended.IsCompleted) await ended;
         else Notice("drcm ends, although its work on a database is not finished; see whether the server has stopped");
     }
@@ -152,7 +156,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
             var copy = new OwnCopy(
                 self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname),
                 Maintenance.Covers(_state, row.Id, self), Servers[row.Id.Kind], Tell,
-                server => Running?.Invoke(row.Id, server), moves, upgraded.GetValueOrDefault(row.Id));
+                server => Running?.Invoke(row.Id, server), moves, upgraded.GetValueOrDefault(row.Id), Watch);
             copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
             _copies.Add(row.Id, copy);
             _ = copy.Ended.ContinueWith(

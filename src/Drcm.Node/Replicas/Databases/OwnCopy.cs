@@ -3,6 +3,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Replicas.Databases;
 
@@ -27,6 +28,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     private readonly IDatabaseServers _servers;
     private readonly Action _tell;
     private readonly Action<int> _isRunning;
+    private readonly IPrimaryWatch? _watch;
     private readonly SemaphoreSlim _news = new(0);
     private readonly CancellationTokenSource _end = new();
     private readonly LastingProblem _problem = new(TimeProvider.System);
@@ -50,11 +52,12 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <param name="tell">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
     /// <param name="isRunning">Receives the main process of a server that was not there before.</param>
     /// <param name="former">The end of the copy before an upgrade, which has the same files in the spool.</param>
+    /// <param name="watch">Null: a primary runs on without a lease.</param>
     public OwnCopy(
         NodeId self, DatabaseDefinition row, DatabaseState? database, bool isMaintained, IDatabaseServers servers,
-        Action tell, Action<int> isRunning, MoveCommands moves, Task? former = null)
+        Action tell, Action<int> isRunning, MoveCommands moves, Task? former = null, IPrimaryWatch? watch = null)
     {
-        Moves = moves;
+        (Moves, _watch) = (moves, watch);
         (_self, Row, _servers, _tell, _isRunning) = (self, row, servers, tell, isRunning);
         (_database, _isMaintained) = (database, isMaintained);
         _running = Task.Run(() => RunAsync(former ?? Task.CompletedTask));
@@ -311,7 +314,11 @@ internal sealed class OwnCopy : IAsyncDisposable
 
     private void See(CopyReport report)
     {
-        if (_driver!.Server is { } server && server != _server) _isRunning(_server = server);
+        if (_driver!.Server is { } server)
+        {
+            if (server != _server) _isRunning(_server = server);
+            _watch?.See(server, PrimaryDeadline.Applies(_database, report, _isMaintained));
+        }
         if (report.Equals(Report)) return;
         // A server that is written to has a new position at each look.
         if (Report is not { } former || !former.Steady().Equals(report.Steady())) _changedAt = Stopwatch.GetTimestamp();

@@ -1,0 +1,126 @@
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Native;
+using Drcm.Node.Protection.Guarding;
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.StateMachine.Leases.Guarding;
+
+namespace Drcm.Node.Replicas.Postgres;
+
+/// <summary>The daemon's part of <see cref="PrimaryDeadline"/>: lists the primaries for the guard, probes them while
+/// the node has no lease, and stops those whose standbys confirm nothing. It also watches those that an earlier daemon
+/// has listed, because a daemon without a quorum gets no order from the log. Thread-safe.</summary>
+internal sealed class PrimaryWatch : IPrimaryWatch
+{
+    /// <summary>A refusal can end the lease at any time (O8).</summary>
+    private static readonly TimeSpan LookIntervalMax = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly PrimaryTable _table;
+    private readonly Action<string> _notice;
+    private readonly CancellationTokenSource _end = new();
+
+    /// <summary>For each place of the table; complete: the place is free.</summary>
+    private readonly Task[] _watches = [.. Enumerable.Repeat(Task.CompletedTask, PrimaryTable.Places)];
+    private bool _isEnded;
+
+    /// <param name="table">Is disposed of with the watch.</param>
+    /// <param name="notice">Receives what an administrator should know.</param>
+    public PrimaryWatch(PrimaryTable table, Action<string> notice)
+    {
+        (_table, _notice) = (table, notice);
+        foreach (var place in Places.Where(place => table.ServerAt(place) != 0)) Begin(place);
+    }
+
+    private static IEnumerable<int> Places => Enumerable.Range(0, PrimaryTable.Places);
+
+    public void LeaseMoved(TimeSpan? end)
+    {
+        lock (_lock)
+        {
+            if (_isEnded) return;
+            _table.LeasedUntil = PrimaryDeadline.LeasedUntil(_table.LeasedUntil, end, MonotonicClock.Now);
+        }
+    }
+
+    public void See(int server, bool needsBacking)
+    {
+        lock (_lock)
+        {
+            if (_isEnded) return;
+            // A mistake in the program ends the daemon.
+            if (_watches.FirstOrDefault(watch => watch.IsFaulted) is { } failed) throw failed.Exception!;
+            var listed = Places.FirstOrDefault(place => _table.ServerAt(place) == server, -1);
+            if (listed >= 0 && !needsBacking) _table.Free(listed);
+            if (listed >= 0 || !needsBacking || ProcessStat.Of(server) is not { } process) return;
+            // Without a free place, the next look tries again.
+            if (Array.FindIndex(_watches, watch => watch.IsCompleted) is not (>= 0 and var free)) return;
+            _table.List(free, process, MonotonicClock.Now);
+            Begin(free);
+        }
+    }
+
+    /// <summary>The primaries stay listed, for the guard and the next daemon.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        lock (_lock)
+        {
+            if (_isEnded) return;
+            _isEnded = true;
+        }
+        await _end.CancelAsync();
+        await Task.WhenAll(_watches);
+        _table.Dispose();
+        _end.Dispose();
+    }
+
+    private void Begin(int place) => _watches[place] = Task.Run(() => WatchAsync(place, _end.Token));
+
+    /// <summary>Never waits for the server or its disk.</summary>
+    private async Task WatchAsync(int place, CancellationToken end)
+    {
+        var (server, deadline) = (_table.ServerAt(place), PrimaryDeadline.OfDaemon());
+        var probe = new CommitProbe(server);
+        var asked = Task.FromResult(false);
+        while (!end.IsCancellationRequested && _table.IsRunning(place))
+        {
+            var now = MonotonicClock.Now;
+            var leased = _table.LeasedUntil - now;
+            if (asked.IsCompleted)
+            {
+                if (await asked) _table.Confirm(place, now);
+                asked = leased > TimeSpan.Zero
+                    ? CloseAsync(probe)
+                    : Task.Run(() => probe.IsConfirmedAsync(end), CancellationToken.None);
+            }
+            if (deadline.IsDue(now, _table.BackedUntil(place)) && _table.Stop(place))
+            {
+                _notice($"the primary of PostgreSQL (process {server}) is stopped: this node has no lease, and too few "
+                    + "replicas confirm its commits, so another node may have taken over. It returns by itself when "
+                    + "this node reaches the cluster again");
+                await UntilEndedAsync(place, end);
+            }
+            await PauseAsync(leased, end);
+        }
+        if (!end.IsCancellationRequested) _table.Free(place);
+        _ = asked.ContinueWith(_ => CloseAsync(probe), TaskScheduler.Default);
+    }
+
+    private async Task UntilEndedAsync(int place, CancellationToken end)
+    {
+        while (!end.IsCancellationRequested && _table.IsRunning(place)) await PauseAsync(TimeSpan.Zero, end);
+    }
+
+    /// <summary>A session would take one of the few places that PostgreSQL reserves for superusers.</summary>
+    private static async Task<bool> CloseAsync(CommitProbe probe)
+    {
+        await probe.DisposeAsync();
+        return false;
+    }
+
+    private static async Task PauseAsync(TimeSpan leased, CancellationToken end)
+    {
+        var ticks = Math.Clamp(leased.Ticks, PrimaryDeadline.ProbeInterval.Ticks, LookIntervalMax.Ticks);
+        await Task.Delay(new TimeSpan(ticks), end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}

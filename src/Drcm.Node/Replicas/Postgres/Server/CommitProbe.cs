@@ -1,0 +1,46 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>Finds out whether enough standbys confirm the commits of a primary, with a commit that changes no data.
+/// <c>pg_stat_replication</c> cannot tell: it lists a standby that is cut off until <c>wal_sender_timeout</c>. The
+/// probe needs neither the log nor cm.cfg. One call at a time.</summary>
+/// <param name="server">The main process.</param>
+internal sealed class CommitProbe(int server) : IAsyncDisposable
+{
+    private const string Commit = "select pg_logical_emit_message(true, 'drcm', '')";
+
+    private (DatabaseFiles Files, LocalSession Session)? _found;
+
+    /// <summary>Does not return while the commit waits.</summary>
+    /// <returns>True also for a server that is stopping in order, whose last checkpoint should not be cut off. False:
+    /// the server refuses, or the call was cancelled.</returns>
+    public async Task<bool> IsConfirmedAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (files, local) = _found ??= Find();
+            var isStopping = Postmaster.Of(files) is { IsStopping: true };
+            if (isStopping) await local.DisposeAsync();
+            else _ = await (await local.GetAsync(cancellationToken)).AskAsync(Commit, cancellationToken);
+            return true;
+        }
+        catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException
+            or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Closes the session. The next call opens another one.</summary>
+    public ValueTask DisposeAsync() => _found?.Session.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    /// <summary>A session needs only the data directory, in which the server works, and its owner.</summary>
+    private (DatabaseFiles, LocalSession) Find()
+    {
+        var data = FileFacts.RealPath($"/proc/{server}/cwd");
+        var files = new DatabaseFiles(data, Settings: "", Programs: "", Version: 0, FileOwner.Of(data), Log: "");
+        return (files, new LocalSession(files));
+    }
+}
