@@ -96,6 +96,11 @@ internal static class ClusterBreaks
         ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes, 24) { Story = "the-lost-primary-returns" },
         ["loss-keeps-generation"] = new(OldDatabaseRules.LossKeepsGeneration) { Story = "pair-the-host-that-was-given-up-returns" },
         ["older-history-decides"] = new(OldDatabaseRules.OlderHistoryDecides, 2686) { Story = "pair-loss-in-the-older-history" },
+        ["cut-off-primary-serves"] = new(OldDatabaseRules.CutOffPrimaryServes) { Story = "primary-cut-off" },
+        ["guard-leaves-primary"] =
+            new(WorldRules.All with { GuardEndsPrimary = false }) { Story = "primary-without-daemon" },
+        ["primary-ends-with-lease"] =
+            new(WorldRules.All with { ProbesStandbys = false }) { Story = "primary-without-quorum" },
         ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },
         ["own-copy-is-the-newest"] = new(OldDiskRules.OwnCopyIsTheNewest) { Story = "disk-of-the-primary-fails" },
         ["look-is-used-again"] = new(OldDiskRules.LookIsUsedAgain) { Story = "disk-is-busy" },

@@ -32,6 +32,15 @@ internal sealed record WorldRules
     /// <summary>A host that a recovery has left behind stops its database. Off: only what needs a lease.</summary>
     public bool StopsDiscardedCopies { get; init; } = true;
 
+    /// <summary>Rule 10 of databases. Off: the daemon leaves a primary without a lease running.</summary>
+    public bool DaemonEndsPrimary { get; init; } = true;
+
+    /// <summary>Rule 10 of databases. Off: the guard does.</summary>
+    public bool GuardEndsPrimary { get; init; } = true;
+
+    /// <summary>Rule 10 of databases. Off: only a lease backs a primary, whatever its standbys confirm.</summary>
+    public bool ProbesStandbys { get; init; } = true;
+
     /// <summary>Rule 8 of databases. Off: an accepted loss begins no generation.</summary>
     public bool RenewsGenerationAfterLoss { get; init; } = true;
 

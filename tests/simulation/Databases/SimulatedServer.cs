@@ -38,12 +38,15 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
         get
         {
             if (Role != CopyRole.Primary) return null;
-            var list = _old.Or(_new);
+            var list = List;
             if (list.IsNobody) return Wal;
             int[] flushed = [.. list.Copies.Concat(list.Copies.Select(Former)).Select(ConfirmedBy).OrderDescending()];
             return list.Copies.Count < list.Needed ? "" : Wal[..Math.Min(Wal.Length, flushed[list.Needed - 1])];
         }
     }
+
+    /// <summary>What a commit needs while the processes read a new list.</summary>
+    public SyncList List => _old.Or(_new);
 
     public int ConfirmedBy(string copy) => _confirmed.GetValueOrDefault(copy);
 

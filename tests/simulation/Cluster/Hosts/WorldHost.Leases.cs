@@ -67,6 +67,7 @@ internal sealed partial class WorldHost
     private void MoveLease(TimeSpan? end)
     {
         _leaseEnd = end;
+        _world.Database?.Of(Id).Watch.LeaseMoved(end);
         IsTouched = true;
     }
 

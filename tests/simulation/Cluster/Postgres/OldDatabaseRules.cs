@@ -38,6 +38,10 @@ internal static class OldDatabaseRules
     /// <summary>A node that has learned of a newer history still accepts a loss, and promotes its copy.</summary>
     public static WorldRules OlderHistoryDecides { get; } = WorldRules.All with { DecidesNothingAfterSteppingDown = false };
 
+    /// <summary>Without rule 10, only an entry of the log ends a primary, and one that is cut off gets none.</summary>
+    public static WorldRules CutOffPrimaryServes { get; } =
+        WorldRules.All with { DaemonEndsPrimary = false, GuardEndsPrimary = false };
+
     /// <summary>A recovery accepts a loss only if its log names a lost node as the last primary.</summary>
     public static WorldRules RecoveryTrustsLastPrimary { get; } = WorldRules.All with
     {

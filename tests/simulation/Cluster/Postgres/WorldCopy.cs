@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
@@ -52,6 +53,8 @@ internal sealed class WorldCopy(World world, WorldDatabase database, WorldData d
         if (problem.Length == 0) _fineAt = world.Now;
         var before = (Report, Problem);
         (Report, Problem) = (Look(), world.Now - _fineAt < ProblemPatience ? "" : problem);
+        data.Watch.See(PrimaryDeadline.Applies(_record, Report, _work.IsMaintained));
+        database.Ends.Look(data.Host.Id, isExempt: _work.IsMaintained || _record is not { List.IsNobody: false });
         return (Report, Problem) != before;
     }
 

@@ -21,11 +21,16 @@ internal sealed class WorldData
         Server = new SimulatedServer(world.Random, database.Timelines);
         Server.Stop();
         Memory = NewCopy();
+        Watch = new WorldPrimaryWatch(world, this);
     }
 
     public WorldHost Host { get; }
 
     public SimulatedServer Server { get; }
+
+    public WorldPrimaryWatch Watch { get; }
+
+    public bool IsPromotedByHand => _promotion is null;
 
     public CopyMemory Memory { get; set; }
 
@@ -56,6 +61,10 @@ internal sealed class WorldData
     /// <summary>The other server accepts a session from this host.</summary>
     public bool Reaches(WorldData other) =>
         other.IsRunning && !other.Host.IsFrozen && !_world.Network.IsCut(Host.Id, other.Host.Id) && !_world.Network.IsCut(other.Host.Id, Host.Id);
+
+    /// <summary>This standby streams from that primary, and its commits may wait for it.</summary>
+    public bool Confirms(WorldData primary, SyncList list) => IsStreaming && !Host.IsFrozen
+        && _connection is var (source, name) && source == primary && list.Copies.Contains(name);
 
     public void Connect(WorldData source) => (_connection, Server.Source) = ((source, Memory.Name), source.Server);
 

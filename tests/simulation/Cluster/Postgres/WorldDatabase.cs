@@ -20,6 +20,7 @@ internal sealed class WorldDatabase
     {
         _world = world;
         Rows = new AcknowledgedRows(world);
+        Ends = new PrimaryEnds(world);
         Operator = new DatabaseOperator(world, this);
         foreach (var host in world.Hosts.Values) _data.Add(host.Id, new WorldData(world, this, host));
     }
@@ -27,6 +28,8 @@ internal sealed class WorldDatabase
     public Timelines Timelines { get; } = new();
 
     public AcknowledgedRows Rows { get; }
+
+    public PrimaryEnds Ends { get; }
 
     public DatabaseOperator Operator { get; }
 
@@ -43,6 +46,8 @@ internal sealed class WorldDatabase
         foreach (var (node, data) in _data)
         {
             data.Advance();
+            data.Watch.Advance();
+            Ends.Check(data);
             if (data.Server.Role != CopyRole.Primary || data.Host.IsFrozen) continue;
             if (_world.Random.Chance(WriteChance)) data.Server.Write();
             Rows.Acknowledge(node, data.Server.Acknowledged!);
