@@ -216,7 +216,7 @@ internal static class DaemonAssembly
         words.AddAlerts(alerts);
         words.AddDirectories(replicator);
         SetAsideAssembly.AddRemoval(words, aside);
-        PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>());
+        PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>(), safety);
         var steps = new CopySteps(identity.Id, log.Requests, databases);
         var jobs = new JobParts(loop, view, commands, forecasts, steps, identity.ConfigFile);
         new JobHandler(identity.Id, jobs, loggers.CreateLogger<JobHandler>()).AddTo(words.Routes);

@@ -28,6 +28,7 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
             "this drcm cannot read the cluster's cm.cfg", "install the release of the cluster", ExitCodes.Failed);
         if (offer.IsListed) NewHost.RequireNoCopies(offer.Node, file);
         host.Confirm("node join", file, ReplacedData.Of(file.Definition!, here, new LinuxHost()));
+        host.Agreed = [.. ReplacedData.Databases(file.Definition!, here)];
         if (Stopwatch.GetElapsedTime(offeredAt).TotalMilliseconds > offer.RemainingMs)
             throw new ControlException("the token has expired meanwhile", "run drcm node invite", ExitCodes.Failed);
 

@@ -6,6 +6,7 @@ using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Views.Protocol.Joining;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Changing.Joining;
 
@@ -37,6 +38,10 @@ internal sealed partial class NewHost(string config, bool isSure)
     public string Config => config;
 
     public DaemonService Service { get; } = new();
+
+    /// <summary>The databases whose copies may replace what this host has. The daemon refuses that otherwise.
+    /// </summary>
+    public ImmutableArray<DatabaseDefinition> Agreed { get; set; } = [];
 
     private string Home => Path.GetDirectoryName(config)!;
 
@@ -110,7 +115,9 @@ internal sealed partial class NewHost(string config, bool isSure)
             _placed.AtUndo(() => File.Delete(previous));
             ImmutableArray<FileCopy> copies =
                 [.. files.Select(file => _placed.Receive(node, Home, new FileOrder(file, IsPreview: false)))];
-            PrepareSpool(CmConfigReader.Read(text).Local.SpoolDir);
+            var spool = CmConfigReader.Read(text).Local.SpoolDir;
+            PrepareSpool(spool);
+            foreach (var row in Agreed) WriteAgreement(spool, row);
             _placed.AtUndo(Service.Stop);
             Service.Start();
             return copies;
@@ -176,6 +183,15 @@ internal sealed partial class NewHost(string config, bool isSure)
         _placed.MakeFolder(Keys, AuthKeyRules.DirectoryMode);
         _placed.AtUndo(() => Array.ForEach(Entries(Keys), File.Delete));
         AuthKeyFile.Create(config, key);
+    }
+
+    private void WriteAgreement(string spool, DatabaseDefinition row)
+    {
+        var path = Path.Combine(spool, PostgresJoin.FileOf(row.Id));
+        // The undo of the spool removes the folder.
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        _placed.AtUndo(() => File.Delete(path));
+        File.WriteAllText(path, $"{row.Cluster}\n");
     }
 
     private void PrepareSpool(string spool)

@@ -3,14 +3,18 @@ namespace Drcm.Cli.Changing.Joining;
 /// <summary>Finds the data on this host that the resources of a cluster would replace.</summary>
 internal static class ReplacedData
 {
+    /// <summary>The databases that the node will copy.</summary>
+    public static IEnumerable<DatabaseDefinition> Databases(ClusterDefinition definition, NodeDefinition node) =>
+        definition.Resources.OfType<DatabaseDefinition>().Where(d => ReleaseRules.MayRun(node, d.Id));
+
     /// <returns>One line for each place.</returns>
     public static IEnumerable<string> Of(ClusterDefinition definition, NodeDefinition node, IHostFacts host)
     {
         // Only a running server could tell whether anybody has stored something, so this is always asked.
-        foreach (var database in definition.Resources.OfType<DatabaseDefinition>().Where(d => MayRun(d.Id)))
+        foreach (var database in Databases(definition, node))
         {
             yield return $"any data in {database.Cluster}, by a copy of {database.Id}; "
-                + "their server is stopped, and they are kept for 7 days";
+                + "their server is stopped, and they are set aside";
         }
         foreach (var ip in definition.Resources.OfType<IpAddressDefinition>())
         {

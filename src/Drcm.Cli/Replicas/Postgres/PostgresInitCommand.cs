@@ -30,6 +30,8 @@ internal static class PostgresInitCommand
             if (plan.WhyNot.IsEmpty && !parsed.GetValue(yes))
                 Confirmation.Ask("postgres init", string.Join('\n', PostgresPlanText.Of(plan)), Word, "that", "see it with --dry-run, then give --yes");
             else if (plan.WhyNot.IsEmpty) foreach (var warning in PostgresPlanText.Warnings(plan)) Console.Error.WriteLine($"drcm: warning: {warning}");
+            foreach (var host in plan.Others.Where(o => plan.WhyNot.IsEmpty && o.DataName.Length > 0 && !o.IsStandby))
+                await OtherDatabases.AgreeAsync(client, name, host, job: null, cancellationToken);
             var answer = await client.InitPostgresAsync(name, cancellationToken);
             if (isJson || answer.Outcome != CommandOutcome.Committed) return OperatorAction.Report(answer, isJson);
             foreach (var line in answer.Lines) Console.Out.WriteLine($"{line}.");

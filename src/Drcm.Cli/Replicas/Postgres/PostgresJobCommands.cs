@@ -38,9 +38,21 @@ internal static class PostgresJobCommands
         Create(DatabaseJobs.Switchover, "move the primary to a standby. No row is lost, and no request stays behind"),
         new Argument<string?>(Node) { Description = "default: the first that can", Arity = ArgumentArity.ZeroOrOne });
 
-    public static Command Reinit() => OfNode(
-        Create(DatabaseJobs.Reinit, "have a standby copy all data again. What it has is kept for 7 days"),
-        new Argument<string?>(Node) { Description = "the node of the standby", Arity = ArgumentArity.ExactlyOne });
+    public static Command Reinit()
+    {
+        var command = Create(DatabaseJobs.Reinit, "have a standby copy all data again. What it has is set aside");
+        var node = new Argument<string>(Node) { Description = "the node of the standby" };
+        var yes = new Option<bool>("--yes") { Description = "do not ask before another database there is replaced" };
+        command.Arguments.Add(node);
+        command.Options.Add(yes);
+        return command.Asking(async (parsed, client, stop) =>
+        {
+            var named = parsed.GetRequiredValue(node);
+            await OtherDatabases.AskAsync(
+                client, NicknameIn(parsed), named, parsed.GetValue<bool>(DryRun), parsed.GetValue(yes), stop);
+            return await RunAsync(parsed, client, Request(parsed) with { Node = named }, stop);
+        });
+    }
 
     public static Command Create(string word, string explanation) => new(word, explanation)
     {

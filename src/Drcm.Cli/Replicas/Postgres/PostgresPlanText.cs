@@ -23,13 +23,15 @@ internal static class PostgresPlanText
 
     private static string Of(PostgresHost host) => host switch
     {
-        { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data, which replaces its own. "
+        { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data. "
+            + "If it has other data, the status says what to do. "
             + "If it has had the primary since this node, start it first: it has NEWER ROWS, and its standbys would lose them too.",
         { IsStandby: true } => $"{host.Node} is a standby of this database already, and copies nothing.",
-        { WasPrimary: true } => $"{host.Node} HAD A PRIMARY of this database, so it may have NEWER ROWS in {host.Directory}. They are replaced, and stay beside "
-            + $"the copy for 7 days. To continue with them, run this command on {host.Node} instead.",
+        { WasPrimary: true } => $"{host.Node} HAD A PRIMARY of this database, so it may have NEWER ROWS "
+            + $"in {host.Directory}. They are replaced, and set aside until you remove them. "
+            + $"To continue with them, run this command on {host.Node} instead.",
         { HasUserData: true } => $"{host.Node} copies the data. It has OTHER DATABASES ({DatabaseFindings.Size(host.Bytes)}) in {host.Directory}: "
-            + "they are replaced, and stay beside the copy for 7 days.",
+            + "they are replaced, and set aside until you remove them.",
         { Directory.Length: > 0 } => $"{host.Node} copies the data, which replaces the empty PostgreSQL in {host.Directory}.",
         _ => $"{host.Node} copies the data. It has no PostgreSQL cluster yet, and gets one.",
     };

@@ -60,4 +60,8 @@ internal static class PeerKind
 
     /// <summary>The node is to delete data that it has set aside.</summary>
     public const byte SetAsideRemoval = 46;
+
+    /// <summary>Whether the node has another database in the place of a copy; with a yes, it may replace that.
+    /// </summary>
+    public const byte DatabaseOtherData = 50;
 }

@@ -22,6 +22,10 @@ internal interface ICopyDriver : IAsyncDisposable
     /// since.</summary>
     bool IsBeginning { get; }
 
+    /// <summary>Another database is in the place of the copy, and is left alone. The node has no copy to report.
+    /// </summary>
+    bool HasOtherDatabase => false;
+
     /// <summary>The server and the files are left to the administrator.</summary>
     bool IsMaintained { get; set; }
 

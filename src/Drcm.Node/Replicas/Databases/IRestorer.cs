@@ -23,7 +23,7 @@ internal interface IRestorer
     Task RestoreAsync(ChosenBackup backup, CancellationToken cancellationToken);
 
     /// <summary>Refuses a folder that cannot replace the copy. Changes nothing.</summary>
-    void Check(string folder);
+    Task CheckAsync(string folder, CancellationToken cancellationToken);
 
     /// <summary>Runs a server on the folder that only this host can read, and replays its WAL.</summary>
     /// <param name="say">Receives the progress.</param>

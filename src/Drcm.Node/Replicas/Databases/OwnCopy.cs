@@ -177,6 +177,9 @@ internal sealed class OwnCopy : IAsyncDisposable
     private ICopyDriver Found => _driver
         ?? throw new ReplicaException(Problem ?? $"{_self} has not found its copy of {Row.Id} yet");
 
+    /// <summary>See <see cref="ICopyDriver.HasOtherDatabase"/>.</summary>
+    public bool HasOtherDatabase => _driver?.HasOtherDatabase == true;
+
     /// <summary>See <see cref="ICopyDriver.Lowers"/>.</summary>
     public bool Lowers => _driver?.Lowers == true;
 
@@ -314,6 +317,13 @@ internal sealed class OwnCopy : IAsyncDisposable
 
     private void See(CopyReport report)
     {
+        if (HasOtherDatabase)
+        {
+            if (Report is null) return;
+            Report = null;
+            _tell();
+            return;
+        }
         if (_driver!.Server is { } server)
         {
             if (server != _server) _isRunning(_server = server);

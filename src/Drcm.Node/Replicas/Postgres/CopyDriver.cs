@@ -114,6 +114,8 @@ internal sealed class CopyDriver : ICopyDriver
 
     public bool IsBeginning => new FormerServer(_site).IsNoted;
 
+    public bool HasOtherDatabase => _state.HasOtherDatabase;
+
     public bool IsMaintained
     {
         get => _hold.IsOn;

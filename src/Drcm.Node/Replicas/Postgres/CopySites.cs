@@ -4,6 +4,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Upgrades;
 using Drcm.Node.Spool.Keys;
+using Drcm.Node.Spool.Safety;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -26,6 +27,12 @@ internal sealed class CopySites(
     /// <summary>A node that has left the configuration keeps the primary until another one has it.</summary>
     private readonly ConcurrentDictionary<NodeId, NodeDefinition> _known = [];
 
+    /// <summary>The data directory of each row that was found, by the row's value.</summary>
+    private readonly ConcurrentDictionary<string, string> _found = new(StringComparer.Ordinal);
+
+    /// <summary>That of the daemon.</summary>
+    public DataSafety Safety { get; init; } = new(spool);
+
     /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
 
@@ -46,13 +53,19 @@ internal sealed class CopySites(
     public async Task<CopySite> FindAsync(PostgresDefinition row, CancellationToken cancellationToken)
     {
         var name = row.Id.Nickname;
-        await new UpgradeMemory(Memory(name)).TakeOverAsync(row.Cluster, text => notice($"{name}: {text}"));
+        var isJoining = AgreementOf(name).TakeJoin(row.Cluster);
+        await new UpgradeMemory(Memory(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
         if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
         {
             if (Memory(name).WhyMissing(missing.Name, missing.State) is { } why) throw new DatabaseException(why);
             await missing.CreateAsync(cancellationToken);
         }
         var files = await _search.FindAsync(row.Cluster, cancellationToken);
+        _found[row.Cluster] = files.Data;
+        // As on the way back from a major upgrade.
+        Safety.Release(files.Data);
+        if (isJoining && Agreement.NameOf(files) is { } data)
+            AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
         WantedSlots Slots() => WantedSlots.Of(Present(row), files.Version);
         return new CopySite(
             name, files, Memory(name), node => AddressOf(node, Present(row), files.Port), configured().Timing.DeadAfter,
@@ -60,6 +73,8 @@ internal sealed class CopySites(
         {
             Self = self,
             Cluster = row.Cluster,
+            Safety = Safety,
+            OtherFolders = token => OtherFoldersAsync(row.Id, token),
             Unit = DistributionUnit.Of(row),
             HungAfter = () => Present(row).HangTimeout,
             Tls = () => TlsDemand.Of(Present(row), name: ""),
@@ -74,6 +89,42 @@ internal sealed class CopySites(
             Clients = () => ClientAddress.Of(configured(), row.Id),
             HasSlots = () => Present(row).SyncCopies > 1 || Slots().Logical,
         };
+    }
+
+    /// <summary>Once, before any copy is opened: hands what earlier releases have kept to <see cref="Safety"/>, and
+    /// tells that what it must not delete.</summary>
+    public void ConnectSafety()
+    {
+        var folder = Path.Combine(spool, DirectoryName);
+        foreach (var record in BestEffort.Read(() => Directory.GetFiles(folder, $"*{KeptData.OwnRecord}"), []))
+        {
+            _ = BestEffort.Do(
+                () => KeptData.Migrate(Safety, record, DateTimeOffset.UtcNow),
+                why => notice($"the status does not name the folders in {record} yet: {why}"));
+        }
+        Safety.InUse.Add(path => KeptData.WhyNeeded(Safety, LiveData(), path));
+        Safety.Deleted += (subject, path) =>
+        {
+            if (ResourceId.TryParse(subject, out var id) && id.Kind == ResourceKind.Postgres)
+                Deleted(id.Nickname, path);
+        };
+    }
+
+    public Agreement AgreementOf(string database) => new(PathOf(database));
+
+    private IEnumerable<string> LiveData() => configured().Resources.OfType<PostgresDefinition>()
+        .Select(row => _found.GetValueOrDefault(row.Cluster)).OfType<string>();
+
+    /// <summary>Also of rows that do not list this node: the site may run them here by itself.</summary>
+    private async Task<string[]> OtherFoldersAsync(ResourceId own, CancellationToken cancellationToken)
+    {
+        var definition = configured();
+        List<string> folders = [.. definition.Replications.Select(row => row.Directory)];
+        foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(row => row.Id != own))
+        {
+            if (await _search.DataOfAsync(row.Cluster, cancellationToken) is { } data) folders.Add(data);
+        }
+        return [.. folders];
     }
 
     private PostgresDefinition Present(PostgresDefinition row) =>

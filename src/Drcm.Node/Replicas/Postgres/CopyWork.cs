@@ -45,6 +45,12 @@ internal sealed class CopyWork
         if (order is Follow) (_state.FailedPromotion, _state.Pause) = (null, null);
         _state.Trouble = _state.FailedPromotion;
         await new RestoredExchange(_site).RunAsync(order, _hold, cancellationToken);
+        if (order is StopCopy && _standby.Other.MayBeThere)
+        {
+            ForgetCopy();
+            return;
+        }
+        if (order is not StopCopy) await _standby.Other.BeforeOrderAsync(order, cancellationToken);
         if (_own.Server.Running is { } server)
         {
             // A daemon that was killed during a planned move has left the server closed.
@@ -134,9 +140,17 @@ internal sealed class CopyWork
         await _own.Server.StopAsync(cancellationToken);
         CopySlots.RemoveAll(_site.Files);
         DatabaseSettings.Remove(_site.Files);
+        ForgetCopy();
+        if (!isPrimary) return;
+        _site.Notice($"{_site.Database}: this node had the primary; to run it without drcm, "
+            + $"remove {_site.Files.StandbySignal}, then unmask and start its unit");
+    }
+
+    private void ForgetCopy()
+    {
         new FormerServer(_site).Forget();
         _site.Memory.BeginAnew();
         _site.Settings.Forget();
-        if (isPrimary) _site.Notice($"{_site.Database}: this node had the primary; to run it without drcm, remove {_site.Files.StandbySignal}, then unmask and start its unit");
+        _site.Agreement.Forget();
     }
 }

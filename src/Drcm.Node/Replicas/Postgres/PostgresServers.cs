@@ -25,6 +25,7 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
             site.Memory.BeginAnew();
             site.Settings.Forget();
         }
+        _ = BestEffort.Do(() => KeptData.SetAsideUnrecorded(site));
         if (KeptData.Unrecorded(site) is [_, ..] folders)
         {
             site.Notice($"{site.Database}: drcm has no record of {string.Join(", ", folders)}, "

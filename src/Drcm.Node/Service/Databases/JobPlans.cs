@@ -188,7 +188,7 @@ internal sealed class JobPlans : IJobPlan
             var copied = _job.LineIn(await _job.StatusAsync())?.Copies.FirstOrDefault(c => c.Node == node)?.Copied;
             if (copied >= told + ProgressStep) await _job.SayAsync($"{node} has copied {told = copied.Value} %.");
         }
-        return new JobStep($"{node} copies all data from {_primary}. What it has now is kept for 7 days.", async () =>
+        return new JobStep($"{node} copies all data from {_primary}. What it has now is set aside.", async () =>
         {
             await _job.OnAsync(node, CopyStep.Replace, TellProgressAsync);
             await UntilFollowsAsync(node);

@@ -76,14 +76,14 @@ internal sealed class RestorePlan : IJobPlan
         {
             foreach (var step in await RestoreAsync(time)) yield return step;
         }
-        else _restorer.Check(Folder);
+        else await _restorer.CheckAsync(Folder, _job.Stop);
         yield return new(
             $"A server that only {_self} can read starts on {Folder}, and replays the WAL.",
             async () => _opened = await _restorer.OpenAsync(Folder, _job.SayAsync, _job.Stop));
         if (_request.Type != DatabaseJobs.UseRestored) yield break;
         yield return new("That server begins a new timeline, and ends.", FinishAsync);
         yield return new(
-            $"All servers stop, and these data replace {_job.Database}. Each node keeps what it has for 7 days.",
+            $"All servers stop, and these data replace {_job.Database}. Each node sets aside what it has.",
             ReplaceAsync);
         if (!_staysStopped) yield return new($"{_self} becomes the primary.", UntilServingAsync);
     }

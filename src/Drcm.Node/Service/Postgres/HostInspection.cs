@@ -24,12 +24,13 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
                 return host with { Problem = VersionProblem(missing.Version) ?? NewPortProblem() ?? TakenPortProblem(missing) ?? "" };
             }
             var files = await new DatabaseSearch(debian).FindAsync(needs.Cluster, cancellationToken);
-            var (control, hasUserData) = (ControlFile.Of(files), KeptData.HasUserData(files));
+            var (control, hasUserData) = (ControlFile.Of(files), StoredData.HasUserData(files));
             host = host with
             {
                 Directory = files.Data,
                 Bytes = SizeOf(Path.Combine(files.Data, "base")),
                 HasUserData = hasUserData,
+                DataName = Agreement.NameOf(files) ?? "",
                 IsStandby = control.IsStandby && $"{control.System}" == needs.System,
                 // The empty clusters of cloned hosts have the same identifier, too.
                 WasPrimary = hasUserData && !control.IsStandby && $"{control.System}" == needs.System,
@@ -44,7 +45,7 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
         }
     }
 
-    private static long SizeOf(string directory) => BestEffort.Read(
+    public static long SizeOf(string directory) => BestEffort.Read(
         () => new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Length), 0);
 
     private string? ProblemOf(DatabaseFiles files, PostgresHost host)

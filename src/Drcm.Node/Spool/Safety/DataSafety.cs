@@ -103,6 +103,19 @@ internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
         _changed[item.Path] = true;
     }
 
+    /// <summary>Forgets an item that somebody has put back into use where it is.</summary>
+    /// <exception cref="IOException">It is still recorded.</exception>
+    public void Release(string path)
+    {
+        lock (_lock)
+        {
+            var next = Lines.RemoveAll(line => line.Path == path);
+            if (next.Count == Lines.Count) return;
+            DurableFile.Replace(_record, Encoding.UTF8.GetBytes(string.Concat(next.Select(line => $"{line.Line}\n"))));
+            _lines = next;
+        }
+    }
+
     /// <summary>Why the file system of a folder has no room to set that much aside; null: it has.</summary>
     public static string? WhyNoRoom(string place, long bytes) =>
         new DriveInfo(place).AvailableFreeSpace is var free && free < bytes

@@ -4,6 +4,7 @@ using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Service.Postgres;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.State.Rules;
@@ -18,10 +19,13 @@ internal static class PostgresAssembly
     /// <summary>A loop that has ended answers no question.</summary>
     private static readonly TimeSpan LoopPatience = TimeSpan.FromSeconds(1);
 
-    public static void Assemble(ControlAssembly node, OwnCopies copies, KeyRing keys, ILogger logger)
+    public static void Assemble(
+        ControlAssembly node, OwnCopies copies, KeyRing keys, ILogger logger, DataSafety safety)
     {
         var self = node.Identity.Id;
-        var sites = Sites(node.Identity, keys, node.Loop, node.Commands, logger);
+        var sites = Sites(node.Identity, keys, node.Loop, node.Commands, logger, safety);
+        sites.ConnectSafety();
+        AddOtherData(node, copies, sites);
         copies.Servers[ResourceKind.Postgres] = new PostgresServers(sites.FindAsync) { GivesUp = sites.GiveUpCopy };
         copies.Notice = text => logger.LogWarning("{Text}", text);
         var init = new InitHandler(self, node.Peers, node.Loop, copies, node.Commands);
@@ -35,11 +39,26 @@ internal static class PostgresAssembly
             ControlProtocol.PostgresRestart, async (call, stop) => await restart.RunAsync(call.Name, stop));
     }
 
+    private static void AddOtherData(ControlAssembly node, OwnCopies copies, CopySites sites)
+    {
+        var other = new OtherDataHandler(
+            node.Identity.Id, node.Peers, sites.AgreementOf,
+            name => copies.Of(new ResourceId(ResourceKind.Postgres, name)) is { HasOtherDatabase: true });
+        node.Routes.Add(
+            ControlProtocol.PostgresOtherData,
+            async (call, stop) => new(Postgres: await other.FindAsync(node.Loop.State, call.Request, stop)));
+        node.Routes.AddCommand(
+            ControlProtocol.PostgresAgree,
+            async (call, stop) => await other.AgreeAsync(node.Loop.State, call.Actor, call.Request, stop));
+    }
+
     private static CopySites Sites(
-        NodeIdentity identity, KeyRing keys, NodeLoop loop, CommandForwarder commands, ILogger logger) => new(
+        NodeIdentity identity, KeyRing keys, NodeLoop loop, CommandForwarder commands, ILogger logger,
+        DataSafety safety) => new(
         identity.Id, identity.Local.SpoolDir, keys, () => loop.State.Definition ?? identity.Definition,
         text => logger.LogWarning("{Text}", text))
     {
+        Safety = safety,
         IsCopied = name => loop.State.Databases.TryGetValue(name, out var database) && database.Last.Node != identity.Id
             && !Maintenance.Covers(loop.State, new ResourceId(ResourceKind.Postgres, name), identity.Id),
         MayGiveUp = name => loop.State is { Level: >= FeatureLevel.Fourth } state

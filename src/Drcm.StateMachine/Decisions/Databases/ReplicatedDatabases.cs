@@ -62,7 +62,7 @@ internal static class ReplicatedDatabases
 
     /// <summary>A sentence: where an operator finds the rows that are given up.</summary>
     private static string WhereKept(DatabaseDefinition row, NodeId chosen, NodeId[] others) =>
-        $"{Words.List(others)} will copy the data of {chosen}; the former data stay there for 7 days, "
+        $"{Words.List(others)} will copy the data of {chosen}; the former data are set aside there, "
         + $"beside the data directory in {row.Cluster.TrimEnd('/').Split('/')[^1]}.replaced-DATE";
 
     public static void Run(Plan plan, ReportStrayCopy command)

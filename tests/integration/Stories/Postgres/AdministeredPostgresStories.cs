@@ -155,8 +155,8 @@ public sealed class AdministeredPostgresStories
 
         await ShopCluster.RunAsync(shop[1], $"sql 'insert into {RowWriter.Table} values (0)'");
         foreach (var daemon in shop.Hosts.Daemons) await shop.Hosts.UntilAsync("it has the new data", async _ => await ShopCluster.RunAsync(daemon, rows) == "2", Test);
-        // The first of the two has the cluster from before the first init.
-        foreach (var daemon in shop.Hosts.Daemons[1..]) Assert.Equal("2", await ShopCluster.RunAsync(daemon, "ls -d $PGDATA.replaced-* | wc -l"));
+        foreach (var daemon in shop.Hosts.Daemons[1..])
+            Assert.Equal("1", await ShopCluster.RunAsync(daemon, "ls -d $PGDATA.replaced-* | wc -l"));
     }
 
     private static async Task ApplyAsync(ShopCluster shop, string? options)

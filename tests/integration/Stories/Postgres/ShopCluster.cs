@@ -99,6 +99,9 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <summary>Runs <c>init</c> on node1, and returns when both standbys may take over.</summary>
     public async Task BeginAsync()
     {
+        var plan = await this[1].Control.PostgresPlanAsync("shop", Test);
+        foreach (var host in plan.Others.Where(other => other.DataName.Length > 0))
+            await OtherDatabases.AgreeAsync(this[1].Control, "shop", host, job: null, Test);
         var begun = await this[1].Control.InitPostgresAsync("shop", Test);
         Assert.True(begun.Outcome == CommandOutcome.Committed, string.Join('\n', begun.Lines));
         await UntilWholeAsync();

@@ -12,10 +12,14 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
 
     private const int StatePlace = 16;
     private const int CheckpointPlace = 32;
+    private const int NextObjectPlace = 72;
     private const int Stopped = 1;
     private const int StoppedInRecovery = 2;
     private const int InRecovery = 5;
     private const int InProduction = 6;
+
+    /// <summary>At the last checkpoint, all objects had lower numbers (OIDs).</summary>
+    public uint NextObject { get; init; }
 
     /// <summary>The server has ended its recovery, and runs or has crashed.</summary>
     public bool IsPrimary => State == InProduction;
@@ -33,12 +37,15 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
     public static ControlFile Of(DatabaseFiles files) => BestEffort.Read(
         () =>
         {
-            Span<byte> bytes = stackalloc byte[CheckpointPlace + sizeof(long)];
+            Span<byte> bytes = stackalloc byte[NextObjectPlace + sizeof(uint)];
             using var file = files.Owner.Read(() => File.OpenRead(Path.Combine(files.Data, Name)));
             file.ReadExactly(bytes);
             return new ControlFile(
                 BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[StatePlace..]),
-                BinaryPrimitives.ReadInt64LittleEndian(bytes[CheckpointPlace..]));
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[CheckpointPlace..]))
+            {
+                NextObject = BinaryPrimitives.ReadUInt32LittleEndian(bytes[NextObjectPlace..]),
+            };
         },
         default);
 }

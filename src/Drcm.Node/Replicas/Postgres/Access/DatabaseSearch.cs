@@ -28,6 +28,17 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         return files with { Port = int.Parse(port, CultureInfo.InvariantCulture), Access = access };
     }
 
+    /// <summary>The data directory of a row, whatever it contains; null: this host has no such cluster.</summary>
+    /// <exception cref="DatabaseException">Its settings cannot be read.</exception>
+    public async Task<string?> DataOfAsync(string cluster, CancellationToken cancellationToken)
+    {
+        if (Path.IsPathRooted(cluster)) return cluster.TrimEnd('/');
+        var settings = Path.Combine(debian, cluster, "postgresql.conf");
+        return File.Exists(settings) && int.TryParse(cluster.Split('/')[0], out var major)
+            ? await DatabasePrograms.ReadSettingAsync(ProgramsOf(major), settings, "data_directory", cancellationToken)
+            : null;
+    }
+
     private async Task<DatabaseFiles> OfDebianAsync(string cluster, CancellationToken cancellationToken)
     {
         var settings = Path.Combine(debian, cluster, "postgresql.conf");
@@ -55,8 +66,12 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         if (!File.Exists(settings))
             throw new DatabaseException(
                 $"{settings} does not exist; on Debian, write VERSION/NAME instead of the directory");
+        // PostgreSQL's programs run as this account, with settings that others may have written.
+        var owner = FileOwner.Of(data);
+        if (owner.User == 0)
+            throw new DatabaseException($"{data} belongs to root; give it to the account of PostgreSQL");
         // A new copy belongs on the disk behind a link.
-        return new DatabaseFiles(FileFacts.RealPath(data), settings, ProgramsOf(major), major, FileOwner.Of(data), log);
+        return new DatabaseFiles(FileFacts.RealPath(data), settings, ProgramsOf(major), major, owner, log);
     }
 
     /// <summary>The version for a data directory that is still empty: the one in its path, as in the packages of PostgreSQL, or the newest

@@ -72,8 +72,11 @@ internal static partial class FileOwner
     {
         const UnixFileMode mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
         if (Directory.Exists(path) || BestEffort.Do(() => owner.Do(() => Directory.CreateDirectory(path, mode)))) return;
-        Directory.CreateDirectory(path, mode);
-        Give(path, owner);
+        RootWork.At(path, open =>
+        {
+            Directory.CreateDirectory(open, mode);
+            Give(open, owner);
+        });
     }
 
     [LibraryImport("libc", EntryPoint = "lchown", StringMarshalling = StringMarshalling.Utf8)]

@@ -62,29 +62,25 @@ internal sealed partial class BaseBackup(CopySite site)
 
     /// <summary>Puts the new data in place. The server must be stopped. Until the former data are recorded at the end, nothing deletes
     /// them.</summary>
-    /// <param name="until">How long the former data stay; null: until <see cref="RemoveOld"/>.</param>
-    /// <returns>Where the former data and their parts are, for messages; and names of the site's files in them. With
-    /// such files, they are never deleted.</returns>
     /// <exception cref="IOException">Not all is done; the copy counts as damaged.</exception>
-    public async Task<(string Former, string[] Left)> UseAsync((string Data, string? Wal) copied, DateTimeOffset? until)
+    public async Task UseAsync((string Data, string? Wal) copied, FormerData former)
     {
         var ending = KeptData.Replaced + SiblingFolders.Now;
-        var (disk, former) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, ending)));
-        var left = _settings.Save();
+        var (disk, folder) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, ending)));
+        // The site's files stay in the former data if they cannot be moved, or are between the WAL.
+        var left = _settings.Save().FirstOrDefault() ?? (disk is { IsMountPoint: false } ? disk.SiteEntry : null);
+        if (left is not null && former.Fate != DataFate.SetAside)
+            former = FormerData.Kept($"they contain {Path.GetFileName(left)}, which is not PostgreSQL's");
+        if (former.Fate == DataFate.Older) site.Safety.Verified(site.Subject, _files.Data, former.Why);
         // The mode of the directory tells PostgreSQL whether the group may read its files.
         _files.Owner.Do(() => File.SetUnixFileMode(copied.Data, File.GetUnixFileMode(_files.Data)));
-        await SiblingFolders.SwapAsync(_files.Data, copied.Data);
-        SiblingFolders.Move(copied.Data, former);
-        var wal = copied.Wal is not null && disk is not null ? await disk.ExchangeAsync(copied.Wal, former, ending) : null;
+        await SiblingFolders.SwapAsync(_files.Owner, _files.Data, copied.Data);
+        SiblingFolders.MoveOwned(_files.Owner, copied.Data, folder);
+        var wal = copied.Wal is null || disk is null ? null : await disk.ExchangeAsync(copied.Wal, folder, ending);
         _settings.Restore();
-        var spaces = KeptTablespaces.SetAside(_files, former, ending, why => site.Notice(
-            $"{site.Database}: a tablespace of {former} stays until you delete it, in {why}"));
-        if (left.Length == 0) site.Folders.Record(former, until, wal is null ? spaces : [wal, .. spaces]);
-        string[] parts =
-            [.. wal is null ? (string[])[] : [$"its WAL in {wal}"], .. spaces.Select(s => $"a tablespace in {s}")];
-        return (
-            parts.Length == 0 ? former : $"{former} (with {string.Join(", ", parts)})",
-            [.. left.Select(path => Path.GetFileName(path))]);
+        var spaces = KeptTablespaces.SetAside(_files, folder, ending, why => site.Notice(
+            $"{site.Database}: a tablespace of {folder} stays until you delete it, in {why}"));
+        KeptData.Keep(site, folder, former, wal is null ? spaces : [wal, .. spaces]);
     }
 
     /// <summary>Removes former data that are not kept, and what an interrupted copy has left.</summary>

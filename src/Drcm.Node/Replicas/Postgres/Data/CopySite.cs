@@ -1,6 +1,7 @@
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 
@@ -20,8 +21,23 @@ internal sealed record CopySite(
     /// <summary>As the row of cm.cfg has it.</summary>
     public string Cluster { get; init; } = "";
 
+    /// <summary>Names the database for <see cref="Safety"/>.</summary>
+    public string Subject => new ResourceId(ResourceKind.Postgres, Database).ToString();
+
+    /// <summary>That of the daemon. Without a daemon, its record is beside the memory of the copy.</summary>
+    public DataSafety Safety
+    {
+        get => LazyInitializer.EnsureInitialized(ref field, () => new(Path.GetDirectoryName(Memory.Path)!));
+        init;
+    }
+
+    public Agreement Agreement => new(Memory.Path);
+
+    /// <summary>The folders of the other rows of cm.cfg on this host.</summary>
+    public Func<CancellationToken, Task<string[]>> OtherFolders { get; init; } = _ => Task.FromResult<string[]>([]);
+
     public OwnFolders Folders => LazyInitializer.EnsureInitialized(
-        ref field, () => new($"{Memory.Path}@folders", Files.Owner, Tell)
+        ref field, () => new(Memory.Path + KeptData.OwnRecord, Files.Owner, Tell)
         {
             Linked = () => TablespaceLink.In(Files.Data).Select(link => link.Location)
                 .Concat(new FileInfo(Files.Wal).LinkTarget is null ? [] : [Files.Wal]),
@@ -84,8 +100,7 @@ internal sealed record CopySite(
 
     private void Tell(OwnFolder folder)
     {
-        Notice(string.Create(
-            CultureInfo.InvariantCulture, $"{Database}: deleted {folder.Path}{(folder.Until is { } until ? $", which was kept until {until:yyyy-MM-dd HH:mm} UTC at most" : "")}"));
+        Notice($"{Database}: deleted {folder.Path}");
         Deleted(folder.Path);
     }
 }

@@ -13,7 +13,13 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
 {
     private const string AccountName = "postgres";
 
+    /// <summary>Debian puts the data of its clusters there.</summary>
+    private const string DebianData = "/var/lib/postgresql/";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    /// <summary>The path is from a file that the account of PostgreSQL can write.</summary>
+    private bool IsChosenByAccount { get; init; }
 
     /// <summary>What is missing, for messages.</summary>
     public string Name => Data.Length > 0 ? Data : $"the PostgreSQL cluster {Cluster}";
@@ -32,7 +38,8 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         var settings = Path.Combine(debian, cluster, "postgresql.conf");
         if (!File.Exists(settings)) return new EmptyCluster(cluster, version, "");
         var data = await DatabasePrograms.ReadSettingAsync(DatabaseSearch.ProgramsOf(version), settings, "data_directory", cancellationToken);
-        return IsEmpty(data) ? new EmptyCluster(cluster, version, data) : null;
+        var isChosen = FileFacts.Of(settings)?.User != 0 && data != DebianData + cluster;
+        return IsEmpty(data) ? new EmptyCluster(cluster, version, data) { IsChosenByAccount = isChosen } : null;
     }
 
     /// <exception cref="DatabaseException">It cannot be created.</exception>
@@ -48,13 +55,24 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         }
         if (new FileInfo(Data).LinkTarget is { } target && !Directory.Exists(Data))
             throw new DatabaseException($"{Data} is a link to {target}, which does not exist; mount its disk, or create that directory");
-        // Everybody may enter what is above.
-        Directory.CreateDirectory(Path.GetDirectoryName(Data)!);
-        Directory.CreateDirectory(Data, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        FileOwner.Give(FileFacts.RealPath(Data), owner);
+        _ = BestEffort.Do(() => MakeFolder(owner), why => throw new DatabaseException(why));
         var files = new DatabaseFiles(Data, "", DatabaseSearch.ProgramsOf(Version), Version, owner, "");
         _ = await new DatabasePrograms(files).RunAsync("initdb", ["-D", Data, "-A", "peer"], Patience, cancellationToken);
         owner.Store(files.Untouched, "");
+    }
+
+    private void MakeFolder(Account owner)
+    {
+        const UnixFileMode mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        _ = BestEffort.Do(() => owner.Do(() => Directory.CreateDirectory(Data, mode)));
+        if (FileFacts.Of(Data)?.User == owner.User) return;
+        if (IsChosenByAccount)
+            throw new IOException($"{Data} is no folder of {owner.Name}; make it, and give it to that account");
+        RootWork.At(Data, open =>
+        {
+            Directory.CreateDirectory(open, mode);
+            FileOwner.Give(open, owner);
+        });
     }
 
     private static bool IsEmpty(string directory) => !Directory.Exists(directory) || !Directory.EnumerateFileSystemEntries(directory).Any();

@@ -1,35 +1,83 @@
+using System.Text.RegularExpressions;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Spool.Safety;
+using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Data that was replaced and that somebody may ask for. It is in folders beside the data directory, and is removed after
-/// <see cref="Age"/>.</summary>
-internal static class KeptData
+/// <summary>Hands former data of a database to <see cref="DataSafety"/>. They are in folders beside the data directory.
+/// </summary>
+internal static partial class KeptData
 {
-    /// <summary>How long it is kept, from its replacement on.</summary>
-    public static readonly TimeSpan Age = TimeSpan.FromDays(7);
-
     /// <summary>WAL of a former primary that the present one lacks.</summary>
     public const string Diverged = "diverged-";
 
     /// <summary>WAL of a former primary that the archive has refused.</summary>
     public const string Unarchived = "unarchived-";
 
-    /// <summary>A data directory that may have rows which the primary lacks.</summary>
+    /// <summary>A former data directory.</summary>
     public const string Replaced = "replaced-";
 
-    /// <summary>PostgreSQL gives greater numbers to what users create.</summary>
-    private const long FirstUserNumber = 16384;
+    /// <summary>Ends the name of the record of <see cref="OwnFolders"/>.</summary>
+    public const string OwnRecord = "@folders";
 
-    /// <summary>The end for what is replaced now.</summary>
-    public static DateTimeOffset Until => DateTimeOffset.UtcNow + Age;
+    /// <summary>Records a former data directory, and says in the node's log what becomes of it.</summary>
+    /// <param name="parts">Its WAL and its tablespaces on other disks.</param>
+    /// <exception cref="IOException">Not recorded: nothing deletes it.</exception>
+    public static void Keep(CopySite site, string folder, FormerData former, string[] parts)
+    {
+        if (former.Fate == DataFate.SetAside) site.Safety.SetAside(site.Subject, folder, former.Why, parts);
+        else if (former.Fate == DataFate.Retired) site.Safety.Retire(site.Subject, folder, former.Why, parts);
+        else site.Folders.Record(folder, until: null, parts);
+        var end = former.Fate switch
+        {
+            DataFate.SetAside => "until you remove them with drcm aside remove",
+            DataFate.Retired => $"for {DataSafety.RetiredAge.Days} days",
+            _ => "until a new copy receives WAL",
+        };
+        var with = parts.Length == 0 ? "" : $" (with {string.Join(", ", parts)})";
+        site.Notice($"{site.Database}: the former data of this node stay in {folder}{with} {end}: {former.Why}");
+    }
 
-    /// <summary>Whether the directory contains more than the empty databases of a new cluster. Works without a server.</summary>
-    public static bool HasUserData(DatabaseFiles files) => BestEffort.Read(
-        () => Directory.EnumerateFileSystemEntries(Path.Combine(files.Data, "pg_tblspc")).Any()
-            || new DirectoryInfo(Path.Combine(files.Data, "base")).EnumerateDirectories()
-                .Any(d => IsOfUser(d) || d.EnumerateFiles().Any(IsOfUser)),
-        true);
+    /// <summary>An empty folder beside the data for files of WAL, or the one of an earlier attempt.</summary>
+    /// <exception cref="IOException">It cannot be made.</exception>
+    public static string FolderFor(CopySite site, string ending)
+    {
+        var folder = SiblingFolders.Of(site.Files, ending);
+        if (site.Safety.All.Any(item => item.Path == folder)) return folder;
+        folder = SiblingFolders.Unused(folder);
+        site.Files.Owner.MakeFolder(folder);
+        return folder;
+    }
+
+    /// <summary>Restored data that nobody has used or discarded. The repository may no longer have their backup.
+    /// </summary>
+    /// <exception cref="IOException">Not recorded; it may be repeated.</exception>
+    public static void SetAsideOverdue(CopySite site, DateTimeOffset now)
+    {
+        foreach (var folder in site.Folders.All.Where(f => f.Until < now))
+        {
+            site.Safety.Adopt(ItemOf(site.Subject, folder, "nobody has confirmed or discarded this restore", now));
+            site.Folders.Release(folder.Path);
+        }
+    }
+
+    /// <summary>Earlier releases deleted all former data after 7 days, and did not record why they had replaced them.
+    /// Nothing shows that their commits are elsewhere, so they lose their timer.</summary>
+    /// <param name="record">Path of the record of <see cref="OwnFolders"/>, which nobody uses meanwhile.</param>
+    /// <exception cref="IOException">Not all are moved; it may be repeated.</exception>
+    public static void Migrate(DataSafety safety, string record, DateTimeOffset now)
+    {
+        const string reason = "an earlier release of drcm has kept them, and has not checked what they contain";
+        var database = Uri.UnescapeDataString(Path.GetFileName(record)[..^OwnRecord.Length]);
+        var subject = new ResourceId(ResourceKind.Postgres, database).ToString();
+        var lines = OwnFolders.Read(record).ToLookup(f => f.Until is not null && OfFormerData().IsMatch(f.Path));
+        if (!lines[true].Any()) return;
+        foreach (var folder in lines[true])
+            safety.Adopt(ItemOf(subject, folder, reason, folder.Until - DataSafety.RetiredAge ?? now));
+        OwnFolders.Write(record, lines[false]);
+    }
 
     /// <summary>Folders with the names that drcm uses, for which it has no record. They are never deleted.</summary>
     public static string[] Unrecorded(CopySite site) => BestEffort.Read<string[]>(
@@ -37,11 +85,63 @@ internal static class KeptData
         [
             .. ((string[])[$"{Diverged}*", $"{Replaced}*", $"{BaseBackup.New}*", "new", "old", "settings"])
                 .SelectMany(ending => Directory.GetDirectories(Path.GetDirectoryName(site.Files.Data)!, $"{Path.GetFileName(site.Files.Data)}.{ending}"))
-                .Except(site.Folders.All.Select(f => f.Path), StringComparer.Ordinal).Order(StringComparer.Ordinal),
+                .Except(site.Folders.All.Select(f => f.Path), StringComparer.Ordinal)
+                .Except(site.Safety.All.Select(item => item.Path), StringComparer.Ordinal)
+                .Order(StringComparer.Ordinal),
         ],
         []);
 
-    /// <summary>Names of files may continue after the number: <c>16384_vm</c>.</summary>
-    private static bool IsOfUser(FileSystemInfo entry) =>
-        long.TryParse(entry.Name.Split('_', '.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= FirstUserNumber;
+    /// <summary>A power cut between an exchange and its record leaves a data directory that nothing would report.
+    /// </summary>
+    /// <exception cref="IOException">Not all are recorded.</exception>
+    public static void SetAsideUnrecorded(CopySite site)
+    {
+        foreach (var folder in Unrecorded(site).Where(f => OfExchange().IsMatch(f)))
+        {
+            if (File.Exists(Path.Combine(folder, "PG_VERSION"))
+                && FileFacts.Of(folder, followsLink: false)?.User == site.Files.Owner.User)
+                site.Safety.SetAside(site.Subject, folder, "drcm has no record of why they were replaced");
+        }
+    }
+
+    /// <summary>Why something that is set aside must not be deleted; null: it may be, or it is not of PostgreSQL.
+    /// </summary>
+    /// <param name="live">The data directories of this node. Somebody may have put kept data back into use.</param>
+    public static string? WhyNeeded(DataSafety safety, IEnumerable<string> live, string path)
+    {
+        var item = safety.All.FirstOrDefault(i => i.Path == path || i.Parts.Any(part => part.Path == path));
+        if (item is null || !ResourceId.TryParse(item.Subject, out var id) || id.Kind != ResourceKind.Postgres)
+            return null;
+        if (FileFacts.Of(path, followsLink: false)?.User == 0) return $"{path} belongs to root; delete it yourself";
+        if (Postmaster.Processes(path).Any()) return $"PostgreSQL runs on {path}; stop it";
+        // The node may not have found its copy yet.
+        if (OfFormerData().Match(item.Path) is { Success: true } ending) live = live.Append(item.Path[..ending.Index]);
+        var real = $"{FileFacts.RealPath(path)}/";
+        return live.FirstOrDefault(data => PlacesOf(data).Any(p => $"{p}/".StartsWith(real, StringComparison.Ordinal)))
+            is { } user
+            ? $"the data in {user} use {path}"
+            : null;
+    }
+
+    /// <summary>A data directory, its WAL and its tablespaces, without links.</summary>
+    public static IEnumerable<string> PlacesOf(string data) => TablespaceLink.In(data).Select(link => link.Location)
+        .Append(Path.Combine(data, "pg_wal")).Append(data).Select(FileFacts.RealPath);
+
+    private static KeptItem ItemOf(string subject, OwnFolder folder, string reason, DateTimeOffset since)
+    {
+        static KeptPath PathOf(OwnFolder f) => new(f.Path, f.Inode, f.Birth);
+        return new(
+            subject, PathOf(folder), [.. folder.Parts.Select(PathOf)], reason,
+            DateTimeOffset.FromUnixTimeSeconds(since.ToUnixTimeSeconds()), Until: null);
+    }
+
+    [GeneratedRegex(
+        $@"\.({Replaced}|{Diverged}|{Unarchived})[0-9A-F-]+$", RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000)]
+    private static partial Regex OfFormerData();
+
+    [GeneratedRegex(
+        @"\.(replaced|copy)-\d{8}-\d{6}(-\d+)?(\.away)?$", RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000)]
+    private static partial Regex OfExchange();
 }

@@ -43,7 +43,8 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
             if (target != saved) SiblingFolders.Move(target, saved);
             return [.. entries[false].Where(e => !TrySave(e, folder)).Select(e => e.FullName)];
         });
-        if (IsInterruptedAtFormat3) SiblingFolders.Move(OfFormat3, SiblingFolders.Unused($"{OfFormat3}-{SiblingFolders.Now}"));
+        var aside = $"{OfFormat3}-{SiblingFolders.Now}";
+        if (IsInterruptedAtFormat3) SiblingFolders.MoveOwned(files.Owner, OfFormat3, SiblingFolders.Unused(aside));
         return left;
     }
 

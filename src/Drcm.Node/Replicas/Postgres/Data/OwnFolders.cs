@@ -5,8 +5,8 @@ using Drcm.Node.Resources.Mounts;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>The only class that deletes data of a database, and only folders that it has recorded in the spool, by path and inode. A folder
-/// that somebody has made, copied or renamed is the site's. Thread-safe.</summary>
+/// <summary>The folders in which drcm works beside a database. It deletes only those that it has recorded in the spool,
+/// by path and inode. A site's data are never among them: see <see cref="KeptData"/>. Thread-safe.</summary>
 /// <param name="record">A line for each folder: inode, birth, end, and path; then the same for its parts.</param>
 /// <param name="deleted">Receives each deleted folder with former data.</param>
 internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
@@ -21,12 +21,27 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     {
         get
         {
-            lock (_lock) return [.. BestEffort.Read(() => File.ReadAllLines(record), []).Select(OwnFolder.Parse).OfType<OwnFolder>().Where(f => f.IsThere)];
+            lock (_lock) return [.. Read(record).Where(f => f.IsThere)];
         }
     }
 
+    /// <summary>All lines of a record, also those whose disk is not mounted.</summary>
+    public static OwnFolder[] Read(string record) =>
+        [.. BestEffort.Read(() => File.ReadAllLines(record), []).Select(OwnFolder.Parse).OfType<OwnFolder>()];
+
+    /// <exception cref="IOException">Not stored.</exception>
+    public static void Write(string record, IEnumerable<OwnFolder> all) =>
+        DurableFile.Replace(record, Encoding.UTF8.GetBytes(string.Concat(all.Select(f => $"{f.Line}\n"))));
+
+    /// <summary>The folder is no longer drcm's to delete.</summary>
+    /// <exception cref="IOException">It is still recorded.</exception>
+    public void Release(string path)
+    {
+        lock (_lock) Write(record, All.RemoveAll(f => f.Path == path));
+    }
+
     /// <summary>Makes an empty folder for the owner of the data.</summary>
-    /// <param name="until">When it is deleted; null: when the work has ended.</param>
+    /// <param name="until">When it is set aside; null: it is deleted when the work has ended.</param>
     /// <returns>The path, with a number if the name is taken.</returns>
     /// <exception cref="IOException">It cannot be made or recorded.</exception>
     public string Make(string path, DateTimeOffset? until = null)
@@ -38,14 +53,14 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     }
 
     /// <summary>Records a folder that drcm has put there.</summary>
-    /// <param name="until">When it is deleted; null: when the work has ended.</param>
+    /// <param name="until">When it is set aside; null: it is deleted when the work has ended.</param>
     /// <param name="parts">WAL and tablespaces of these data on other disks. They are deleted with the data, and only
     /// with them.</param>
     /// <exception cref="IOException">Not recorded: it is never deleted.</exception>
     public void Record(string path, DateTimeOffset? until, params string[] parts)
     {
         var folder = OwnFolder.At(path, until) with { Parts = [.. parts.Select(p => OwnFolder.At(p, until))] };
-        lock (_lock) Store(All.RemoveAll(f => f.Path == path || parts.Contains(f.Path)).Add(folder));
+        lock (_lock) Write(record, All.RemoveAll(f => f.Path == path || parts.Contains(f.Path)).Add(folder));
     }
 
     /// <summary>Deletes those of the recorded folders that are chosen. What cannot be deleted stays recorded.</summary>
@@ -73,8 +88,6 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
             || Linked().Any(link => $"{FileFacts.RealPath(link)}/".StartsWith($"{real}/", StringComparison.Ordinal));
     }
 
-    private void Store(ImmutableArray<OwnFolder> all) => DurableFile.Replace(record, Encoding.UTF8.GetBytes(string.Concat(all.Select(f => $"{f.Line}\n"))));
-
     private void Delete(string path)
     {
         owner.Do(() =>
@@ -88,11 +101,11 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
             }
         });
         // What is above may belong to root.
-        Directory.Delete(path);
+        owner.WithOwned(path, Directory.Delete);
     }
 }
 
-/// <param name="Until">When it is deleted; null: when the work has ended.</param>
+/// <param name="Until">When it is set aside; null: it is deleted when the work has ended.</param>
 internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeOffset? Until)
 {
     /// <summary>Its WAL and tablespaces, as far as they are elsewhere.</summary>
@@ -101,7 +114,8 @@ internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeO
     public bool IsThere => FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
 
     /// <summary>False: drcm only worked in it.</summary>
-    public bool HasFormerData => Until is not null || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);
+    public bool HasFormerData => Until is not null
+        || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);
 
     public string Line => string.Create(
         CultureInfo.InvariantCulture, $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}")

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
+using Drcm.Node.Host.Scripts.Native;
 using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
@@ -41,29 +42,59 @@ internal static partial class SiblingFolders
         return true;
     }
 
-    /// <summary>Exchanges two folders. At each moment, one of them has the name of the first.</summary>
+    /// <summary>Renames a folder of the account as root, because the folder above may be root's.</summary>
+    /// <exception cref="IOException">It has its former name, or belongs to somebody else.</exception>
+    public static void MoveOwned(Account owner, string from, string to) =>
+        owner.WithOwned(from, source => RootWork.At(to, target =>
+        {
+            if (!TryMove(source, target))
+                throw new IOException($"{from} cannot be moved to {to}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }));
+
+    /// <summary>Exchanges two folders of the account. At each moment, one of them has the name of the first.</summary>
     /// <exception cref="IOException">Both are as before.</exception>
     /// <exception cref="DatabaseException">The file system cannot exchange them, and the first could not be moved.</exception>
-    public static async Task SwapAsync(string place, string other)
+    public static async Task SwapAsync(Account owner, string place, string other)
     {
-        if (Rename(CurrentDirectory, other, CurrentDirectory, place, Exchange) != 0)
+        var error = 0;
+        owner.WithOwned(place, first => owner.WithOwned(other, second =>
         {
-            var error = Marshal.GetLastPInvokeError();
-            if (NotExchanged.Contains(error))
-            {
-                await MoveAsync(place, $"{other}.away");
-                Directory.Move(other, place);
-                Directory.Move($"{other}.away", other);
-                return;
-            }
-            throw new IOException($"{other} cannot take the place of {place}: {Posix.Describe(error)}; a mount point has to be above it");
+            if (Rename(CurrentDirectory, second, CurrentDirectory, first, Exchange) != 0)
+                error = Marshal.GetLastPInvokeError();
+            else DurableFile.FlushDirectory(Path.GetDirectoryName(first)!);
+        }));
+        if (error == 0) return;
+        if (!NotExchanged.Contains(error))
+        {
+            throw new IOException(
+                $"{other} cannot take the place of {place}: {Posix.Describe(error)}; a mount point has to be above it");
         }
-        DurableFile.FlushDirectory(Path.GetDirectoryName(place)!);
+        var away = $"{other}.away";
+        await MoveAsync(owner, place, away);
+        MoveOwned(owner, other, place);
+        MoveOwned(owner, away, other);
     }
 
-    /// <summary>Copies the files if they cannot be renamed.</summary>
-    private static Task MoveAsync(string from, string to) =>
-        DatabasePrograms.RunHereAsync(["mv", "-T", "--", from, to], MovePatience, CancellationToken.None);
+    /// <summary>Copies the files if they cannot be renamed. <c>mv</c> works in folders that stay open.</summary>
+    private static async Task MoveAsync(Account owner, string from, string to)
+    {
+        Descriptor? source = null, target = null;
+        static Descriptor Above(string open) => Posix.Open(Path.GetDirectoryName(open)!, Posix.CloseOnExec, 0);
+        static string In(Descriptor folder, string path) =>
+            $"/proc/{Environment.ProcessId}/fd/{folder.DangerousGetHandle()}/{Path.GetFileName(path)}";
+        try
+        {
+            owner.WithOwned(from, open => source = Above(open));
+            RootWork.At(to, open => target = Above(open));
+            _ = await DatabasePrograms.RunHereAsync(
+                ["mv", "-T", "--", In(source!, from), In(target!, to)], MovePatience, CancellationToken.None);
+        }
+        finally
+        {
+            source?.Dispose();
+            target?.Dispose();
+        }
+    }
 
     [LibraryImport("libc", EntryPoint = "renameat2", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Rename(int fromDirectory, string from, int toDirectory, string to, uint flags);

@@ -8,12 +8,19 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <param name="Place">Where the link leads.</param>
 internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 {
-    /// <summary>Something that is not PostgreSQL's, if the WAL has no folder of its own on the disk; null: there is nothing.</summary>
-    public string? SiteEntry => IsMountPoint ? Files.Owner.Read(() => Directory.EnumerateFileSystemEntries(Place).FirstOrDefault(e => !IsOfPostgres(e))) : null;
+    /// <summary>Something in that folder that is not PostgreSQL's; null: there is nothing.</summary>
+    public string? SiteEntry =>
+        Files.Owner.Read(() => Directory.EnumerateFileSystemEntries(Place).FirstOrDefault(e => !IsOfPostgres(e)));
+
+    /// <summary>The account can let the link lead anywhere.</summary>
+    public bool IsOwned => FileFacts.Of(Place)?.User == Files.Owner.User;
 
     /// <summary>A folder on that disk, with a name of its own. It has to be inside if the disk is mounted at <see cref="Place"/>.</summary>
+    /// <exception cref="DatabaseException">The link leads to a folder of somebody else.</exception>
     public string Beside(string ending) =>
-        IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}") : $"{OwnEnding().Replace(Place, "")}.{ending}";
+        !IsOwned ? throw new DatabaseException($"{Files.Wal} is a link, and {RootWork.NotOwned(Place, Files.Owner)}")
+        : IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}")
+        : $"{OwnEnding().Replace(Place, "")}.{ending}";
 
     public bool IsMountPoint =>
         FileFacts.Of(Place)?.Device != FileFacts.Of(Path.GetDirectoryName(Place) ?? "/")?.Device;
@@ -46,10 +53,10 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
             Link(former, aside);
             return aside;
         }
-        await SiblingFolders.SwapAsync(Place, copied);
+        await SiblingFolders.SwapAsync(Files.Owner, Place, copied);
         Link(Files.Data, Place);
         Link(former, copied);
-        SiblingFolders.Move(copied, aside);
+        SiblingFolders.MoveOwned(Files.Owner, copied, aside);
         Link(former, aside);
         return aside;
     }

@@ -10,19 +10,24 @@ internal static class RestoredCheck
     /// <summary>The path of a socket has at most 107 bytes, and its name is part of that.</summary>
     private const int FolderBytesMax = 90;
 
+    /// <param name="others">The folders of the other rows of cm.cfg.</param>
     /// <returns>A sentence with the remedy; null: it can.</returns>
-    public static string? WhyNot(DatabaseFiles live, RestoredServer restored)
+    public static string? WhyNot(DatabaseFiles live, RestoredServer restored, string[] others)
     {
         var (files, folder) = (restored.Files, restored.Files.Data);
         var version = files.Owner.TextOf(Path.Combine(folder, "PG_VERSION")).Trim();
         var (system, own) = (ControlFile.Of(files).System, SystemOf(live));
         if (FileFacts.Of(folder) is not { } facts) return $"{folder} does not exist on this node";
         if (IsWithin(folder, live.Data) || IsWithin(live.Data, folder)) return $"{folder} has the data that are in use";
+        if (others.FirstOrDefault(other => Overlap(folder, other)) is { } used)
+            return $"{folder} is in use, because cm.cfg has a row for {used}; restore from a copy of that folder";
         if (facts.User != live.Owner.User) return $"{folder} has to belong to {live.Owner.Name}, with all its files";
         if (version.Length == 0 || system == 0) return $"{folder} is no complete data directory";
         if (version != $"{live.Version}") return $"{folder} belongs to PostgreSQL {version}, not to {live.Version}";
         if (own is not null && system != own) return $"{folder} is another database: its system identifier differs";
-        if (Postmaster.Of(files)?.IsOwn(files) == false) return $"a server runs on {folder}; stop it first";
+        // drcm also runs the servers of other databases, and only the settings of a restore tell them apart.
+        if (Postmaster.Processes(files).Any() && (restored.Note is null || Postmaster.Of(files)?.IsOwn(files) == false))
+            return $"a server runs on {folder}; stop it first";
         return WhyNotPlaced(live, folder, facts) ?? WhyShared(live, restored);
     }
 
@@ -50,6 +55,10 @@ internal static class RestoredCheck
         : facts is not null && facts.Device != FileFacts.Of(live.Data)?.Device
             ? $"{folder} is on another file system than {live.Data}; move it beside that"
         : BaseBackup.WhyNotExchangeable(live) ?? BaseBackup.WhyNotExchangeable(live with { Data = folder });
+
+    /// <summary>The WAL and the tablespaces count, too: a copy of a data directory still links to them.</summary>
+    private static bool Overlap(string folder, string other) => KeptData.PlacesOf(folder)
+        .Any(own => KeptData.PlacesOf(other).Any(used => IsWithin(own, used) || IsWithin(used, own)));
 
     private static string? WhyShared(DatabaseFiles live, RestoredServer restored)
     {

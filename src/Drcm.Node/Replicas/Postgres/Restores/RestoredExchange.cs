@@ -10,6 +10,9 @@ namespace Drcm.Node.Replicas.Postgres.Restores;
 /// inode, so the exchange continues after a power cut at any point.</summary>
 internal sealed class RestoredExchange(CopySite site)
 {
+    private static readonly FormerData Before =
+        FormerData.Kept("they are from before a restore, and may have commits that the restored data lack");
+
     private readonly string _path = $"{site.Memory.Path}@restored";
     private readonly DatabaseFiles _files = site.Files;
 
@@ -34,33 +37,34 @@ internal sealed class RestoredExchange(CopySite site)
         hold.RefuseChange();
         var settings = new LocalSettings(_files, site.Folders);
         // After an interrupted exchange, it is not known whether files of the site were left in the former data.
-        var hasNoneOfSite = false;
+        var isUnused = false;
         if (!(restored with { Path = _files.Data }).IsThere)
         {
             if (!restored.IsThere) throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
             await new DatabaseServer(_files).StopAsync(cancellationToken);
-            hasNoneOfSite = settings.Save().Length == 0;
+            isUnused = StoredData.IsUnused(_files) && new FileInfo(_files.Wal).LinkTarget is null;
+            isUnused &= settings.Save().Length == 0;
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
-            await SiblingFolders.SwapAsync(_files.Data, restored.Path);
+            await SiblingFolders.SwapAsync(_files.Owner, _files.Data, restored.Path);
         }
-        if (Directory.Exists(restored.Path)) Keep(restored.Path, isRecorded: hasNoneOfSite);
+        if (Directory.Exists(restored.Path)) Keep(restored.Path, isUnused ? FormerData.Unused : Before);
         settings.Restore();
         site.Memory.Take(name);
         File.Delete(_path);
     }
 
-    /// <param name="isRecorded">False: they may have files of the site, and are never deleted.</param>
-    private void Keep(string former, bool isRecorded)
+    private void Keep(string folder, FormerData former)
     {
         var ending = KeptData.Replaced + SiblingFolders.Now;
         var kept = SiblingFolders.Unused(SiblingFolders.Of(_files, ending));
-        SiblingFolders.Move(former, kept);
+        SiblingFolders.MoveOwned(_files.Owner, folder, kept);
         // A folder that is the top of its disk also has the restored WAL.
-        string[] wal = WalDisk.Of(_files with { Data = kept }) is { IsMountPoint: false } disk ? [disk.Place] : [];
+        string[] wal = WalDisk.Of(_files with { Data = kept })
+            is { IsMountPoint: false, IsOwned: true, SiteEntry: null } disk
+            ? [disk.Place]
+            : [];
         var spaces = KeptTablespaces.SetAside(_files, kept, ending, why => site.Notice(
             $"{site.Database}: a tablespace of {kept} stays until you delete it, in {why}"));
-        if (isRecorded) site.Folders.Record(kept, KeptData.Until, [.. wal, .. spaces]);
-        site.Notice($"{site.Database}: restored data are in use, and the former data of this node stay in {kept} "
-            + (isRecorded ? $"for {KeptData.Age.TotalDays:0} days" : "until you delete them"));
+        KeptData.Keep(site, kept, former, [.. wal, .. spaces]);
     }
 }

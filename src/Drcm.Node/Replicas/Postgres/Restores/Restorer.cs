@@ -5,6 +5,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events.Databases;
 
@@ -30,6 +31,9 @@ internal sealed class Restorer(CopySite site) : IRestorer
 
     public string OwnFolder => SiblingFolders.Of(_files, Ending);
 
+    /// <summary>From then on, the status names restored data that are neither used nor discarded.</summary>
+    private static DateTimeOffset Until => DateTimeOffset.UtcNow + DataSafety.RetiredAge;
+
     private bool IsRecorded => site.Folders.All.Any(folder => folder.Path == OwnFolder);
 
     public bool HasRestored(DateTimeOffset time) => IsRecorded && ServerOn(OwnFolder).Note == NoteOn(time);
@@ -37,7 +41,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
     public async Task<ChosenBackup> ChooseAsync(DateTimeOffset time, int timeline, CancellationToken cancellationToken)
     {
         if (!IsRecorded && Path.Exists(OwnFolder))
-            throw new DatabaseException($"drcm has no record of {OwnFolder}, and needs that name; move it away");
+            throw new DatabaseException($"drcm needs the name {OwnFolder}; move that folder away, or remove it");
         var repository = await PgBackRest.OfAsync(site, cancellationToken);
         var backup = await repository.ChooseAsync(time, timeline, cancellationToken);
         var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
@@ -64,7 +68,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
         await DiscardAsync(OwnFolder);
         var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
         if (WhyNoRoom(backup, tablespaces) is { } why) throw new DatabaseException(why);
-        var folder = site.Folders.Make(OwnFolder, KeptData.Until);
+        var folder = site.Folders.Make(OwnFolder, Until);
         try
         {
             await repository.RestoreAsync(backup, folder, MakeParts(folder, tablespaces), cancellationToken);
@@ -78,15 +82,22 @@ internal sealed class Restorer(CopySite site) : IRestorer
         }
     }
 
-    public void Check(string folder)
+    public async Task CheckAsync(string folder, CancellationToken cancellationToken)
     {
-        if (RestoredCheck.WhyNot(_files, ServerOn(folder)) is { } why) throw new DatabaseException(why);
+        if (!File.Exists(_files.OwnSettings) && site.Memory.Memory.Known == default
+            && Agreement.NameOf(_files) is not null)
+        {
+            throw new DatabaseException(
+                $"{_files.Data} has another database, which drcm leaves alone; restore on a node that has a copy");
+        }
+        var others = await site.OtherFolders(cancellationToken);
+        if (RestoredCheck.WhyNot(_files, ServerOn(folder), others) is { } why) throw new DatabaseException(why);
     }
 
     public async Task<ImmutableArray<string>> OpenAsync(
         string folder, Func<string, Task> say, CancellationToken cancellationToken)
     {
-        Check(folder);
+        await CheckAsync(folder, cancellationToken);
         var server = ServerOn(folder);
         try
         {
@@ -181,8 +192,8 @@ internal sealed class Restorer(CopySite site) : IRestorer
                select ($"--tablespace-map={space.Number}", $"{space.Place}/{TablespaceLink.OwnPrefix}{ending}"),
         ];
         if (WalDisk.Of(_files) is { } disk) parts = [.. parts, ("--link-map=pg_wal", disk.Beside(ending))];
-        parts = [.. parts.Select(part => part with { Path = site.Folders.Make(part.Path, KeptData.Until) })];
-        site.Folders.Record(folder, KeptData.Until, [.. parts.Select(part => part.Path)]);
+        parts = [.. parts.Select(part => part with { Path = site.Folders.Make(part.Path, Until) })];
+        site.Folders.Record(folder, Until, [.. parts.Select(part => part.Path)]);
         return [.. parts.Select(part => $"{part.Option}={part.Path}")];
     }
 

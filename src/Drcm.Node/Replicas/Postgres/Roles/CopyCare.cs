@@ -114,9 +114,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         return faults;
     }
 
-    /// <summary>Deletes kept data whose time is over.</summary>
+    /// <summary>Sets restored data aside that nobody has asked for.</summary>
     public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
-        ? Removal.RunAsync(() => site.Folders.Remove(f => f.Until < DateTimeOffset.UtcNow), cancellationToken)
+        ? Removal.RunAsync(() => KeptData.SetAsideOverdue(site, DateTimeOffset.UtcNow), cancellationToken)
         : Task.CompletedTask;
 
     private async Task<string?[]> FaultsOfPrimaryAsync(DatabaseSession session, CancellationToken cancellationToken) =>

@@ -1,6 +1,7 @@
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -26,49 +27,48 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Maintenan
     /// <summary>Whether the data is a standby of that server, so that it need not be copied. A clone of another host has the same
     /// identifier, but was a primary.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
-    public async Task<bool> IsStandbyOfAsync(PrimaryAddress primary, CancellationToken cancellationToken)
-    {
-        var control = ControlFile.Of(site.Files);
-        if (!control.IsStandby) return false;
-        await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
-        return await session.OneAsync("select system_identifier from pg_control_system()", cancellationToken) == $"{unchecked((long)control.System)}";
-    }
+    public async Task<bool> IsStandbyOfAsync(PrimaryAddress primary, CancellationToken cancellationToken) =>
+        ControlFile.Of(site.Files) is { IsStandby: true } control
+        && await OtherDatabase.SystemOfAsync(site.Files, primary, cancellationToken) == control.System;
 
-    /// <summary>Rewinds the copy, or replaces it if that is not possible. The server is stopped afterwards.</summary>
+    /// <summary>Rewinds a copy whose acknowledged commits the primary has. The server is stopped afterwards.</summary>
     /// <param name="end">End of its WAL.</param>
+    /// <param name="evidence">A clause that says so.</param>
+    /// <returns>False: it has to be replaced instead.</returns>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
-    public async Task RunAsync(
-        PrimaryAddress primary, ImmutableArray<Promotion> history, WalEnd end, CancellationToken cancellationToken)
+    public async Task<bool> RewindAsync(
+        PrimaryAddress primary, ImmutableArray<Promotion> history, WalEnd end, string evidence,
+        CancellationToken cancellationToken)
     {
-        if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From: var fork }
-            && CopyRewind.IsChosen(site.Files)
-            && await CopyRewind.HasPlacesAsync(site.Files, primary, cancellationToken))
+        if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is not { From: var fork }
+            || !CopyRewind.IsChosen(site.Files)
+            || !await CopyRewind.HasPlacesAsync(site.Files, primary, cancellationToken))
+            return false;
+        hold.RefuseChange();
+        var rewind = new CopyRewind(site.Files, site.Folders);
+        await rewind.PrepareAsync(primary, fork, cancellationToken);
+        new DivergedWal(site).Save(fork, end, evidence);
+        hold.RefuseChange();
+        await server.StopAsync(cancellationToken);
+        site.Safety.Verified(site.Subject, site.Files.Data, $"they are rewound, and {evidence}");
+        try
         {
-            hold.RefuseChange();
-            var rewind = new CopyRewind(site.Files, site.Folders);
-            await rewind.PrepareAsync(primary, fork, end, cancellationToken);
-            hold.RefuseChange();
-            await server.StopAsync(cancellationToken);
-            try
-            {
-                await rewind.RunAsync(primary, cancellationToken);
-                site.Memory.Forget();
-                new RewindMark(site.Files).Set(history[^1].At);
-                return;
-            }
-            catch (DatabaseException e)
-            {
-                // The data may be damaged now, or does not allow a rewind.
-                site.Notice($"{site.Database}: {e.Message}; copying all data from the primary instead");
-            }
+            await rewind.RunAsync(primary, cancellationToken);
+            site.Memory.Forget();
+            new RewindMark(site.Files).Set(history[^1].At);
+            return true;
         }
-        await ReplaceAsync(primary, isKept: true, cancellationToken);
+        catch (DatabaseException e)
+        {
+            // The data may be damaged now, or does not allow a rewind.
+            site.Notice($"{site.Database}: {e.Message}; copying all data from the primary instead");
+            return false;
+        }
     }
 
     /// <summary>Replaces all data by that of the primary. It is another copy then (rule 7).</summary>
-    /// <param name="isKept">The old data may have rows that the primary lacks.</param>
     /// <exception cref="DatabaseException">The primary does not answer; the old data is still there.</exception>
-    public async Task ReplaceAsync(PrimaryAddress primary, bool isKept, CancellationToken cancellationToken)
+    public async Task ReplaceAsync(PrimaryAddress primary, FormerData former, CancellationToken cancellationToken)
     {
         hold.RefuseChange();
         await Removal.WaitAsync(cancellationToken);
@@ -77,13 +77,9 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Maintenan
         await server.StopAtOnceAsync();
         new FormerServer(site).Forget();
         site.Memory.Replace();
-        var until = isKept && (!File.Exists(site.Files.Untouched) || KeptData.HasUserData(site.Files)) ? KeptData.Until : (DateTimeOffset?)null;
-        var (former, left) = await _backup.UseAsync(copied, until);
+        await _backup.UseAsync(copied, StoredData.IsUnused(site.Files) ? FormerData.Unused : former);
         new RewindMark(site.Files).Remove();
-        site.Notice(left.Length > 0 ? $"{site.Database}: the former data of this node stays in {former} until you delete it, because {string.Join(", ", left)} could not be moved out of it"
-            : until is { } end
-            ? string.Create(CultureInfo.InvariantCulture, $"{site.Database}: the former data of this node stays in {former} for {KeptData.Age.TotalDays:0} days, until {end:yyyy-MM-dd HH:mm} UTC")
-            : $"{site.Database}: {former} has no row that the primary lacks, and is deleted when the new copy receives WAL");
+        site.Agreement.Forget();
     }
 
     /// <summary>The copy streams, so the data before it is not needed any more.</summary>

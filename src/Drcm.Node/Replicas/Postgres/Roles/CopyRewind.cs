@@ -1,7 +1,6 @@
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
-using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -41,16 +40,11 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
         return (await Tablespace.OfAsync(session, cancellationToken)).All(space => space.AllowsRewind(files));
     }
 
-    /// <summary>Waits until the primary is ready for it, and saves the WAL that will be gone.</summary>
+    /// <summary>Waits until the primary is ready for it.</summary>
     /// <param name="fork">Where the primary has left the history of this copy.</param>
-    /// <param name="end">End of the WAL of this copy.</param>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
-    /// <exception cref="IOException">The WAL is not saved.</exception>
-    public async Task PrepareAsync(PrimaryAddress primary, WalEnd fork, WalEnd end, CancellationToken cancellationToken)
-    {
-        await CheckpointAsync(primary, fork.Timeline, cancellationToken);
-        new DivergedWal(files, folders).Save(fork, end);
-    }
+    public Task PrepareAsync(PrimaryAddress primary, WalEnd fork, CancellationToken cancellationToken) =>
+        CheckpointAsync(primary, fork.Timeline, cancellationToken);
 
     /// <exception cref="DatabaseException">The data may be damaged: it needs a base backup.</exception>
     public async Task RunAsync(PrimaryAddress primary, CancellationToken cancellationToken)

@@ -11,7 +11,12 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
 
+    private static readonly FormerData NoCopy = FormerData.Kept("they were no copy of this database");
+
     private readonly FormerServer _former = new(site);
+
+    /// <summary>Decides about data that are no copy of this database.</summary>
+    public OtherDatabase Other { get; } = new(site, state);
 
     public async Task FollowAsync(Follow order, CancellationToken cancellationToken)
     {
@@ -22,24 +27,26 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         if (asked is null) await RefuseWithoutTablespaceAsync(cancellationToken);
         if (asked is not null)
         {
-            await ReplaceAsAskedAsync(way, primary, asked, cancellationToken);
+            await ReplaceAsAskedAsync(order, asked, cancellationToken);
         }
         else if (way.IsDamaged || (way.IsNew && IsGivenUp(order)))
         {
-            BeginReturn();
-            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+            // A rewind keeps the position until it has ended, and an exchange forgets it first.
+            var wasRewinding = way.IsDamaged && site.Memory.Memory.Known != default;
+            await ReplaceAsync(order, Judge(order, wasRewinding), cancellationToken);
         }
         else if (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken))
         {
             if (site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
-            BeginReturn();
-            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+            await ReplaceAsync(order, NoCopy, cancellationToken);
         }
         else if (own.Rewound.IsSet)
         {
             BeginReturn();
             // Its first start was interrupted. The WAL that it needs may be in the history of no later promotion.
-            await (own.Rewound.IsFor(order.Entry) ? own.StopAtOnceAsync() : way.ReplaceAsync(primary, IsGivenUp(order), cancellationToken));
+            await (own.Rewound.IsFor(order.Entry)
+                ? own.StopAtOnceAsync()
+                : ReplaceAsync(order, Judge(order, isCompared: true, DataFate.Older), cancellationToken));
         }
         else if (!way.IsNew && await ReachSilenceOrReplaceAsync(order, cancellationToken) is { } end)
         {
@@ -47,12 +54,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
             if (IsGivenUp(order)) await ReachPrimaryAsync(primary, cancellationToken);
             else await CompareAsync(order, end, cancellationToken);
             if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
-            {
-                BeginReturn();
-                await (IsGivenUp(order) || site.Memory.Memory.HasRunByHand
-                    ? way.ReplaceAsync(primary, isKept: true, cancellationToken)
-                    : way.RunAsync(primary, order.History, end, cancellationToken));
-            }
+                await ReturnAsync(order, end, cancellationToken);
         }
         site.Memory.Follow(order.Loss);
         site.Memory.SetRunByHand(false);
@@ -80,13 +82,11 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
 
     /// <summary>Is tried once: after a failure, the copy follows with the data that it has.</summary>
     private async Task ReplaceAsAskedAsync(
-        CopyReturn way, PrimaryAddress primary, TaskCompletionSource<string?> asked,
-        CancellationToken cancellationToken)
+        Follow order, TaskCompletionSource<string?> asked, CancellationToken cancellationToken)
     {
         try
         {
-            BeginReturn();
-            await way.ReplaceAsync(primary, isKept: true, cancellationToken);
+            await ReplaceAsync(order, Judge(order, own.Origin.IsCompared), cancellationToken);
             asked.SetResult(null);
         }
         catch (Exception e)
@@ -121,10 +121,49 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
                     e);
             }
         }
-        BeginReturn();
-        await Return().ReplaceAsync(site.Addresses(order.Primary), isKept: true, cancellationToken);
+        await ReplaceAsync(order, Judge(order, isCompared: false), cancellationToken);
         return null;
     }
+
+    /// <summary>For a copy with WAL that the primary lacks. A rewind keeps nothing but that WAL.</summary>
+    private async Task ReturnAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
+    {
+        // The comparison is left out while the primary has too many clients.
+        if (!IsGivenUp(order) && !own.Origin.IsCompared)
+            throw new DatabaseException("the primary has too many clients to be compared with this copy");
+        var former = Judge(order, own.Origin.IsCompared);
+        if (former.Fate != DataFate.SetAside)
+        {
+            BeginReturn();
+            var primary = site.Addresses(order.Primary);
+            if (await Return().RewindAsync(primary, order.History, end, former.Why, cancellationToken)) return;
+        }
+        await ReplaceAsync(order, former, cancellationToken);
+    }
+
+    /// <summary>All replacements of a standby's data come here.</summary>
+    private async Task ReplaceAsync(Follow order, FormerData former, CancellationToken cancellationToken)
+    {
+        var primary = site.Addresses(order.Primary);
+        former = await Other.BeforeReplacingAsync(order, primary, cancellationToken) ?? former;
+        BeginReturn();
+        await Return().ReplaceAsync(primary, former, cancellationToken);
+    }
+
+    /// <summary>Rules 4 to 6 give each later primary every acknowledged commit of the log's history. That says
+    /// something about these data only if they are shown to belong to it.</summary>
+    /// <param name="isCompared">They were compared with a primary, and nobody else has run them since.</param>
+    /// <param name="shown">Their fate if that is shown.</param>
+    private FormerData Judge(Follow order, bool isCompared, DataFate shown = DataFate.Retired) =>
+        Return().IsForeign && !isCompared ? NoCopy
+        : site.Memory.Memory.HasRunByHand || (own.Origin.HasRunByHand && !Return().IsDamaged)
+            ? FormerData.Kept("somebody has run them as a primary, so they may have commits that no other node has")
+        : site.Memory.Memory.IsStray
+            ? FormerData.Kept("they had left the history of the database, and may have commits that no other node has")
+        : IsGivenUp(order)
+            ? FormerData.Kept("they are from before a restore or an accepted loss, and may have the lost commits")
+        : isCompared ? new(shown, $"{order.Primary} has every acknowledged commit")
+        : FormerData.Kept("drcm could not compare them with those of the primary");
 
     /// <summary>The server stays silent until the primary has answered.</summary>
     private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
@@ -169,8 +208,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
                 if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken)) break;
             }
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
-            BeginReturn();
-            await Return().ReplaceAsync(primary, isKept: !own.Origin.IsCompared, cancellationToken);
+            await ReplaceAsync(order, Judge(order, own.Origin.IsCompared, DataFate.Older), cancellationToken);
             own.Origin.IsCompared = true;
             await stream.StartAsync(primary, own.Server, cancellationToken);
         }

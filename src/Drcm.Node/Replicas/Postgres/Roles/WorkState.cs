@@ -50,6 +50,11 @@ internal sealed class WorkState(Action progressed)
 
     public PromotionFailure LastFailure { get; } = new();
 
+    /// <summary>Another database is in the place of the copy, and nobody has agreed to its replacement.</summary>
+    public bool HasOtherDatabase { get; set; }
+
+    public bool IsReplacementAsked => _replacement is not null;
+
     /// <summary>An operator wants all data copied again. The next try of an order takes the request.</summary>
     /// <returns>Why the data were not replaced; null: they were.</returns>
     public Task<string?> AskReplacementAsync() =>

@@ -15,9 +15,12 @@ internal sealed class ForeignServer(CopySite site, DatabaseServer server, Mainte
         hold.RefuseChange();
         new FormerServer(site).Note(running);
         if (running.Unit() is { } unit) await DistributionUnit.MaskAsync(site, unit, cancellationToken);
+        // The checkpoint also shows whether anybody has used the cluster.
+        await ShortenStopAsync(running, cancellationToken);
         // An orderly stop would archive a segment of this empty cluster, under a name that the database has, too.
-        if (running.IsPrimary && order.History is [.., var last] && last.Node != site.Self && !KeptData.HasUserData(site.Files)) await server.StopAtOnceAsync();
-        else await ShortenStopAsync(running, cancellationToken);
+        if (running.IsPrimary && order.History is [.., var last] && last.Node != site.Self
+            && !StoredData.HasUserData(site.Files))
+            await server.StopAtOnceAsync();
         await server.StopAsync(cancellationToken);
     }
 

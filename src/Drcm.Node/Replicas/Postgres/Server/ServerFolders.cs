@@ -20,9 +20,11 @@ internal sealed class ServerFolders(DatabaseFiles files)
         if (FileFacts.Of(files.Log, followsLink: false) is not null) return;
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite };
         if (BestEffort.Do(() => files.Owner.Do(() => new FileStream(files.Log, options).Dispose()))) return;
-        Directory.CreateDirectory(Path.GetDirectoryName(files.Log)!);
-        new FileStream(files.Log, options).Dispose();
-        FileOwner.Give(files.Log, files.Owner);
+        RootWork.At(files.Log, open =>
+        {
+            new FileStream(open, options).Dispose();
+            FileOwner.Give(open, files.Owner);
+        });
     }
 
     /// <summary>A server writes on to the log that it has opened, also if a rotation has left it to root.</summary>

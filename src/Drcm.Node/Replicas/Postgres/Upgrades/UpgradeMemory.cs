@@ -4,6 +4,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Spool.Safety;
+using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
@@ -51,8 +53,9 @@ internal sealed class UpgradeMemory(CopyFile memory)
     /// <summary>Before a node looks for the files of a row: if that names the new cluster, the former one is left to
     /// the administrator, and the copy gets a new name (rule 7).</summary>
     /// <exception cref="IOException">Not all is done; it may be repeated.</exception>
-    public async Task TakeOverAsync(string cluster, Action<string> notice)
+    public async Task TakeOverAsync(PostgresDefinition row, DataSafety safety, Action<string> notice)
     {
+        var cluster = row.Cluster;
         if (Note is not { } note || note.Cluster != cluster) return;
         if (Directory.Exists(note.FormerData))
         {
@@ -61,6 +64,7 @@ internal sealed class UpgradeMemory(CopyFile memory)
             if (Postmaster.Of(former)?.IsOwn(former) == true) await new DatabaseServer(former).StopAtOnceAsync();
             DatabaseSettings.Remove(former);
             FoldersOf(former.Owner).Remove(folder => folder.Path == UpgradePlaces.WorkOf(note.Data));
+            safety.SetAside(row.Id.ToString(), note.FormerData, $"they are from before the upgrade to {cluster}");
         }
         memory.Take(note.Copy.Length > 0 ? note.Copy : memory.NewName());
         Forget();

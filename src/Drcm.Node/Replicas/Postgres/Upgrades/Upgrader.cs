@@ -209,7 +209,10 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
         {
             if (Folders.All.Any(folder => folder.Path == note.Data))
                 await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
-            Folders.Remove(_ => true);
+            // After an undone pg_upgrade, its tables are those of the former version.
+            if (note.After != 0 && Agreement.NameOf(_files with { Data = note.Data }) is not null)
+                site.Safety.SetAside(site.Subject, note.Data, "somebody has used the new cluster of a failed upgrade");
+            else Folders.Remove(_ => true);
             if (note.Unit.Length > 0) await DistributionUnit.UnmaskAsync(site, note.Unit);
         }
         _memory.Forget();

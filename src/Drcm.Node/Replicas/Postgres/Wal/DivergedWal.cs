@@ -1,43 +1,50 @@
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>WAL of a former primary that the present one lacks. Its rows were never acknowledged, but somebody may ask
-/// for them.</summary>
-internal sealed class DivergedWal(DatabaseFiles files, OwnFolders folders)
+/// <summary>WAL of a former primary that the present one lacks. No replica has confirmed its commits, but somebody may
+/// ask for them: a client that cancels the wait gets no error.</summary>
+internal sealed class DivergedWal(CopySite site)
 {
-    /// <summary>1 GB with segments of the usual size. WAL that was never acknowledged is much less.</summary>
-    private const int SegmentsMax = 64;
-
-    /// <summary>Former primaries whose WAL is kept at the same time.</summary>
-    private const int FoldersMax = 3;
-
     /// <summary>Characters of the timeline and of the number in the name of a segment.</summary>
     private const int TimelineChars = 8;
     private const int NameChars = 24;
 
     /// <summary>Copies the segments of this timeline from the fork to the end into a folder beside the data. Later ones are recycled, and have old WAL.</summary>
+    /// <param name="evidence">A clause: the primary has every acknowledged commit.</param>
     /// <exception cref="IOException">Not stored.</exception>
-    public void Save(WalEnd fork, WalEnd end)
+    public void Save(WalEnd fork, WalEnd end, string evidence)
     {
-        var segments = new DirectoryInfo(files.Wal).GetFiles().Where(f => f.Name.Length == NameChars && f.Name.All(char.IsAsciiHexDigit) && IsBetween(f, fork, end))
-            .OrderBy(f => f.Name, StringComparer.Ordinal).Take(SegmentsMax).ToArray();
+        var files = site.Files;
+        var segments = new DirectoryInfo(files.Wal).GetFiles()
+            .Where(f => f.Name.Length == NameChars && f.Name.All(char.IsAsciiHexDigit) && IsBetween(f, fork, end))
+            .ToArray();
         if (segments.Length == 0) return;
-        var folder = SiblingFolders.Of(files, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
-        var (place, bytes) = (Path.GetDirectoryName(folder)!, segments.Where(s => !File.Exists(Path.Combine(folder, s.Name))).Sum(s => s.Length));
-        if (new DriveInfo(place).AvailableFreeSpace < bytes)
-            throw new IOException($"{place} needs {DatabaseFindings.Size(bytes)} free for the WAL that the primary lacks; make room there");
-        // An earlier attempt has left its folder.
-        if (!folders.All.Any(f => f.Path == folder)) folder = folders.Make(folder, KeptData.Until);
+        var folder = KeptData.FolderFor(site, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
+        var why = $"it is WAL that the primary lacks, and {evidence}";
+        site.Safety.Retire(site.Subject, folder, why);
+        // An earlier attempt has left some.
+        var bytes = segments.Where(s => !File.Exists(Path.Combine(folder, s.Name))).Sum(s => s.Length);
+        if (DataSafety.WhyNoRoom(Path.GetDirectoryName(folder)!, bytes) is { } full) throw new IOException(full);
         files.Owner.Do(() =>
         {
-            foreach (var segment in segments) segment.CopyTo(Path.Combine(folder, segment.Name), overwrite: true);
+            foreach (var segment in segments) CopyDurably(segment.FullName, folder);
         });
-        var older = folders.All.Where(f => f.Path.StartsWith(SiblingFolders.Of(files, KeptData.Diverged), StringComparison.Ordinal)).SkipLast(FoldersMax).ToArray();
-        folders.Remove(older.Contains);
+        site.Safety.Retire(site.Subject, folder, why);
+    }
+
+    /// <summary>The original is removed next, so the copy has to outlast a power cut.</summary>
+    /// <exception cref="IOException">Not stored.</exception>
+    public static void CopyDurably(string file, string folder)
+    {
+        var copy = Path.Combine(folder, Path.GetFileName(file));
+        File.Copy(file, copy, overwrite: true);
+        using (var written = File.OpenHandle(copy)) RandomAccess.FlushToDisk(written);
+        DurableFile.FlushDirectory(folder);
     }
 
     /// <summary>The name has the timeline, the upper half of the position, and the number of the segment in the lower

@@ -160,12 +160,15 @@ internal sealed class WalArchive(CopySite site)
     /// the archive has all of it, so it is kept.</summary>
     private void PassOver(string refused, int timeline)
     {
-        var folder = SiblingFolders.Of(site.Files, $"{KeptData.Unarchived}{timeline}");
-        if (!site.Folders.All.Any(f => f.Path == folder)) folder = site.Folders.Make(folder, KeptData.Until);
-        site.Files.Owner.Do(() => File.Copy(Path.Combine(site.Files.Wal, refused), Path.Combine(folder, refused), overwrite: true));
+        const string reason = "the archive has refused this WAL, and may not have all of it";
+        var folder = KeptData.FolderFor(site, $"{KeptData.Unarchived}{timeline}");
+        site.Safety.SetAside(site.Subject, folder, reason);
+        site.Files.Owner.Do(() => DivergedWal.CopyDurably(Path.Combine(site.Files.Wal, refused), folder));
+        site.Safety.SetAside(site.Subject, folder, reason);
         _queue.Remove(refused);
         Postmaster.WakeArchiver(site.Files);
-        site.Notice($"{site.Database}: the archive refuses {refused}, which the former primary may have archived. It is left out, and stays in {folder} for {KeptData.Age.TotalDays:0} days");
+        site.Notice($"{site.Database}: the archive refuses {refused}, which the former primary may have archived. "
+            + $"It is left out, and stays in {folder}");
     }
 
     /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>

@@ -9,6 +9,13 @@ public static partial class ControlProtocol
     /// <summary>Begins a replicated database with the data of the node that is asked.</summary>
     public const string PostgresInit = "postgres_init";
 
+    /// <summary>Reports other databases in the place of copies: on the nodes that a file adds, or on one node.
+    /// </summary>
+    public const string PostgresOtherData = "postgres_other_data";
+
+    /// <summary>A person agrees that a node replaces the other database that it has named.</summary>
+    public const string PostgresAgree = "postgres_agree";
+
     /// <summary>Restarts the PostgreSQL of the node that is asked, which has a standby.</summary>
     public const string PostgresRestart = "postgres_restart";
 

@@ -20,7 +20,7 @@ public sealed record PostgresPlan(
 /// <param name="Problem">Why it cannot copy the data, with the remedy; empty if it can.</param>
 /// <param name="Directory">Its data directory; empty if it has none yet.</param>
 /// <param name="Bytes">Size of the data that is replaced.</param>
-/// <param name="HasUserData">True if that is more than an empty cluster: it is kept beside the copy for some days.</param>
+/// <param name="HasUserData">True if that is more than an empty cluster: it is set aside, after a yes.</param>
 /// <param name="IsStandby">True if it follows this database already, so that nothing is copied.</param>
 /// <param name="IsSilent">True if it does not answer: it copies the data when it returns.</param>
 public sealed record PostgresHost(
@@ -28,6 +28,9 @@ public sealed record PostgresHost(
 {
     /// <summary>True if its data are of this database, and last ran as a primary.</summary>
     public bool WasPrimary { get; init; }
+
+    /// <summary>Names these data in the yes to their replacement; empty: there are none of users.</summary>
+    public string DataName { get => field ?? ""; init; } = "";
 
     /// <summary>What clients of the primary would miss there, each as a sentence with the remedy.</summary>
     public ImmutableArray<string> Warnings { get => field.IsDefault ? [] : field; init; } = [];

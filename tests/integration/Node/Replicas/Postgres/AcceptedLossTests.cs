@@ -64,5 +64,6 @@ public sealed class AcceptedLossTests
         await trio[a].Database.UntilAsync(Rows, "1 3");
         await trio[c].Database.UntilAsync(Rows, "1 3");
         Assert.Single(trio[a].Database.Siblings(KeptData.Replaced));
+        Assert.Null(Assert.Single(trio[a].Database.Kept()).Until);
     }
 }

@@ -53,23 +53,40 @@ public sealed class FirstCopyTests : IAsyncDisposable
 
         await second.UntilAsync(Rows, "1");
         Assert.False(File.Exists(second.Beside("archived")), "WAL of the empty cluster is in the archive");
-        Assert.Single(second.Siblings(KeptData.Replaced));
+        await Wait.UntilAsync(() => second.Siblings(KeptData.Replaced).Length == 0, Test);
+        Assert.Empty(second.Kept());
     }
 
     [Fact]
-    public async Task Follow_DatabaseOfUsers_StaysBesideTheCopy()
+    public async Task Follow_ClusterWithOnlyARole_IsSetAside()
+    {
+        await BeginAsync();
+        var second = await MakeAsync(Second);
+        await second.StartPlainAsync();
+        await second.AskAsync("create role mine");
+
+        await FollowAsync();
+
+        Assert.Null(Assert.Single(second.Kept()).Until);
+    }
+
+    [Fact]
+    public async Task Follow_DatabaseOfUsersAfterAYes_IsSetAsideWithoutATimer()
     {
         await BeginAsync();
         var second = await MakeAsync(Second);
         await second.StartPlainAsync();
         await second.AskAsync("create table mine (i int)");
+        SiteOf(Second).Agreed();
 
         await FollowAsync();
 
         await second.UntilAsync(Rows, "1");
         var kept = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(second.Files.Data)!, "data.replaced-*"));
-        Assert.True(KeptData.HasUserData(second.Files with { Data = kept }), "the table is not there");
-        Assert.Contains(_notices, n => n.Contains($"stays in {kept} for 7 days", StringComparison.Ordinal));
+        Assert.True(StoredData.HasUserData(second.Files with { Data = kept }), "the table is not there");
+        var item = Assert.Single(second.Kept());
+        Assert.Equal(("postgres:shop", kept, null), (item.Subject, item.Path, item.Until));
+        Assert.Contains("another database, and operator test has agreed", item.Reason, StringComparison.Ordinal);
     }
 
     /// <summary>repmgr, pg_auto_failover and <c>pg_basebackup -R</c> write where PostgreSQL prefers it to drcm's settings.</summary>

@@ -48,6 +48,7 @@ public sealed class ReturnTests
         Assert.Equal(name, memory.Memory.Name);
         var folder = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(old.Files.Data)!, "data.diverged-*"));
         Assert.NotEmpty(Directory.GetFiles(folder));
+        Assert.NotNull(Assert.Single(old.Kept(), item => item.Path == folder).Until);
         Assert.All(own, file => Assert.Equal(old.Files.Data, File.ReadAllText($"{old.Files.Data}/{file}")));
         Assert.Equal(UnixFileMode.UserRead, File.GetUnixFileMode($"{old.Files.Data}/server.key"));
         Assert.Equal(old.Beside("wal"), new FileInfo(old.Files.Wal).LinkTarget);
@@ -67,7 +68,7 @@ public sealed class ReturnTests
         await old.AskAsync($"create tablespace space location '{location}'");
         await old.AskAsync("alter table t set tablespace space");
         var backup = new BaseBackup(SiteOf(next, old, MemoryOf(next)));
-        await backup.UseAsync(await backup.CopyAsync(old.Address, _ => { }, None), until: null);
+        await backup.UseAsync(await backup.CopyAsync(old.Address, _ => { }, None), FormerData.Unused);
         await next.StartAsync(old);
         var end = await ForkAsync(old, next);
         next.Files.Owner.MakeFolder(next.Beside("later"));
@@ -162,7 +163,8 @@ public sealed class ReturnTests
         Assert.NotEqual(name, memory.Memory.Name);
         Assert.Equal("5MB", await old.AskAsync("show work_mem"));
         Assert.Equal(1, copied);
-        Assert.Single(old.Siblings(KeptData.Replaced));
+        Assert.Equal(old.Siblings(KeptData.Replaced), old.Kept().Select(item => item.Path));
+        Assert.Single(old.Kept());
     }
 
     [Fact]

@@ -18,6 +18,7 @@ public sealed class DatabaseSearchTests
         Assert.SkipUnless(PostgresProgram.WhyUnavailable.Length == 0, PostgresProgram.WhyUnavailable);
         using var directory = new TemporaryDirectory();
         var data = directory.Make("data");
+        GiveAway(directory, data);
         directory.Write("data/PG_VERSION", $"{Version}\n");
         directory.Make($"{Version}/main");
         var settings = directory.Write($"{Version}/main/postgresql.conf", $"data_directory = '{data}'\n");
@@ -35,6 +36,7 @@ public sealed class DatabaseSearchTests
         Assert.SkipUnless(PostgresProgram.WhyUnavailable.Length == 0, PostgresProgram.WhyUnavailable);
         using var directory = new TemporaryDirectory();
         var data = directory.Make("data");
+        GiveAway(directory, data);
         directory.Write("data/PG_VERSION", $"{Version}\n");
         directory.Make($"{Version}/main");
         directory.Write($"{Version}/main/postgresql.conf", $"data_directory = '{data}' # here\nport = 5433\nhba_file = '/a/pg_hba.conf'\nwork_mem = 1 oops\n");
@@ -42,6 +44,20 @@ public sealed class DatabaseSearchTests
         var files = await new DatabaseSearch(directory.Root).FindAsync($"{Version}/main", None);
 
         Assert.Equal((data, 5433, "/a/pg_hba.conf"), (files.Data, files.Port, files.Access));
+    }
+
+    [Fact]
+    public async Task FindAsync_DataDirectoryOfRoot_IsRefused()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs a folder of root");
+        using var directory = new TemporaryDirectory();
+        directory.Write("PG_VERSION", "15\n");
+        directory.Write("postgresql.conf", "");
+
+        var refused = await Assert.ThrowsAsync<DatabaseException>(
+            () => new DatabaseSearch().FindAsync(directory.Root, None));
+
+        Assert.StartsWith($"{directory.Root} belongs to root", refused.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -64,5 +80,11 @@ public sealed class DatabaseSearchTests
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => new DatabaseSearch(directory.Root).FindAsync(place, None));
 
         Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
+    }
+
+    private static void GiveAway(TemporaryDirectory directory, string data)
+    {
+        using var model = TestDatabase.NewDirectory();
+        foreach (var folder in (string[])[directory.Root, data]) FileOwner.Give(folder, FileOwner.Of(model.Root));
     }
 }

@@ -1,36 +1,102 @@
-using System.Collections.Concurrent;
-using Drcm.Node.Replicas.Postgres;
+using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Events.Databases;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Data;
 
-[Calm]
-public sealed class KeptDataTests
+public sealed class KeptDataTests : IDisposable
 {
-    /// <summary>Only the stated day counts, and not the age of the folder.</summary>
-    [Fact]
-    public async Task Serve_TimeOfKeptDataIsOver_DeletesThemAndSaysSo()
+    private const string Replaced = "main.replaced-20260101-000000";
+
+    private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
+
+    private readonly TemporaryDirectory _directory = TestDatabase.NewDirectory();
+    private readonly CopySite _site;
+
+    public KeptDataTests()
     {
-        await using var primary = await TestDatabase.MakePrimaryAsync();
-        var deleted = new ConcurrentQueue<string>();
-        var site = new CopySite("shop", primary.Files, new CopyFile(primary.Beside("copy"), new NodeId("n1")), _ => primary.Address, TimeSpan.FromSeconds(3), _ => { })
-        {
-            Deleted = deleted.Enqueue,
-        };
-        var kept = site.Folders.Make($"{primary.Files.Data}.{KeptData.Replaced}1", KeptData.Until);
-        var over = site.Folders.Make($"{primary.Files.Data}.{KeptData.Replaced}2", DateTimeOffset.UtcNow.AddMinutes(-1));
-        primary.Files.Owner.Store($"{over}/PG_VERSION", "");
-        Directory.SetLastWriteTimeUtc(kept, DateTime.UtcNow.AddDays(-30));
-        await using var driver = new CopyDriver(site);
+        var files = new DatabaseFiles(_directory["main"], "", "", 0, FileOwner.Of(_directory.Root), "");
+        var memory = new CopyFile(_directory["shop"], new NodeId("n1"));
+        _site = new CopySite("shop", files, memory, _ => new("", 0, "", ""), TimeSpan.Zero, _ => { });
+    }
 
-        driver.Take(new Serve(new LogIndex(1), SyncList.Nobody));
+    public void Dispose() => _directory.Dispose();
 
-        await driver.UntilAsync(_ => !deleted.IsEmpty);
-        Assert.Equal([over], deleted);
-        Assert.Equal([kept], primary.Siblings(KeptData.Replaced));
+    /// <summary>The lines are those of a082b0a6. One of the timers has run out while the daemon was stopped.</summary>
+    [Fact]
+    public void Migrate_RecordOfAnEarlierRelease_FormerDataLoseTheirTimerAndWorkFoldersStay()
+    {
+        string Line(string name, long end) => OwnFolder.At(Make(name), null) is var folder
+            ? $"{folder.Inode} {folder.Birth} {end} {Uri.EscapeDataString(folder.Path)}"
+            : "";
+        var (past, future) = (Now.ToUnixTimeSeconds() - 1, Now.ToUnixTimeSeconds() + 1);
+        var record = _directory.Write("shop@folders", string.Join('\n', (string[])
+        [
+            $"{Line(Replaced, past)} {Line("wal.replaced-20260101-000000", past)}",
+            Line("main.diverged-2-30000A0", future), Line("main.unarchived-3", future),
+            Line("main.restored", future), Line("main.copy-20260101-000000", 0),
+            $"1 1 {future} {Uri.EscapeDataString($"/not/mounted/{Replaced}")}",
+        ]));
+
+        KeptData.Migrate(_site.Safety, record, Now);
+        KeptData.Migrate(_site.Safety, record, Now);
+
+        var kept = new DataSafety(_directory.Root).All;
+        Assert.Equal(
+            [Replaced, "main.diverged-2-30000A0", "main.unarchived-3"], kept.Select(i => Path.GetFileName(i.Path)));
+        Assert.All(kept, item => Assert.Equal(("postgres:shop", null), (item.Subject, item.Until)));
+        Assert.Equal(_directory["wal.replaced-20260101-000000"], Assert.Single(kept[0].Parts).Path);
+        Assert.Contains("mounted", File.ReadAllText(_directory[DataSafety.FileName]), StringComparison.Ordinal);
+        Assert.Equal(
+            ["main.restored", "main.copy-20260101-000000"], _site.Folders.All.Select(f => Path.GetFileName(f.Path)));
+    }
+
+    [Fact]
+    public void SetAsideOverdue_NobodyHasAskedForARestore_ItStaysAndIsReported()
+    {
+        var restored = _site.Folders.Make(_directory["main.restored"], Now);
+        KeptData.SetAsideOverdue(_site, Now);
+        Assert.Empty(_site.Safety.All);
+
+        KeptData.SetAsideOverdue(_site, Now.AddSeconds(1));
+
+        _site.Folders.Remove(_ => true);
+        Assert.Equal((restored, null), _site.Safety.All.Select(item => (item.Path, item.Until)).Single());
+    }
+
+    [Fact]
+    public void SetAsideUnrecorded_PowerCutAfterAnExchange_ReportsOnlyTheFormerData()
+    {
+        string[] folders =
+        [
+            Make("main.copy-20260101-000000"), Make("main.old"), Make($"{Replaced}.mine"),
+            _site.Folders.Make(_directory["main.copy-20260102-000000"]),
+        ];
+        foreach (var folder in folders) File.WriteAllText($"{folder}/PG_VERSION", "15");
+
+        KeptData.SetAsideUnrecorded(_site);
+
+        Assert.Equal((folders[0], null), _site.Safety.All.Select(item => (item.Path, item.Until)).Single());
+    }
+
+    [Fact]
+    public async Task WhyNeeded_PresentDataLinkToKeptWal_NothingIsDeleted()
+    {
+        var (kept, wal) = (Make(Replaced), Make("wal.replaced-20260101-000000"));
+        _site.Safety.Retire(_site.Subject, kept, "a test", wal);
+        Directory.CreateSymbolicLink($"{Make("main")}/pg_wal", wal);
+
+        Assert.Equal($"the data in {_site.Files.Data} use {wal}", await _site.RemoveKeptAsync());
+
+        Assert.True(Directory.Exists(kept) && Directory.Exists(wal));
+    }
+
+    private string Make(string name)
+    {
+        _site.Files.Owner.MakeFolder(_directory[name]);
+        return _directory[name];
     }
 }

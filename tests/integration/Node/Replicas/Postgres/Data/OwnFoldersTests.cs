@@ -20,7 +20,7 @@ public sealed class OwnFoldersTests : IDisposable
     {
         var site = _directory.Make("site");
         _directory.Write("site/file", "");
-        var own = Folders.Make(_directory["main kept"], KeptData.Until);
+        var own = Folders.Make(_directory["main kept"], DateTimeOffset.UtcNow);
         Directory.CreateSymbolicLink(Path.Combine(own, "link"), site);
         Directory.CreateDirectory(Path.Combine(own, "base/1"));
 
@@ -60,7 +60,7 @@ public sealed class OwnFoldersTests : IDisposable
     public void Remove_WalIsElsewhere_StaysIfTheDataWereRenamed(bool isRenamed)
     {
         var (data, wal) = (_directory.Make("main kept"), _directory.Make("wal kept"));
-        Folders.Record(data, KeptData.Until, wal);
+        Folders.Record(data, DateTimeOffset.UtcNow, wal);
         if (isRenamed) Directory.Move(data, _directory["mine"]);
 
         Folders.Remove(_ => true);
@@ -73,7 +73,7 @@ public sealed class OwnFoldersTests : IDisposable
     public void Remove_PresentDataLinkToAPart_LeavesAllUntilTheyDoNot()
     {
         string[] parts = [_directory.Make("wal kept"), _directory.Make("one kept"), _directory.Make("two kept")];
-        Folders.Record(_directory.Make("main kept"), KeptData.Until, parts);
+        Folders.Record(_directory.Make("main kept"), DateTimeOffset.UtcNow, parts);
 
         new OwnFolders(_directory["record"], FileOwner.Of(_directory.Root), _deleted.Add) { Linked = () => [parts[2]] }
             .Remove(_ => true);

@@ -39,6 +39,7 @@ public sealed class SiteFilesTests
             }
         });
         await File.WriteAllTextAsync($"{data}/of-root", "mine", TestContext.Current.CancellationToken);
+        await UseAsync(own);
         foreach (var folder in folders.Select(f => $"{data}.{f}").Append(data)) Directory.SetLastWriteTimeUtc(folder, DateTime.UtcNow.AddDays(-30));
 
         var site = await FollowAsync(own, primary);
@@ -47,11 +48,11 @@ public sealed class SiteFilesTests
         Assert.All((string[])["conf.d/host.conf", "server.key"], name => Assert.Equal("mine", File.ReadAllText($"{data}/{name}")));
         Assert.Equal(Posix.EffectiveUser(), FileFacts.Of($"{data}/of-root")?.User);
         Assert.Equal(wal, FileFacts.RealPath(own.Files.Wal));
-        var kept = Assert.Single(site.Folders.All, f => f.Until > DateTimeOffset.UtcNow.AddDays(6));
-        var notice = $"stays in {kept.Path} (with its WAL in {kept.Parts[0].Path}) for 7 days";
+        var kept = Assert.Single(site.Safety.All);
+        var notice = $"stay in {kept.Path} (with {kept.Parts[0].Path}) until you remove them";
         Assert.Contains(_notices, n => n.Contains(notice, StringComparison.Ordinal));
         Directory.Move(kept.Path, own.Beside("mine"));
-        site.Folders.Remove(_ => true);
+        Assert.Null(await site.RemoveKeptAsync());
         Assert.Equal("f", await AskKeptAsync(own, own.Beside("mine"), "select pg_is_in_recovery()"));
     }
 
@@ -67,7 +68,7 @@ public sealed class SiteFilesTests
         (await FollowAsync(own, primary)).Folders.Remove(_ => true);
 
         Assert.True(File.Exists($"{Assert.Single(own.Siblings(KeptData.Replaced))}/of-root/dumps/monday"));
-        Assert.Contains(_notices, n => n.Contains("until you delete it, because of-root", StringComparison.Ordinal));
+        Assert.Contains("they contain of-root", Assert.Single(own.Kept()).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -95,12 +96,13 @@ public sealed class SiteFilesTests
         Directory.CreateSymbolicLink(own.Files.Wal, wal);
         own.Files.Owner.Do(() => Write($"{wal}/dumps/monday", "mine"));
         Assert.False(CopyRewind.IsChosen(own.Files));
+        await UseAsync(own);
 
         var site = await FollowAsync(own, primary);
 
-        var kept = Assert.Single(site.Folders.All);
+        var kept = Assert.Single(site.Safety.All);
         Assert.NotEmpty(Directory.GetFiles($"{kept.Path}/pg_wal", "0*"));
-        site.Folders.Remove(_ => true);
+        Assert.Null(await site.RemoveKeptAsync());
         Assert.Equal([$"{wal}/dumps", FileFacts.RealPath(own.Files.Wal)], Directory.GetFileSystemEntries(wal).Order(StringComparer.Ordinal));
     }
 
@@ -108,15 +110,15 @@ public sealed class SiteFilesTests
     public async Task Remove_ServerRunsOnKeptData_WaitsForItsEnd()
     {
         await using var kept = await TestDatabase.MakeAsync();
-        var folders = SiteOf(kept, kept).Folders;
-        folders.Record(kept.Files.Data, KeptData.Until);
+        var site = SiteOf(kept, kept);
+        site.Safety.SetAside(site.Subject, kept.Files.Data, "a test");
         await kept.StartPlainAsync();
 
-        folders.Remove(_ => true);
+        Assert.StartsWith("PostgreSQL runs on", await site.RemoveKeptAsync(), StringComparison.Ordinal);
 
         Assert.Equal("1", await kept.AskAsync("select 1"));
         await kept.Server.StopAsync(TestContext.Current.CancellationToken);
-        folders.Remove(_ => true);
+        Assert.Null(await site.RemoveKeptAsync());
         Assert.False(Directory.Exists(kept.Files.Data));
     }
 
@@ -180,6 +182,14 @@ public sealed class SiteFilesTests
         Assert.True(CopyRewind.IsChosen(database.Files));
     }
 
+    /// <summary>Makes it a site's database.</summary>
+    private static async Task UseAsync(TestDatabase database)
+    {
+        await database.StartPlainAsync();
+        await database.AskAsync("create table mine (i int)");
+        await database.Server.StopAsync(TestContext.Current.CancellationToken);
+    }
+
     private static void Write(string path, string text)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -193,7 +203,7 @@ public sealed class SiteFilesTests
 
     private async Task<CopySite> FollowAsync(TestDatabase own, TestDatabase primary)
     {
-        var site = SiteOf(own, primary);
+        var site = SiteOf(own, primary).Agreed();
         await using var driver = new CopyDriver(site);
         driver.Take(FollowOrder());
         await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
@@ -204,7 +214,7 @@ public sealed class SiteFilesTests
     private static async Task<string?> AskKeptAsync(TestDatabase database, string kept, string statement)
     {
         await database.Server.StopAsync(TestContext.Current.CancellationToken);
-        await SiblingFolders.SwapAsync(database.Files.Data, kept);
+        await SiblingFolders.SwapAsync(database.Files.Owner, database.Files.Data, kept);
         await database.StartPlainAsync();
         return await database.AskAsync(statement);
     }

@@ -1,6 +1,7 @@
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.TestHosts;
@@ -30,7 +31,7 @@ public sealed class TablespaceTests
         await using var own = await TestDatabase.MakePrimaryAsync();
         var (place, former) = (await AddAsync(primary, "a=b c", row: 1), await AddAsync(own, "former", row: 7));
         await File.WriteAllTextAsync($"{former}/dump", "mine", Test);
-        var site = SiteOf(own, primary);
+        var site = SiteOf(own, primary).Agreed();
         await using (var driver = new CopyDriver(site))
         {
             driver.Take(Order);
@@ -42,9 +43,11 @@ public sealed class TablespaceTests
         }
         await own.Server.StopAsync(Test);
 
-        var kept = site.Folders.All;
+        var kept = site.Safety.All;
+        // Only the second are former data of this database.
+        Assert.Equal([false, true], kept.Select(item => item.Until is not null));
         Assert.Equal(("7", "1"), (await AskKeptAsync(own, kept[0]), await AskKeptAsync(own, kept[1])));
-        site.Folders.Remove(_ => true);
+        Assert.Null(await site.RemoveKeptAsync());
 
         Assert.Empty(own.Siblings(KeptData.Replaced));
         Assert.Equal([$"{former}/dump"], Directory.GetFileSystemEntries(former));
@@ -151,13 +154,13 @@ public sealed class TablespaceTests
         TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage);
 
     /// <summary>Runs kept data in the place of the present ones.</summary>
-    private static async Task<string?> AskKeptAsync(TestDatabase database, OwnFolder kept)
+    private static async Task<string?> AskKeptAsync(TestDatabase database, KeptItem kept)
     {
-        await SiblingFolders.SwapAsync(database.Files.Data, kept.Path);
+        await SiblingFolders.SwapAsync(database.Files.Owner, database.Files.Data, kept.Path);
         await database.StartPlainAsync();
         var rows = await database.AskAsync(Rows);
         await database.Server.StopAsync(Test);
-        await SiblingFolders.SwapAsync(database.Files.Data, kept.Path);
+        await SiblingFolders.SwapAsync(database.Files.Owner, database.Files.Data, kept.Path);
         return rows;
     }
 }

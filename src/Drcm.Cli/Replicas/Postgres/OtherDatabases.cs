@@ -1,0 +1,61 @@
+using Drcm.Cli.Shell.Acting;
+using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Views.Protocol.Postgres;
+
+namespace Drcm.Cli.Replicas.Postgres;
+
+/// <summary>Other databases that are in the place of a copy. Their node replaces them only after a yes.</summary>
+internal static class OtherDatabases
+{
+    /// <summary>A sentence for each node that the file adds to a database, and that will not copy it.</summary>
+    public static async Task<ImmutableArray<string>> WarningsAsync(
+        ControlClient client, ClusterDefinition definition, string file, CancellationToken cancellationToken)
+    {
+        if (!definition.Resources.OfType<PostgresDefinition>().Any()) return [];
+        var request = ControlClient.Request(ControlProtocol.PostgresOtherData) with { File = file };
+        return (await FindAsync(client, request, cancellationToken))?.Warnings ?? [];
+    }
+
+    /// <summary>Before <c>drcm postgres reinit</c>: asks if the node has another database.</summary>
+    /// <param name="isSure">Nothing is asked.</param>
+    /// <exception cref="ControlException">The user did not confirm, or the node has not received the yes.</exception>
+    public static async Task AskAsync(
+        ControlClient client, string name, string node, bool isDryRun, bool isSure, CancellationToken cancellationToken)
+    {
+        var request = ControlClient.Request(ControlProtocol.PostgresOtherData, name) with { Node = node };
+        if (await FindAsync(client, request, cancellationToken) is not { Others: [var host] }) return;
+        var danger = $"{node} has OTHER DATABASES ({Words.Size(host.Bytes)}) in {host.Directory}. Their server is "
+            + "stopped, and they are set aside until you remove them.";
+        if (isDryRun || isSure) await Console.Error.WriteLineAsync($"drcm: warning: {danger}");
+        else Confirmation.Ask("postgres reinit", danger, "yes", "that", $"{danger} To agree, add --yes");
+        if (!isDryRun) await AgreeAsync(client, name, host, DatabaseJobs.Reinit, cancellationToken);
+    }
+
+    /// <summary>Brings a node the yes for the data that it has named.</summary>
+    /// <param name="job">The job that has to follow; null: none.</param>
+    /// <exception cref="ControlException">The node has not received it.</exception>
+    public static async Task AgreeAsync(
+        ControlClient client, string name, PostgresHost host, string? job, CancellationToken cancellationToken)
+    {
+        var request = ControlClient.Request(ControlProtocol.PostgresAgree, name) with
+        {
+            Node = host.Node, Words = [host.DataName], Type = job,
+        };
+        if (await client.CommandAsync(request, cancellationToken) is { Outcome: not CommandOutcome.Committed } answer)
+            throw new ControlException($"refused: {string.Join("; ", answer.Lines)}", "", ExitCodes.Failed);
+    }
+
+    /// <returns>Null: the daemon is of a release that does not know the question.</returns>
+    private static async Task<PostgresPlan?> FindAsync(
+        ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.OneAsync(request, a => a.Postgres, cancellationToken);
+        }
+        catch (ControlException e) when (e.Code == ExitCodes.Usage)
+        {
+            return null;
+        }
+    }
+}

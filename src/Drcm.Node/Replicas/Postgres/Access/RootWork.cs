@@ -1,0 +1,60 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Native;
+using Drcm.Node.Host.Scripts.Native;
+
+namespace Drcm.Node.Replicas.Postgres.Access;
+
+/// <summary>What root does for the account of a database, in folders that the account cannot write. The account can
+/// put a link into any path that it controls. So all work is done in an open folder, and the owner is tested there.
+/// </summary>
+internal static class RootWork
+{
+    /// <summary>The kernel's own limit.</summary>
+    private const int LinksMax = 40;
+
+    /// <summary>Renames or deletes something that belongs to the account. Who could exchange it in the open folder
+    /// after the test could also rename it without root.</summary>
+    /// <param name="work">Receives a path that leads through the open folder.</param>
+    /// <exception cref="IOException">It belongs to somebody else, or the work has failed.</exception>
+    public static void WithOwned(this Account owner, string path, Action<string> work) =>
+        InOpen(FileFacts.RealPath(Path.GetDirectoryName(path)!), path, open =>
+        {
+            var facts = FileFacts.Of(open, followsLink: false) ?? throw new IOException($"{path} is gone");
+            if (facts.User != owner.User) throw new IOException(NotOwned(path, owner));
+            work(open);
+        });
+
+    /// <summary>Makes something at a path, or gives it away. Only root's own links may lead there. Missing folders
+    /// above it are made for root.</summary>
+    /// <param name="work">Receives a path that leads through the open folder.</param>
+    /// <exception cref="IOException">A link of another account leads there, or the work has failed.</exception>
+    public static void At(string path, Action<string> work)
+    {
+        var real = Resolved(path, LinksMax);
+        var folder = Path.GetDirectoryName(real)!;
+        if (!Directory.Exists(folder)) At(folder, open => Directory.CreateDirectory(open));
+        InOpen(folder, real, work);
+    }
+
+    public static string NotOwned(string path, Account owner) =>
+        $"{path} does not belong to {owner.Name}, so drcm leaves it alone; correct the link that leads there, "
+        + "or change its owner";
+
+    private static void InOpen(string folder, string path, Action<string> work) =>
+        OpenFolder.Use("/", folder, open => work(open[Path.GetFileName(path)]));
+
+    private static string Resolved(string path, int links)
+    {
+        path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        if (Path.GetDirectoryName(path) is not { } above) return path;
+        var folder = Resolved(above, links);
+        var entry = Path.Combine(folder, Path.GetFileName(path));
+        if (new FileInfo(entry).LinkTarget is not { } target) return entry;
+        var maker = FileFacts.Of(entry, followsLink: false)?.User;
+        return links > 0 && (maker == 0 || maker == Posix.EffectiveUser())
+            ? Resolved(Path.GetFullPath(target, folder), links - 1)
+            : throw new IOException(
+                $"{entry} is a link that root has not made, so drcm changes nothing in {target} as root; "
+                + "give that folder to the account of PostgreSQL, or correct the link");
+    }
+}

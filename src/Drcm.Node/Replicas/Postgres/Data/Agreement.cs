@@ -1,0 +1,64 @@
+using System.Security.Cryptography;
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine.Views.Protocol.Postgres;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>A person's yes to replace another database on this node.</summary>
+/// <param name="Data">See <see cref="Agreement.NameOf"/>.</param>
+/// <param name="IsForReinit">It counts only together with the request of <c>drcm postgres reinit</c>.</param>
+internal sealed record Agreed(string Data, string Who, bool IsForReinit = false);
+
+/// <summary>Keeps that yes in the spool. It is for the data that the question has named, and for no others.</summary>
+/// <param name="memory">Path of the <see cref="CopyFile"/>.</param>
+internal sealed class Agreement(string memory)
+{
+    private const string Reinit = "reinit";
+    private const int NameChars = 16;
+
+    /// <summary>The command may have failed after the yes. Nobody remembers it for longer.</summary>
+    private static readonly TimeSpan AgeMax = TimeSpan.FromDays(1);
+
+    private readonly string _path = $"{memory}@agreed";
+    private readonly string _ofJoin = memory + PostgresJoin.Ending;
+
+    /// <summary>Names the data in a directory. Clones have the same system identifier, and a cluster can get further
+    /// databases, so the name also depends on the folder and on its databases.</summary>
+    /// <returns>Null: the directory has no data of users.</returns>
+    public static string? NameOf(DatabaseFiles files)
+    {
+        if (!Directory.Exists(Path.Combine(files.Data, "base")) || !StoredData.HasUserData(files)) return null;
+        var folder = FileFacts.Of(files.Data);
+        var used = BestEffort.Read(() => StoredData.UsedDatabases(files).Order(StringComparer.Ordinal).ToArray(), []);
+        var facts = $"{ControlFile.Of(files).System} {folder?.Inode} {folder?.Birth} {string.Join(' ', used)}";
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(facts)))[..NameChars];
+    }
+
+    /// <returns>Null: nobody has agreed to the replacement of these data.</returns>
+    public Agreed? For(string data) =>
+        FreshText(_path).Split('\n') is [var agreed, var who, var use, ..] && agreed == data
+            ? new(data, who, use == Reinit)
+            : null;
+
+    /// <exception cref="IOException">Not stored.</exception>
+    public void Store(Agreed agreed) => DurableFile.Replace(
+        _path, Encoding.UTF8.GetBytes($"{agreed.Data}\n{agreed.Who}\n{(agreed.IsForReinit ? Reinit : "")}\n"));
+
+    /// <exception cref="IOException">It still counts.</exception>
+    public void Forget() => File.Delete(_path);
+
+    /// <summary>Whether <c>drcm node join</c> has just asked about that cluster. True at most once, so that its yes is
+    /// for the data that the node finds first.</summary>
+    /// <exception cref="IOException">The spool refuses.</exception>
+    public bool TakeJoin(string cluster)
+    {
+        var isAgreed = FreshText(_ofJoin).TrimEnd('\n') == cluster;
+        File.Delete(_ofJoin);
+        return isAgreed;
+    }
+
+    private static string FreshText(string path) => DateTime.UtcNow - File.GetLastWriteTimeUtc(path) < AgeMax
+        ? BestEffort.Read(() => File.ReadAllText(path), "")
+        : "";
+}
