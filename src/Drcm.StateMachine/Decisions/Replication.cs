@@ -48,6 +48,12 @@ internal abstract class Replication
     {
     }
 
+    /// <summary>Adds to the entry of a new configuration.</summary>
+    /// <param name="before">The state without that entry.</param>
+    public virtual void AfterConfigure(Plan plan, ClusterState before)
+    {
+    }
+
     /// <summary>Why a new configuration would harm the data; null: it would not.</summary>
     public virtual string? WhyNotConfigure(ClusterState state, ClusterDefinition next) => null;
 

@@ -62,6 +62,7 @@ internal static class DatabaseFields
         IgnoresSettings = f.HasMore(r?.IgnoresSettings == true) && f.Flag(r?.IgnoresSettings),
         Settings = f.HasValue(r?.Settings is not null) ? f.Part(r?.Settings, Settings) : null,
         LacksTablespace = f.HasMore(r?.LacksTablespace == true) && f.Flag(r?.LacksTablespace),
+        ReachesLostPrimary = f.HasMore(r?.ReachesLostPrimary == true) && f.Flag(r?.ReachesLostPrimary),
     };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>

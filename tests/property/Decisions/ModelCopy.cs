@@ -40,8 +40,10 @@ internal sealed class ModelCopy(string database, NodeId node)
     {
         if (IsSlow) return _last;
         var known = state.Databases.GetValueOrDefault(database);
+        var after = PredictedCopy.After(_last, known, node);
+        // Its standbys report the new timeline at once, so it has begun that before it fails.
         return _last = IsWeak && CopyOrders.Of(known, node, _last) is Promote order
-            ? _last with { Entry = order.Entry, Used = order.Entry, Role = CopyRole.Down }
-            : PredictedCopy.After(_last, known, node);
+            ? _last with { Entry = order.Entry, Used = order.Entry, Role = CopyRole.Down, End = after.End }
+            : after;
     }
 }

@@ -33,6 +33,13 @@ internal static class DatabaseBreaks
         ["watch"] = new(DatabaseRules.All with { Watch = false }),
         ["doubt"] = new(DatabaseRules.All with { Doubt = false }),
         ["lineage"] = new(DatabaseRules.All with { Lineage = false }, 190),
+        ["begins"] = new(DatabaseRules.All with { Begins = false }, DatabaseRun.FirstWithMishaps),
+        ["closes"] = new(DatabaseRules.All with { Closes = false }, DatabaseRun.FirstWithMishaps),
+        ["streams"] = new(DatabaseRules.All with { Streams = false }, DatabaseRun.FirstWithMishaps),
+        ["remembers"] = new(DatabaseRules.All with { Remembers = false }, DatabaseRun.FirstWithMishaps),
+        ["set-back"] = new(DatabaseRules.All with { SetBack = false }, DatabaseRun.FirstWithMishaps),
+        ["waits"] = new(DatabaseRules.All with { Waits = false }, DatabaseRun.FirstWithMishaps),
+        ["late"] = new(DatabaseRules.All with { Late = false }, DatabaseRun.FirstWithMishaps),
     };
 
     /// <summary>The first seed that loses a row; null: none does.</summary>

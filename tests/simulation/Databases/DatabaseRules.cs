@@ -1,6 +1,6 @@
 namespace Drcm.Simulation.Databases;
 
-/// <summary>The parts of the eight rules of docs/internals/postgres.md. Each is off in one broken variant, which must lose a row.</summary>
+/// <summary>The parts of the rules of docs/internals/postgres.md. Each is off in one broken variant, which must lose a row.</summary>
 internal sealed record DatabaseRules
 {
     public static DatabaseRules All { get; } = new();
@@ -83,4 +83,25 @@ internal sealed record DatabaseRules
 
     /// <summary>A standby whose WAL has left the history does not connect under its name, and no promotion names it.</summary>
     public bool Lineage { get; init; } = true;
+
+    /// <summary>Rule 2: with <c>sync=always</c>, a database begins with a list that lets no commit end.</summary>
+    public bool Begins { get; init; } = true;
+
+    /// <summary>Rule 2: … and a new configuration closes a list that is too short.</summary>
+    public bool Closes { get; init; } = true;
+
+    /// <summary>Rule 5: no loss is accepted while a standby streams from the last primary.</summary>
+    public bool Streams { get; init; } = true;
+
+    /// <summary>Rule 10: a primary remembers how much WAL it has flushed.</summary>
+    public bool Remembers { get; init; } = true;
+
+    /// <summary>Rule 10: the answer of the last primary does not count if a standby has more.</summary>
+    public bool SetBack { get; init; } = true;
+
+    /// <summary>Rule 10: … and the standbys that are up get time to answer.</summary>
+    public bool Waits { get; init; } = true;
+
+    /// <summary>Rule 10: … and one with more that answers too late keeps its data.</summary>
+    public bool Late { get; init; } = true;
 }

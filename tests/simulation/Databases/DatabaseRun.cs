@@ -10,6 +10,10 @@ internal sealed class DatabaseRun
     /// </summary>
     public const ulong FirstWithSites = 30_001;
 
+    /// <summary>From this seed on, a primary may be set back, <c>sync</c> changes, and an operator accepts a loss
+    /// without switching a host off.</summary>
+    public const ulong FirstWithMishaps = 100_001;
+
     private const int Steps = 6000;
     private const int StepsPerWeather = 150;
 
@@ -23,11 +27,12 @@ internal sealed class DatabaseRun
     private readonly (Action Run, double Weight)[] _steps;
     private readonly double[] _weather;
     private readonly SimulatedUpgrade _upgrade;
+    private readonly bool _hasBackups;
 
     public DatabaseRun(ulong seed, DatabaseRules rules)
     {
         _random = new SplitMix64(seed);
-        World = new DatabaseWorld(_random, rules);
+        World = new DatabaseWorld(_random, rules, hasMishaps: seed >= FirstWithMishaps);
         var hasBackups = _random.Chance(0.3);
         var steps = new List<(Action, double)> { (World.Leader.Decide, 3), (World.Leader.Replace, 0.05), (World.Leader.CancelMove, 0.02) };
         for (var i = 0; i < World.Copies.Length; i++)
@@ -42,19 +47,22 @@ internal sealed class DatabaseRun
             if (seed >= FirstWithSites && seed % 2 == 1) steps.Add((() => World.Leader.MakeRemote(copy.Node), 0.005));
             if (seed >= FirstWithSites && seed % 3 == 1) steps.Add((() => World.Leader.Restore(node), 0.005));
             if (hasBackups) steps.Add((copy.Restore, 0.02));
+            if (World.HasMishaps) steps.AddRange([(copy.Look, 0.1), (() => World.Leader.AcceptBlindly(node), 0.05)]);
+            if (World.HasMishaps && seed % 4 != 0) steps.Add((copy.SetBack, 0.1));
         }
+        if (World.HasMishaps) steps.Add((World.Leader.Configure, 0.03));
         _upgrade = new SimulatedUpgrade(World);
         if (seed >= FirstWithSites && seed % 3 == 2)
             steps.AddRange([(_upgrade.Stop, 0.05), (_upgrade.Run, 2), (_upgrade.Commit, 0.3), (_upgrade.Start, 0.3)]);
         _steps = [.. steps];
         _weather = new double[_steps.Length];
-        CanSettle = !hasBackups;
+        _hasBackups = hasBackups;
     }
 
     public DatabaseWorld World { get; }
 
-    /// <summary>After an old backup was restored, the rows may be on no node.</summary>
-    private bool CanSettle { get; }
+    /// <summary>After an old backup was restored, or a primary was set back, the rows may be on no node.</summary>
+    private bool CanSettle => !_hasBackups && !World.SetBacks.HasHappened;
 
     public string Run()
     {

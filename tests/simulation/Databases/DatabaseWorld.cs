@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 namespace Drcm.Simulation.Databases;
 
@@ -18,13 +19,15 @@ internal sealed class DatabaseWorld
     /// <summary>The newest accepted loss that clients have seen.</summary>
     private LogIndex _loss;
 
-    public DatabaseWorld(SplitMix64 random, DatabaseRules rules)
+    public DatabaseWorld(SplitMix64 random, DatabaseRules rules, bool hasMishaps)
     {
-        (Random, Rules, Log) = (random, rules, new DatabaseLog(rules));
+        (Random, Rules, Log, HasMishaps) = (random, rules, new DatabaseLog(rules), hasMishaps);
+        SetBacks = new SetBackJudge(this);
         Copies = [.. Enumerable.Range(0, random.Between(2, 5)).Select(i => new SimulatedCopy(this, i))];
         var needed = Copies.Length > 2 && random.Chance(0.5) ? 2 : 1;
         Leader = new SimulatedLeader(this, needed, isAlways: random.Chance(0.3));
         var others = SyncList.Of(Copies.Skip(1).Select(c => c.Copy), needed);
+        if (hasMishaps) others = ChooseList.First(Leader.IsAlways && rules.Begins);
         Log.Append(new ReasonedEvent(new DatabasePromoted(DatabaseLog.Name, LogIndex.None, Copies[0].Node, Copies[0].Copy, new WalEnd(1, 1), others), "n1 has the data"));
     }
 
@@ -33,6 +36,11 @@ internal sealed class DatabaseWorld
     public DatabaseRules Rules { get; }
 
     public DatabaseLog Log { get; }
+
+    /// <summary>See <see cref="DatabaseRun.FirstWithMishaps"/>.</summary>
+    public bool HasMishaps { get; }
+
+    public SetBackJudge SetBacks { get; }
 
     public Timelines Timelines { get; } = new();
 
@@ -75,10 +83,16 @@ internal sealed class DatabaseWorld
         foreach (var primary in Copies)
         {
             if (primary.Server.Acknowledged is not { } rows || Acknowledged.StartsWith(rows, StringComparison.Ordinal)) continue;
+            if (Leader.IsAlways && primary.ConfirmationsSince(Leader.ConfiguredAt, rows.Length) < Leader.Needed)
+                Fail($"{primary.Node} acknowledges {rows} without {Leader.Needed} standbys, but sync is always");
             if (rows.StartsWith(Acknowledged, StringComparison.Ordinal)) Acknowledged = rows;
             else Fail($"{primary.Node} acknowledges {rows}, but {Acknowledged} was acknowledged");
         }
     }
+
+    /// <summary>No rule can save the acknowledged rows that this WAL lacks.</summary>
+    public void GiveUpBeyond(string wal) =>
+        Acknowledged = Acknowledged[..Acknowledged.AsSpan().CommonPrefixLength(wal)];
 
     public void Tell(string what)
     {

@@ -23,6 +23,9 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
     /// <summary>The accepted loss that the data follow.</summary>
     private LogIndex _loss;
 
+    /// <summary>The WAL that it had as a primary when its daemon last looked, in records.</summary>
+    private int _known;
+
     private SimulatedServer? _formerSource;
 
     /// <summary>The order that the source of the server was checked for.</summary>
@@ -69,6 +72,34 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         (_loss, _served) = (LogIndex.None, LogIndex.None);
         Rename(isNew: world.Rules.Copies);
     }
+
+    /// <summary>The daemon of a primary stores how much WAL it has.</summary>
+    public void Look()
+    {
+        if (Role == CopyRole.Primary) _known = Wal.Length;
+    }
+
+    /// <summary>A primary crashes, and loses flushed WAL of its own timeline. Its spool stays as it is.</summary>
+    public void SetBack()
+    {
+        var own = Wal.Length - Wal.IndexOf(Wal[^1], StringComparison.Ordinal);
+        if (Role != CopyRole.Primary || own < 2) return;
+        Stop();
+        Server.CutTo(Wal.Length - 1 - world.Random.Below(Math.Min(own - 1, 8)));
+        world.SetBacks.Note(this, _served, isRemembered: Wal.Length < _known);
+        // No upgrade follows a crash.
+        _served = LogIndex.None;
+        if (Wal.Length >= _known || !world.Rules.Remembers) return;
+        _loss = LogIndex.None;
+        Rename(isNew: true);
+    }
+
+    /// <summary>How many standbys have confirmed so many records to this primary.</summary>
+    /// <returns>Null: it does not enforce a list of that entry or a later one yet.</returns>
+    public int? ConfirmationsSince(int entry, int records) =>
+        _applied >= entry && Order() is Serve { List: var list } && Server.Enforces(list)
+            ? list.Copies.Count(copy => Server.ConfirmedBy(copy) >= records)
+            : null;
 
     /// <summary>Restores an earlier part of its WAL beside the data, on a timeline above that one.</summary>
     public CopyReport RestoreBeside(int highest)
@@ -139,7 +170,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         {
             _ when IsGivenUp(order) => report,
             FallSilent => report with { IsSilent = IsSilent },
-            Follow follow => report with { Receipt = ReceiptOf(follow) },
+            Follow follow => report with { Receipt = ReceiptOf(follow), ReachesLostPrimary = Reaches(follow) },
             Serve { List: var list } when Role == CopyRole.Primary => report with
             {
                 IsInForce = world.Rules.Force ? Server.Enforces(list) : Server.Has(list),
@@ -149,6 +180,9 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
             _ => report,
         };
     }
+
+    private bool Reaches(Follow order) => world.HasMishaps && Role == CopyRole.Standby && _connectedFor == order.Entry
+        && Server.Source is { Role: CopyRole.Primary };
 
     private bool IsSilent => Role == CopyRole.Standby && (Server.Source is null || !world.Rules.Ended) && (Server.Tail.Length == 0 || !world.Rules.Flushed);
 
@@ -214,9 +248,11 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         {
             Server.Source = null;
             if (source.Role == CopyRole.Down) return;
-            if (source.Role == CopyRole.Primary && world.Random.Chance(0.2)) Replace(source);
-            else if (source.End.Timeline > Server.End.Timeline) Server.Rewind(source);
+            var (former, isKept) = (Wal, world.Rules.Late && Lineage.SetBackTo(order.History, End) is not null);
+            if (source.Role == CopyRole.Primary && (isKept || world.Random.Chance(0.2))) Replace(source);
+            else if (!isKept && source.End.Timeline > Server.End.Timeline) Server.Rewind(source);
             else return;
+            world.SetBacks.CheckReturn(this, former, isKept);
         }
         (Server.Source, _connectedFor) = (source, order.Entry);
     }
@@ -238,6 +274,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         Show();
         world.CheckNextTimeline(Wal);
         Server.BecomePrimary(list);
+        _known = Wal.Length;
         _served = _used;
     }
 

@@ -18,6 +18,22 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     private TimeSpan _takeoverFor;
     private ImmutableSortedSet<NodeId> _remote = ImmutableSortedSet<NodeId>.Empty;
 
+    public int Needed { get; private set; } = needed;
+
+    public bool IsAlways { get; private set; } = isAlways;
+
+    /// <summary>The entry from which on <see cref="Needed"/> and <see cref="IsAlways"/> count.</summary>
+    public int ConfiguredAt { get; private set; }
+
+    /// <summary>An operator applies other values of <c>sync</c> and <c>sync_copies</c>.</summary>
+    public void Configure()
+    {
+        (IsAlways, Needed) = (world.Random.Chance(0.5), world.Copies.Length > 2 && world.Random.Chance(0.5) ? 2 : 1);
+        if (world.Rules.Closes && ChooseList.AtApply(world.Log.Database, IsAlways, Needed) is { } closed)
+            Append(closed);
+        ConfiguredAt = world.Log.Newest;
+    }
+
     /// <summary>A new configuration names the node as the only remote one; null: none.</summary>
     public void MakeRemote(NodeId? node) => _remote = node is { } named ? [named] : [];
 
@@ -80,6 +96,22 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         SwitchOffPrimaries(database);
     }
 
+    /// <summary>An operator accepts a loss for a node that streams from the last primary, and leaves that one running.
+    /// </summary>
+    public void AcceptBlindly(int node)
+    {
+        var (database, report) = (world.Log.Database, world.Copies[node].Report());
+        if (database is not { IsStopped: false, AwaitsPrimary: false }) return;
+        if (!report.ReachesLostPrimary || report.Entry != database.Last.At) return;
+        _sent[node].Add(report with { ReachesLostPrimary = world.Rules.Streams });
+        _heard[node] = _sent[node].Count - 1;
+        var view = View();
+        // With a last primary that is up, the refusal does not depend on the stream.
+        if (view.Up.Contains(database.Last.Node)) return;
+        if (!world.Rules.Streams) view = view with { Copies = view.Copies.RemoveAll(c => c.Report.ReachesLostPrimary) };
+        if (AcceptedLoss.Of(database, view, world.Copies[node].Node, []).Accepted is { } accepted) Append(accepted);
+    }
+
     private void SwitchOffPrimaries(DatabaseState database)
     {
         foreach (var copy in world.Copies.Where(c => c.Node == database.Last.Node || c.Role == CopyRole.Primary))
@@ -115,12 +147,14 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         if (database.IsStopped) return;
         _takeoverFor = database.AwaitsPrimary ? _takeoverFor + DecisionTime : TimeSpan.Zero;
         var view = View();
+        world.SetBacks.CheckFinding(database, view);
         if (DatabaseDecider.Next(Misread(database), Misheard(database, view)) is not { } decided) return;
         if (decided.Event is DatabasePromoted e)
         {
             decided = decided with { Event = Promotion(e, database, view) };
             var isNeeded = e.Copy == database.Last.Copy || database.Successors.Copies.Contains(e.Copy);
             if (_remote.Contains(e.Node) && !isNeeded) world.Fail($"{e.Node} is remote, and is promoted by itself");
+            world.SetBacks.CheckPromotion(database, view, e.Node);
         }
         Append(decided);
     }
@@ -139,16 +173,18 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         e = e with { From = view.Of(e.Node)!.End };
         if (world.Rules.Lineage) return e;
         var known = database.List.Copies.Union(database.Successors.Copies).Union(e.List.Copies).Add(database.Last.Copy);
-        return e with { List = SyncList.Of(known.Remove(e.Copy).Except(SyncList.Closed.Copies), needed) };
+        return e with { List = SyncList.Of(known.Remove(e.Copy).Except(SyncList.Closed.Copies), Needed) };
     }
 
-    private DatabaseView View() => new()
+    private DatabaseView View() => world.Rules.SetBack ? SetBack.Marked(world.Log.Database, Heard()) : Heard();
+
+    private DatabaseView Heard() => new()
     {
         Copies = [.. world.Copies.Select((c, i) => (c.Node, Heard: _heard[i] < 0 ? null : _sent[i][_heard[i]])).Where(c => c.Heard is not null).Select(c => new HeardCopy(c.Node, c.Heard!))],
         Up = [.. world.Copies.Where((_, i) => _isUp[i]).Select(c => c.Node)],
         Remote = _remote,
-        Needed = needed,
-        IsAlways = isAlways,
+        Needed = Needed,
+        IsAlways = IsAlways,
         TakeoverFor = _takeoverFor,
     };
 
@@ -166,6 +202,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     {
         Copies = [.. view.Copies.Select(c => c with { Report = Misheard(database, c.Report) })],
         Remote = world.Rules.Remote || !database.AwaitsPrimary ? view.Remote : [],
+        TakeoverFor = world.Rules.Waits ? view.TakeoverFor : PlannedTarget.AnswerTime,
     };
 
     private CopyReport Misheard(DatabaseState database, CopyReport report)

@@ -37,8 +37,13 @@ internal sealed class CopyProgress(ControlClient client, PostgresPlan plan, Text
         }
     }
 
-    private static bool IsReady(DatabaseLine line, CopyLine copy) =>
-        copy.Node == line.Primary || copy.IsAwaited || copy is { IsRemote: true, Copied: null, DelayMs: not null };
+    private bool IsReady(DatabaseLine line, CopyLine copy) => copy.Node == line.Primary || copy.IsAwaited
+        || (copy is { Copied: null, DelayMs: not null } && (copy.IsRemote || AreTooFew(line)));
+
+    /// <summary>No copy joins the list before the silent nodes have returned.</summary>
+    private bool AreTooFew(DatabaseLine line) => line.WhyCommitsWait is not null
+        && line.Copies.Count(c => !c.IsRemote && plan.Others.Any(o => o.Node == c.Node && !o.IsSilent))
+            < line.SyncCopies;
 
     private void Tell(DatabaseLine line, CopyLine copy)
     {

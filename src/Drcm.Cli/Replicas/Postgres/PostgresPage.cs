@@ -38,6 +38,7 @@ internal static class PostgresPage
 
     private static IEnumerable<string> Settings(DatabaseLine line)
     {
+        if (DatabaseFindings.ShortList(line) is { } gap) yield return $"{gap}.\n";
         if (line.Primary is not null && DatabaseFindings.PendingRestart(line) is { } pending)
             yield return $"{pending}: {DatabaseFindings.RestartOf(line)}\n";
         foreach (var copy in line.Copies.Where(c => c.Differing is not null))

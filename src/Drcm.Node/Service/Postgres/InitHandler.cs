@@ -7,6 +7,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Postgres;
@@ -80,13 +81,14 @@ internal sealed class InitHandler
             }
             var others = await Task.WhenAll(
                 nodes.Where(n => n.Id != _self).Select(n => AskAsync(n.Id, own, cancellationToken)));
+            string[] waits = WaitingCommits.AtBeginning(row) is { } wait ? [wait] : [];
             return (plan with
             {
                 WhyNot = [.. own.Problems, .. others.Where(o => o.Problem.Length > 0).Select(o => $"{o.Node} cannot copy the data: {o.Problem}")],
                 Bytes = own.Needs.Bytes,
                 Restarts = own.Restarts,
                 Unit = own.Unit,
-                Warnings = [.. own.Warnings, .. others.SelectMany(o => o.Warnings)],
+                Warnings = [.. waits, .. own.Warnings, .. others.SelectMany(o => o.Warnings)],
                 Others = [.. others],
             }, own);
         }

@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 namespace Drcm.StateMachine.Decisions.Databases;
 
@@ -18,8 +19,10 @@ internal static class BeginDatabaseCommand
         FailureCounts.BeginDatabase(plan, NameOf(command.Database));
         // Until the node restarts PostgreSQL, others may receive more of the same WAL.
         var from = new WalEnd(command.Timeline, long.MaxValue);
+        var row = (DatabaseDefinition)Topology.Of(plan.State.Definition!).Resources[NameOf(command.Database)];
+        var list = ChooseList.First(row.Sync == SyncMode.Always);
         plan.EmitTold(
-            new DatabasePromoted(command.Database, LogIndex.None, command.Node, command.Copy, from, SyncList.Nobody),
+            new DatabasePromoted(command.Database, LogIndex.None, command.Node, command.Copy, from, list),
             $"an operator began {NameOf(command.Database)} with the data of {command.Node}; the other nodes copy it");
     }
 

@@ -57,10 +57,10 @@ internal sealed class DatabasePrediction : ReplicaPrediction
             && report.Unfit.Any(unfit => unfit.What == $"{ResourceKinds.Database(copy.Database)}");
     }
 
-    /// <summary>The time that the target of a planned move has to answer.</summary>
+    /// <summary>The time that a takeover waits for answers that rule 5 does not need.</summary>
     public override IEnumerable<TimeSpan> Deadlines(ClusterState state, LeaderView view) =>
         from database in state.Databases.Values
-        where database is { AwaitsPrimary: true, Move: not null }
+        where database.AwaitsPrimary
         select PlannedTarget.AnswerTime - view.TakeoverFor.GetValueOrDefault(database.TakeoverAt);
 
     /// <summary>The log names the copies that may take over. Each node has one copy.</summary>

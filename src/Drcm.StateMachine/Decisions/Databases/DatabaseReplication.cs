@@ -37,6 +37,8 @@ internal sealed class DatabaseReplication : Replication
 
     public override void AfterRecovery(Plan plan, NodeId[] lost) => ReplicatedDatabases.AfterRecovery(plan, lost);
 
+    public override void AfterConfigure(Plan plan, ClusterState before) => WaitingCommits.Enforce(plan, before);
+
     public override string? WhyNotConfigure(ClusterState state, ClusterDefinition next) =>
         Ended(state, next).Concat(Orphaned(state, Topology.Of(next))).FirstOrDefault();
 

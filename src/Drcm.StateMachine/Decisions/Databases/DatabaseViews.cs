@@ -23,7 +23,7 @@ public static class DatabaseViews
             .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))
             .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name)))];
         NodeId[] lost = [.. RecoveryState.StillLost(state)];
-        return new DatabaseView
+        var seen = new DatabaseView
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<HeardCopy>()],
             Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id))
@@ -42,6 +42,7 @@ public static class DatabaseViews
             HasWatched = view.HasWatched,
             TakeoverFor = view.TakeoverFor.GetValueOrDefault(database?.TakeoverAt ?? LogIndex.None),
         };
+        return database is null ? seen : SetBack.Marked(database, seen);
     }
 
     private static HeardCopy? CopyOf(LeaderView view, NodeState node, string name) =>

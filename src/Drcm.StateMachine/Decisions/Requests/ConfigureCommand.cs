@@ -39,6 +39,8 @@ internal static class ConfigureCommand
             + VotersToChange(state, Topology.Of(definition))
             + string.Concat(changes.Select(c => $"; {c}")));
         if (state.Definition is { } former) FailureCounts.BeginAnew(plan, former);
+        if (plan.State.ConfiguredAt == state.ConfiguredAt) return;
+        foreach (var kind in Replication.All) kind.AfterConfigure(plan, state);
     }
 
     private static string? WhyNot(ClusterState state, Configure command, ImmutableArray<NodeId> editedOn, out ClusterDefinition definition)

@@ -47,6 +47,10 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>A standby: whether it receives WAL from the node that <see cref="Follow"/> names.</summary>
     public WalReceipt Receipt { get; init; }
 
+    /// <summary>A standby: it streams from a primary whose node is down, and that server has just answered it. A
+    /// stream alone outlasts a lost host by up to <c>wal_receiver_timeout</c>.</summary>
+    public bool ReachesLostPrimary { get; init; }
+
     /// <summary>A primary: the list of the order is in force, with proof (rule 3).</summary>
     public bool IsInForce { get; init; }
 
@@ -110,7 +114,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
         && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
         && (IsHasty, HasGivenUp, Archive, IsArchiveBehind) == (other.IsHasty, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
         && (SiteSlots, IgnoresSettings, Settings) == (other.SiteSlots, other.IgnoresSettings, other.Settings)
-        && LacksTablespace == other.LacksTablespace
+        && (LacksTablespace, ReachesLostPrimary) == (other.LacksTablespace, other.ReachesLostPrimary)
         && IsLate == other.IsLate && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 

@@ -33,5 +33,22 @@ public static class Lineage
     /// <summary>Whether a new timeline lacks records that its copy had reported. WAL that ends within a record ends with a page, and the timeline
     /// rightly begins before that record.</summary>
     public static bool IsEarly(WalEnd fork, WalEnd reported) =>
-        reported.Position != long.MaxValue && fork.Timeline == reported.Timeline && fork.Position < reported.Position && reported.Position % PageBytesMin != 0;
+        reported.Position != long.MaxValue && fork.Timeline == reported.Timeline && fork.Position < reported.Position
+        && EndsRecord(reported);
+
+    /// <summary>Whether flushed WAL that ends here surely ends with a whole record. Otherwise it ends with a page.
+    /// </summary>
+    public static bool EndsRecord(WalEnd end) => end.Position % PageBytesMin != 0;
+
+    /// <summary>The promotion whose copy has written a timeline; null: the history does not have it.</summary>
+    public static Promotion? Beginning(ImmutableArray<Promotion> history, int timeline) =>
+        history.LastOrDefault(p => p.From.Timeline < timeline);
+
+    /// <summary>Rule 10: where a primary has continued its own timeline without records that it had sent to a copy.
+    /// </summary>
+    /// <param name="whole">End of the last whole record of the copy.</param>
+    /// <returns>Null: no primary has done that, or the history has these records all the same.</returns>
+    public static WalEnd? SetBackTo(ImmutableArray<Promotion> history, WalEnd whole) =>
+        Contains(history, whole) || Beginning(history, whole.Timeline) is not { } begun ? null
+        : history.FirstOrDefault(p => p.At > begun.At && p.Copy == begun.Copy && p.From < whole)?.From;
 }

@@ -13,6 +13,12 @@ public sealed record SyncList(ImmutableSortedSet<string> Copies, int Needed)
 
     public bool IsNobody => Needed == 0;
 
+    /// <summary>The copies that can confirm a commit. S may also have the name in <see cref="Closed"/>.</summary>
+    public ImmutableSortedSet<string> Members => Copies.Except(Closed.Copies);
+
+    /// <summary>Whether a commit can end before so many standbys have it.</summary>
+    public bool IsShorterThan(int needed) => Needed < needed && !Equals(Closed);
+
     /// <param name="needed">Wanted number; a shorter list needs all of its copies.</param>
     public static SyncList Of(IEnumerable<string> copies, int needed)
     {

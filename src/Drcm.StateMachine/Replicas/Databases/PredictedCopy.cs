@@ -9,13 +9,15 @@ public static class PredictedCopy
     private const long AllWal = long.MaxValue / 2;
 
     /// <summary><see cref="After"/> for a report of a running cluster. A primary hands over only when its target has all WAL,
-    /// however far behind the target's last report was.</summary>
+    /// however far behind the target's last report was. Its own last report may be older than those of its standbys.
+    /// </summary>
     public static CopyReport AfterCatchingUp(CopyReport own, DatabaseState? database, NodeId node)
     {
         var after = After(own, database, node);
-        return after.IsSilent && database is { Move: { } move } && move.Node == node
-            ? after with { End = Newest(after.End, database.Last.From) with { Position = Math.Max(after.End.Position, AllWal) } }
-            : after;
+        var hasAll = database?.Move?.Node == node || (own.Role == CopyRole.Primary && database?.Last.Node == node);
+        if (!after.IsSilent || !hasAll) return after;
+        var end = Newest(after.End, database!.Last.From);
+        return after with { End = end with { Position = Math.Max(after.End.Position, AllWal) } };
     }
 
     /// <summary>What the copy reports after it has obeyed.</summary>
@@ -33,7 +35,7 @@ public static class PredictedCopy
             Receipt = own.Copied is not null ? WalReceipt.Lost : order is Follow ? WalReceipt.Streaming : WalReceipt.Waiting,
             IsInForce = order is Serve,
             IsArchiveBehind = own.IsArchiveBehind && order is Serve,
-            Flushed = order is Serve serve ? [.. serve.List.Copies] : [],
+            Flushed = order is Serve serve ? [.. serve.List.Members] : [],
         };
         return order is Serve or Follow ? own with { End = Newest(own.End, database!.Last.From) } : own;
     }

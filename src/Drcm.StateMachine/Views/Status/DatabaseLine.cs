@@ -37,6 +37,9 @@ public sealed record DatabaseLine(
     /// <summary>Why the primary acknowledges no commit; null if it does.</summary>
     public string? WhyCommitsWait { get; init; }
 
+    /// <summary>True if commits wait for fewer copies than <c>sync=always</c> demands.</summary>
+    public bool IsListTooShort { get; init; }
+
     /// <summary>The node to which the primary prepares a handover; null if there is none.</summary>
     public string? MovesTo { get; init; }
 
@@ -61,6 +64,7 @@ public sealed record DatabaseLine(
             [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))])
         {
             IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
+            IsListTooShort = seen.IsListTooShort,
             MovesTo = database?.Move?.Node.Value,
             RemoteDelayMs = view.Remote.IsEmpty ? null : (long)row.RemoteDelay.TotalMilliseconds,
         };

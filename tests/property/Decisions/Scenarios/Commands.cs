@@ -49,6 +49,7 @@ internal static class Commands
         ["deleted", var database, "on", var node, var folder] => new ReportDeletion(database, new(node), folder),
         ["restored", var database, "on", var node, "timeline", var timeline] => new UseRestoredCopy(
             database, new(node), $"{node}.2", new(int.Parse(timeline, CultureInfo.InvariantCulture), 1), "a backup"),
+        ["configure", var config] => new Configure(StoryRun.Definition(config)),
         ["upgraded", var database, "on", var node, "with", var config] => new UseUpgradedCopy(
             new(database, run.Cluster.State.Databases[database].Last.At, new(node), $"{node}.2", new(1, 1)),
             new Configure(StoryRun.Definition(config), "the file") { On = node }),

@@ -34,6 +34,7 @@ internal static class RawEvents
         ["restart.dropped", var slot] => new RestartDropped(run.Slot(slot)),
         ["restart.requested", var slot, var node] => new RestartRequested(run.Slot(slot), new(node)),
         ["cluster.configured", "garbage"] => new ClusterConfigured("[CM_SERVER"),
+        ["cluster.configured", var name] => new ClusterConfigured(StoryRun.Definition(name)),
         ["node.fenced", var node] => new NodeFenced(new(node), "pdu"),
         ["node.original_heard", var node] => new NodeOriginalHeard(new(node)),
         ["slot.cut_off", var slot, var token] => new SlotCutOff(run.Slot(slot), new(Number(token)), "fence_scsi"),

@@ -89,6 +89,10 @@ internal static class Verbs
             r => r with { DelayMs = 1000 * long.Parse(words[3], CultureInfo.InvariantCulture) })),
         ["without-tablespace"] = (run, words) =>
             Copies(run, words, copy => copy.Say(r => r with { IsUnable = true, LacksTablespace = true })),
+        ["fed"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { ReachesLostPrimary = true })),
+        ["unfed"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { ReachesLostPrimary = false })),
+        ["wal"] = (run, words) => Copies(run, words[..3], copy => copy.Say(
+            r => r with { End = r.End with { Position = Whole(words[3]) }, Replayed = Whole(words[^1]) })),
         ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHasty = true })),
         ["site-slots"] = (run, words) =>
             Copies(run, words[..3], copy => copy.Say(r => r with { SiteSlots = string.Join(' ', words.Skip(3)) })),

@@ -298,6 +298,7 @@ public sealed class MessageCodecTests
         Settings = new CopySettings(AnyText(random, 9), "", AnyText(random, 9), AnyText(random, 9), Lowers: true),
         IgnoresSettings = random.Chance(0.5),
         LacksTablespace = random.Chance(0.5),
+        ReachesLostPrimary = random.Chance(0.5),
     };
 
     private static ImmutableArray<Expiry> AnyExpiries(SplitMix64 random) =>

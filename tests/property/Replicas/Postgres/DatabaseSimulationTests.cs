@@ -31,6 +31,16 @@ public sealed class DatabaseSimulationTests
     }
 
     [Fact]
+    public void Run_WithSetBacksAndChangesOfSync_LosesNoRowUnannounced()
+    {
+        for (var seed = DatabaseRun.FirstWithMishaps; seed < DatabaseRun.FirstWithMishaps + Seeds; seed++)
+        {
+            var run = new DatabaseRun(seed, DatabaseRules.All);
+            Assert.True(run.Run() is "", $"seed {seed}: {run.World.Violation}\n{string.Join('\n', run.World.Story)}");
+        }
+    }
+
+    [Fact]
     public void Run_OfTwoNodesWithoutAWitness_LosesNoAcknowledgedRow()
     {
         for (ulong seed = 1; seed <= Seeds; seed++)

@@ -37,6 +37,21 @@ public sealed class LineageTests
     public void IsEarly_TimelineBeginsBeforeTheReport_UnlessThatEndsWithinARecord(long fork, long reported, bool expected) =>
         Assert.Equal(expected, Lineage.IsEarly(new WalEnd(2, fork), new WalEnd(2, reported)));
 
+    /// <summary>a has written timeline 5. Either it has continued from position 900, or b has.</summary>
+    [Theory]
+    [InlineData("a", 5, 901, true)]
+    [InlineData("a", 5, 900, false)]
+    [InlineData("a", 4, 901, false)]
+    [InlineData("a", 6, 901, false)]
+    [InlineData("b", 5, 901, false)]
+    public void SetBackTo_CopyIsAheadOfAPromotion_OnlyIfItsWriterHasContinued(
+        string next, int timeline, long position, bool expected)
+    {
+        var history = History.SetItem(1, History[1] with { Copy = next });
+
+        Assert.Equal(expected ? history[1].From : null, Lineage.SetBackTo(history, new WalEnd(timeline, position)));
+    }
+
     [Theory]
     [InlineData("zürich", "z_rich_")]
     [InlineData("a \"b\",c", "a__b__c_")]

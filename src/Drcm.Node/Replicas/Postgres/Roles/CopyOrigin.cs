@@ -47,6 +47,17 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
             SetAside($"is on timeline {end.Timeline}, which no promotion of the cluster has begun");
     }
 
+    /// <summary>Rule 7: without WAL that it has had, the data are another copy, from a backup or a snapshot.</summary>
+    /// <param name="end">End of the WAL of the silent standby.</param>
+    /// <exception cref="IOException">The result is not stored.</exception>
+    public void CheckLength(WalEnd end)
+    {
+        if (site.Memory.Memory is not { IsStray: false, Known: var known } || end >= known) return;
+        site.Memory.ReplaceRestored();
+        site.Notice($"{site.Database}: the data of this node were set back: their WAL ends at {end}, and has reached "
+            + $"{known} before. They count as a new copy");
+    }
+
     /// <summary>Asks the primary, once after each start of the daemon or of the server, because the data may have changed meanwhile.</summary>
     /// <returns>Null: that is done.</returns>
     /// <exception cref="IOException">The result is not stored.</exception>
@@ -55,13 +66,26 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         try
         {
             if (!IsCompared) await CompareAsync(order, primary, end, cancellationToken);
-            return null;
         }
         catch (DatabaseException e)
         {
             // Clients may have taken all sessions because their commits wait for this standby. It needs none of these to receive WAL.
-            return e.IsFull && !IsFromBefore(order, end) ? null : e.Message;
+            if (!e.IsFull || IsFromBefore(order, end)) return e.Message;
         }
+        await CheckAheadAsync(order, end, cancellationToken);
+        return null;
+    }
+
+    /// <summary>Rule 10: the copy has answered too late to show that the primary was set back.</summary>
+    private async Task CheckAheadAsync(CopyOrder order, WalEnd end, CancellationToken cancellationToken)
+    {
+        if (Lineage.SetBackTo(order.History, end) is null) return;
+        // After an ordinary crash, a standby may have the first pages of a record that the primary has dropped. If the
+        // WAL cannot be read, keeping the data is the safe side.
+        var whole = Lineage.EndsRecord(end) ? end : await Task.Run(
+            () => BestEffort.Read(() => WalReader.EndOf(site.Files, cancellationToken), end), cancellationToken);
+        if (Lineage.SetBackTo(order.History, whole) is { } fork)
+            SetAside($"may have acknowledged rows that the primary lacks, which was set back from {whole} to {fork}");
     }
 
     private async Task CompareAsync(CopyOrder order, PrimaryAddress primary, WalEnd end, CancellationToken cancellationToken)

@@ -99,8 +99,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
             : await new StandbySilence(site.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
         Rewound.Remove();
         Origin.CheckSilent(order, end);
-        // Somebody has restored a backup.
-        if (end < site.Memory.Memory.Known && !site.Memory.Memory.IsStray) site.Memory.ReplaceRestored();
+        Origin.CheckLength(end);
         return end;
     }
 

@@ -101,7 +101,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         site.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
         var look = await ServerFacts.TakeAsync(session, null, site.Receiver, cancellationToken);
-        if (look.Known.Timeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
+        if (look.CheckpointTimeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
     }
 
     /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a standby that is gone.</summary>

@@ -16,6 +16,9 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 internal sealed record ServerFacts(
     bool IsPrimary, WalEnd End, WalEnd Known, bool IsStreaming, long Replayed, long? PrimaryEnd)
 {
+    /// <summary>A primary: timeline of its last checkpoint.</summary>
+    public int CheckpointTimeline { get; private init; }
+
     private const string Primary = """
         select ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int, pg_current_wal_flush_lsn(),
           timeline_id, checkpoint_lsn, false, pg_current_wal_flush_lsn(), null, null
@@ -52,12 +55,17 @@ internal sealed record ServerFacts(
         var rows = isPrimary
             ? await session.AskAsync(Primary, cancellationToken)
             : await session.AskAsync(Standby, cancellationToken, followed?.ShownHost ?? "", $"{followed?.Port ?? 0}");
-        return rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed, var primaryEnd,
+        var facts = rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed, var primaryEnd,
             var idle]]
             ? new ServerFacts(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known),
                 streams == "t" && (idle is null || receiver.HasLasted(idle, asked, MonotonicClock.Now)),
                 WalText.Position(replayed) ?? 0, WalText.Position(primaryEnd))
             : throw new DatabaseException("PostgreSQL changes its role");
+        // A crash takes a record that is flushed in part, and that must not look like a set-back (rule 10).
+        return !isPrimary ? facts : facts with
+        {
+            CheckpointTimeline = facts.Known.Timeline, Known = Lineage.EndsRecord(facts.End) ? facts.End : facts.Known,
+        };
     }
 
     /// <returns>For each connection of a standby: its name, the end of the WAL on its disk, and whether it has caught up.</returns>

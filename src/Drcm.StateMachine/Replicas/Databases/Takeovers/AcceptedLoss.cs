@@ -30,6 +30,7 @@ internal static class AcceptedLoss
     public static ReasonedEvent? AfterRecovery(DatabaseState database, DatabaseView view)
     {
         if (database.IsLossAccepted || view.IsMaintained || !view.Lost.Contains(database.Last.Node) || !view.IsRestUp) return null;
+        if (WhyStillServing(database, view) is not null) return null;
         if (!view.Up.All(n => view.Of(n) is { Role: CopyRole.Standby }) || Best(view) is not { Report.IsStray: false } best) return null;
         return new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, database.Last.At, best.Node, best.Report.Copy),
@@ -75,6 +76,13 @@ internal static class AcceptedLoss
         string Command(NodeId on) => database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {on}");
     }
 
+    /// <summary>A sentence with the remedy; null: no standby shows that the server of a lost node runs.</summary>
+    public static string? WhyStillServing(DatabaseState database, DatabaseView view) =>
+        view.StillFed(database) is [_, ..] fed && database.Last.Node is var last
+            ? $"{database.Server} still runs on {last} without drcm, sends WAL to {Words.List(fed)}, and may "
+                + $"acknowledge rows of {database.FullName}: start drcm on {last}, or switch that host off"
+            : null;
+
     /// <summary>The copy that loses the fewest rows; null: none can continue.</summary>
     private static HeardCopy? Best(DatabaseView view) => view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));
 
@@ -82,7 +90,10 @@ internal static class AcceptedLoss
     private static string? WhyNeedless(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> heardBy)
     {
         var (name, last) = (database.FullName, database.Last);
-        if (!database.IsInDoubt && view.Up.Contains(last.Node) && !view.WithoutCopy.Contains(last.Node) && (view.Of(last.Node) is not { } report || report.Copy == last.Copy))
+        if (WhyStillServing(database, view) is { } serving) return serving;
+        var hasOtherData = view.WithoutCopy.Contains(last.Node)
+            || view.Copies.Any(c => c.Node == last.Node && (c.Report.Copy != last.Copy || c.IsSetBack));
+        if (!database.IsInDoubt && view.Up.Contains(last.Node) && !hasOtherData)
             return $"{last.Node} is up, and has every acknowledged row of {name}: nothing has to be lost";
         // A node that is up with other data acknowledges nothing.
         if (!heardBy.IsEmpty && !view.Up.Contains(last.Node))

@@ -18,6 +18,19 @@ internal static class ChooseList
             new DatabaseListChanged(database.Name, database.ListAt, list), $"commits of {database.FullName} on {database.Last.Node} wait for {list}");
     }
 
+    /// <summary>The list with which a database begins. No standby has the data yet.</summary>
+    public static SyncList First(bool isAlways) => isAlways ? SyncList.Closed : SyncList.Nobody;
+
+    /// <summary>Closes a list that is too short for a new configuration. <see cref="Next"/> never does, because an
+    /// earlier release may have left such a list, and an upgrade must not stop commits.</summary>
+    /// <returns>Null: the list is long enough, or the next promotion replaces it.</returns>
+    public static ReasonedEvent? AtApply(DatabaseState database, bool isAlways, int needed) =>
+        isAlways && database is { AwaitsPrimary: false, IsStopped: false } && database.List.IsShorterThan(needed)
+            ? new ReasonedEvent(
+                new DatabaseListChanged(database.Name, database.ListAt, SyncList.Closed),
+                $"commits of {database.FullName} on {database.Last.Node} wait for {SyncList.Closed}: sync is always")
+            : null;
+
     /// <summary>The standby receives, and has read of the promotion. An older timeline could be ahead of the primary, and would
     /// confirm what it does not have.</summary>
     private static bool IsReady(DatabaseState database, DatabaseView view, CopyReport primary, HeardCopy copy) =>
@@ -29,7 +42,7 @@ internal static class ChooseList
     private static IEnumerable<string> Awaited(DatabaseState database, DatabaseView view)
     {
         // A new leader does not know yet which node has which copy.
-        if (!view.Up.Except(view.Remote).All(n => view.Of(n) is not null)) return database.List.Copies;
+        if (!view.Up.Except(view.Remote).All(n => view.Of(n) is not null)) return database.List.Members;
         // Standbys may notice the death of the primary before the log does. They have to stay its successors.
         var mayBeDead = view.Copies.Any(c => c.Node == database.Last.Node && c.IsOverdue);
         return view.Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != WalReceipt.Lost))

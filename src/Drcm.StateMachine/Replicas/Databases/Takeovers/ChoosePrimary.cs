@@ -16,18 +16,29 @@ internal static class ChoosePrimary
         if (database.IsJustRestored) rows = database.Restores.IsEmpty ? "the upgraded data" : "the restored rows";
         return new ReasonedEvent(
             new DatabasePromoted(database.Name, database.TakeoverAt, node, report.Copy, report.End, list),
-            (database.Move is { } vain && vain.Node != node ? $"{vain.Node} did not take over, because {PlannedTarget.WhyPassedOver(database, view, answers, vain)}: " : "")
+            Preface(database, view, answers, node)
                 + $"{node} has {rows} of {database.FullName}; its commits wait for {list}");
     }
 
-    /// <summary>A sentence; null: no promotion is held back for the target of a planned move.</summary>
+    /// <summary>Why another node than the expected one is promoted; empty: it is not.</summary>
+    private static string Preface(DatabaseState database, DatabaseView view, HeardCopy[] answers, NodeId chosen) =>
+        SetBack.Finding(database, view) is { } finding ? $"{finding}; "
+        : database.Move is { } vain && vain.Node != chosen
+            ? $"{vain.Node} did not take over, because {PlannedTarget.WhyPassedOver(database, view, answers, vain)}: "
+            : "";
+
+    /// <summary>A sentence; null: no promotion is held back for an answer.</summary>
     public static string? WhyHeldBack(DatabaseState database, DatabaseView view)
     {
-        if (database is not { AwaitsPrimary: true, Move: { } move }) return null;
+        if (!database.AwaitsPrimary) return null;
         var answers = Answers(database, view);
-        return Best(database, view, answers) is { } chosen && Awaited(database, view, answers, chosen) is [_, ..] awaited
-            ? $"{database.FullName} waits up to {Words.Seconds(PlannedTarget.AnswerTime)} for an answer from {Words.List(awaited)}, so that {move.Node} can take over"
-            : null;
+        if (Best(database, view, answers) is not { } chosen) return null;
+        if (Awaited(database, view, answers, chosen) is not [_, ..] awaited) return null;
+        var aim = ForTarget(database, view, answers, chosen) is []
+            ? $"to check that {database.Last.Node} has lost no WAL"
+            : $"so that {database.Move!.Node} can take over";
+        return $"{database.FullName} waits up to {Words.Seconds(PlannedTarget.AnswerTime)} for an answer from "
+            + $"{Words.List(awaited)}, {aim}";
     }
 
     /// <summary>The node that would be promoted if its disk had room; null: the takeover lacks no room.</summary>
@@ -37,7 +48,7 @@ internal static class ChoosePrimary
         var haveAnswered = database.AwaitsPrimary
             && view.Copies.Where(c => IsCandidate(database, view, c)).All(answers.Contains);
         return haveAnswered && Best(database, view, answers) is null
-            ? answers.Where(a => view.IsUp(a) && !a.Report.IsHung && !view.IsPassedOver(database, a))
+            ? answers.Where(a => view.IsUp(a) && !a.Report.IsHung && !a.IsSetBack && !view.IsPassedOver(database, a))
                 .FirstOrDefault(a => Succession.MayFollow(database, answers, a))?.Node
             : null;
     }
@@ -55,9 +66,16 @@ internal static class ChoosePrimary
         .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End).ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
         .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
 
-    /// <summary>Nodes that get time to answer before a planned move is given up for the chosen copy.</summary>
+    /// <summary>Nodes that get time to answer before the chosen copy is promoted.</summary>
     private static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen) =>
-        database.Move is { } move && move.Node != chosen.Node && view.TakeoverFor < PlannedTarget.AnswerTime
+        view.TakeoverFor >= PlannedTarget.AnswerTime ? []
+        : ForTarget(database, view, answers, chosen) is [_, ..] awaited ? awaited
+        : SetBack.Awaited(database, view, answers, chosen);
+
+    /// <summary>Those whose answers may keep a planned move from being given up.</summary>
+    private static NodeId[] ForTarget(
+        DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen) =>
+        database.Move is { } move && move.Node != chosen.Node
             ? PlannedTarget.Awaited(database, view, answers, move)
             : [];
 

@@ -43,9 +43,19 @@ public sealed record DatabaseOutlook(
             if (Primary is not { } primary || !View.IsAlways || State!.List.IsNobody) return null;
             NodeId[] others = [.. Nodes.Where(n => n != primary && !IsRemote(n))];
             string[] faults = [.. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}"];
-            return faults.Length > 0 && others.Length - faults.Length < View.Needed ? $"commits of {State.FullName} wait, because sync is always: {string.Join(", ", faults)}" : null;
+            NodeId[] well = [.. others.Where(node => WhyNotConfirming(node) is null)];
+            // A list that is too short stays while it cannot become long enough.
+            var listed = well.Count(node => View.Of(node) is not { } copy || State.List.Copies.Contains(copy.Copy));
+            var goOn = State.List.IsShorterThan(View.Needed) && listed >= State.List.Needed;
+            return well.Length >= View.Needed || goOn ? null
+                : $"commits of {State.FullName} wait, because sync is always: "
+                    + (faults is [] ? "it is listed on too few nodes" : string.Join(", ", faults));
         }
     }
+
+    /// <summary>Commits wait for fewer standbys than <c>sync=always</c> demands, because an earlier release has left
+    /// that list.</summary>
+    public bool IsListTooShort => Primary is not null && View.IsAlways && State!.List.IsShorterThan(View.Needed);
 
     /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
     public bool IsHasty => Primary is { } primary && View.Of(primary)!.IsHasty;
@@ -98,5 +108,8 @@ public sealed record DatabaseOutlook(
     private bool IsStalled(CopyReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
 
     private string? WhyNotConfirming(NodeId node) =>
-        !View.Up.Contains(node) || (View.Of(node) is { } report && (report.Receipt == WalReceipt.Lost || IsStalled(report))) ? WhyNotSuccessor(node) : null;
+        !View.Up.Contains(node) || View.WithoutCopy.Contains(node) ? WhyNotSuccessor(node)
+        : View.Of(node) is { } report && (report.Receipt == WalReceipt.Lost || IsStalled(report))
+            ? WhyNotSuccessor(node) ?? WhyLost
+            : null;
 }

@@ -67,13 +67,20 @@ public sealed record DatabaseView
         ? $"; another primary will not have the replication slots {slots}"
         : "";
 
+    /// <summary>The nodes that still receive WAL from the last primary, although its node is down.</summary>
+    public NodeId[] StillFed(DatabaseState database) => database.AwaitsPrimary || Up.Contains(database.Last.Node) ? [] :
+    [
+        .. Copies.Where(c => IsUp(c) && c.Report.ReachesLostPrimary && c.Report.Entry == database.Last.At)
+            .Select(c => c.Node),
+    ];
+
     public bool IsUp(HeardCopy copy) => Up.Contains(copy.Node);
 
     /// <summary>Commits may wait for the copy.</summary>
     public bool IsLasting(HeardCopy copy) => IsUp(copy) && !Parting.Contains(copy.Node) && !Remote.Contains(copy.Node);
 
     /// <summary>The copy could become primary now, if it has the rows.</summary>
-    public bool IsAble(HeardCopy copy) => IsUp(copy) && !copy.Report.IsUnable;
+    public bool IsAble(HeardCopy copy) => IsUp(copy) && !copy.Report.IsUnable && !copy.IsSetBack;
 
     /// <summary>Rule 5: a remote copy is not promoted, unless it may be the only one with all rows. It is in S if
     /// commits have waited for it before it became remote, or if an operator has chosen it.</summary>
@@ -95,4 +102,7 @@ public sealed record HeardCopy(NodeId Node, CopyReport Report)
 {
     /// <summary>The node has been silent for half of D, and may be dead.</summary>
     public bool IsOverdue { get; init; }
+
+    /// <summary>The last primary has lost WAL, so its answer says nothing about acknowledged rows (rule 10).</summary>
+    public bool IsSetBack { get; init; }
 }

@@ -37,9 +37,11 @@ internal static class PlannedTarget
     {
         _ when !view.Up.Contains(move.Node) => "is down or no longer listed",
         _ when view.Parting.Contains(move.Node) => "is shutting down",
+        _ when view.Copies.Any(c => c.Node == move.Node && c.IsSetBack) => "has lost WAL",
         null => null,
         { IsHung: true } => "does not answer",
         { IsUnable: true } unable => unable.Inability,
-        var report => report.Copied is not null || report.Copy != move.Copy ? "is replacing its copy" : null,
+        { Copied: not null } => "is replacing its copy",
+        var report => report.Copy != move.Copy ? "has older or other data than before" : null,
     };
 }

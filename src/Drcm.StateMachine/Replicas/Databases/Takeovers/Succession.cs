@@ -9,10 +9,14 @@ internal static class Succession
     /// of them has confirmed each row.</summary>
     public static bool IsEnough(DatabaseState database, IEnumerable<HeardCopy> copies)
     {
+        var all = database.Successors.Members;
         if (database.IsInDoubt)
-            return database.Successors.Copies.Remove(DatabaseState.Doubt).Add(database.Last.Copy).IsSubsetOf(copies.Select(c => c.Report.Copy));
-        var (members, needed) = (0, database.Successors.Copies.Count - database.Successors.Needed + 1);
-        foreach (var (node, report) in copies)
+        {
+            return all.Remove(DatabaseState.Doubt).Add(database.Last.Copy)
+                .IsSubsetOf(copies.Select(c => c.Report.Copy));
+        }
+        var (members, needed) = (0, all.Count - database.Successors.Needed + 1);
+        foreach (var (node, report) in copies.Where(c => !c.IsSetBack))
         {
             if (node == database.Last.Node && report.Copy == database.Last.Copy) return true;
             if (database.Successors.Copies.Contains(report.Copy)) members++;

@@ -34,6 +34,11 @@ internal static class WhyNoPrimary
                 : $"{name} waits for the restored data on {last}; if that node is lost, run "
                     + $"{database.Id.Kind.Command("restore")} on another one";
         }
+        if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+        {
+            if (AcceptedLoss.WhyStillServing(database, view) is { } serving) return serving;
+            if (SetBack.Finding(database, view) is { } finding) return OfSetBack(database, view, finding);
+        }
         var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : LastWay(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
@@ -52,8 +57,16 @@ internal static class WhyNoPrimary
         }
         return database.Successors.IsNobody
             ? $"{name} waits for {last}, which alone has the newest rows: {why}{remedy}"
-            : $"{name} waits for {last}, or for more of {string.Join(", ", database.Successors.Copies)}: "
+            : $"{name} waits for {last}, or for more of {string.Join(", ", database.Successors.Members)}: "
                 + $"only together they have every acknowledged row; {why}{remedy}";
+    }
+
+    private static string OfSetBack(DatabaseState database, DatabaseView view, string finding)
+    {
+        var missing = database.Successors.Members.Except(view.Copies.Where(view.IsUp).Select(c => c.Report.Copy));
+        return $"{database.FullName} waits{(missing.IsEmpty ? "" : $" for {Words.List([.. missing])}")}, because "
+            + $"{finding}, and the other copies may lack acknowledged rows"
+            + AcceptedLoss.Remedy(database, view, "the newest WAL");
     }
 
     /// <summary>A clause for the case that no node which is up has a complete copy; otherwise empty.</summary>

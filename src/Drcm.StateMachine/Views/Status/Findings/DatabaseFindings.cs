@@ -29,6 +29,7 @@ public static class DatabaseFindings
             if (line.WhyNoPrimary is not null) continue;
             foreach (var doubt in line.Doubts) yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
             foreach (var behind in RemoteBehind(status, line)) yield return behind;
+            if (ShortList(line) is { } gap) yield return new(HealthLevel.Good, "sync-too-short", slots, gap);
             if (line.Primary is not null && PendingRestart(line) is { } pending)
                 yield return new(HealthLevel.Good, "restart-pending", slots, pending, RestartOf(line));
         }
@@ -41,6 +42,12 @@ public static class DatabaseFindings
             ? $"{line.Database} needs a restart "
                 + string.Join(", and ", nodes.Select(n => $"on {Words.List<string>([.. n])} for {n.Key}"))
             : null;
+
+    /// <summary>A sentence without its full stop; null: commits wait for as many copies as cm.cfg demands.</summary>
+    public static string? ShortList(DatabaseLine line) => line.IsListTooShort
+        ? $"{line.Database} has sync=always, but acknowledges commits with {line.Needed} standbys instead of "
+            + $"{line.SyncCopies}; that ends when enough standbys run, or with the next drcm config apply"
+        : null;
 
     /// <summary>The command that restarts all servers of the database.</summary>
     public static string RestartOf(DatabaseLine line) => ResourceId.TryParse(line.Database, out var id)

@@ -1,0 +1,57 @@
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Decisions.Databases;
+
+/// <summary>What <c>sync=always</c> does to commits when an operator applies a configuration or begins a database.
+/// </summary>
+public static class WaitingCommits
+{
+    /// <summary>The warnings for a new configuration, each a sentence without its full stop.</summary>
+    public static IEnumerable<string> After(ClusterState state, ClusterDefinition next) =>
+        from slot in Topology.Of(next).Databases
+        where slot.Resource is DatabaseDefinition { Sync: SyncMode.Always }
+        let database = state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname)
+        where database is not null
+        let needed = ((DatabaseDefinition)slot.Resource).SyncCopies
+        where database.List.IsShorterThan(needed)
+            || (LacksStandbys(state, next, database) && !LacksStandbys(state, state.Definition!, database))
+        let down = Standbys(next, slot, database.Last.Node).Where(node => !IsUp(state, node)).ToArray()
+        select Warning(slot.Id.Resource, needed, "can confirm them")
+            + (down is [] ? "" : $": {Words.List(down)} {(down.Length == 1 ? "is" : "are")} down");
+
+    /// <summary>The warning for a database that begins, without its full stop; null: its commits do not wait.</summary>
+    public static string? AtBeginning(DatabaseDefinition row) => row.Sync == SyncMode.Always
+        ? Warning(row.Id, row.SyncCopies, "can confirm them, after copying all data")
+        : null;
+
+    /// <summary>Adds to the entry of a new configuration.</summary>
+    /// <param name="before">The state without that entry.</param>
+    internal static void Enforce(Plan plan, ClusterState before)
+    {
+        var (state, definition) = (plan.State, plan.State.Definition!);
+        foreach (var warning in After(before, definition)) plan.Note(warning);
+        foreach (var row in Topology.Of(definition).Databases.Select(slot => (DatabaseDefinition)slot.Resource))
+        {
+            if (state.Databases.GetValueOrDefault(row.Id.Nickname) is { } database
+                && ChooseList.AtApply(database, row.Sync == SyncMode.Always, row.SyncCopies) is { } closed)
+                plan.Emit(closed.Event, closed.Reason);
+        }
+    }
+
+    private static string Warning(ResourceId database, int needed, string until) =>
+        $"COMMITS WILL WAIT: {database} has sync=always, so its commits wait until "
+        + $"{(needed == 1 ? "a standby" : $"{needed} standbys")} {until}";
+
+    private static bool LacksStandbys(ClusterState state, ClusterDefinition definition, DatabaseState database) =>
+        Topology.Of(definition).Databases.Any(slot => slot.Id.Resource == database.Id
+            && slot.Resource is DatabaseDefinition { Sync: SyncMode.Always } row
+            && Standbys(definition, slot, database.Last.Node).Count(node => IsUp(state, node)) < row.SyncCopies);
+
+    private static IEnumerable<NodeId> Standbys(ClusterDefinition definition, SlotTopology slot, NodeId primary) =>
+        DatabasePromise.NodesOf(definition, slot).Where(node => node != primary);
+
+    private static bool IsUp(ClusterState state, NodeId node) =>
+        state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up;
+}

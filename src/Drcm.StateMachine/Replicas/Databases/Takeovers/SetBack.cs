@@ -1,0 +1,65 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
+
+/// <summary>Rule 10: finds a last primary that has lost flushed WAL, for example to a snapshot or a disk's cache. A
+/// primary sends only what it has flushed, so no standby can have a whole record that it lacks.</summary>
+internal static class SetBack
+{
+    /// <summary>The view in which the last primary <see cref="HeardCopy.IsSetBack"/>, if the answers show that.
+    /// </summary>
+    public static DatabaseView Marked(DatabaseState database, DatabaseView view)
+    {
+        if (!Applies(database) || view.Copies.FirstOrDefault(c => IsLast(database, c)) is not { } last) return view;
+        return HasAnswered(database, last) && Ahead(database, view, last).Length > 0
+            ? view with { Copies = view.Copies.Replace(last, last with { IsSetBack = true }) }
+            : view;
+    }
+
+    /// <summary>A clause; null: no answer shows that the last primary has lost WAL.</summary>
+    public static string? Finding(DatabaseState database, DatabaseView view) =>
+        view.Copies.FirstOrDefault(c => c.IsSetBack) is { } last
+            ? $"the data of {last.Node} were set back: they lack WAL that it has sent to "
+                + Words.List(Ahead(database, view, last))
+            : null;
+
+    /// <summary>The nodes whose answers could still show that, if only the answer of the last primary allows the
+    /// promotion. Other takeovers wait for nobody.</summary>
+    /// <param name="answers">Reports of this takeover.</param>
+    public static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen)
+    {
+        // The target of a handover has received all WAL from the running primary.
+        var isHandedOver = chosen.Node == database.Move?.Node && chosen.Node != database.Last.Node;
+        if (!Applies(database) || isHandedOver) return [];
+        if (Succession.MayFollow(database, answers.Where(a => !IsLast(database, a)), chosen)) return [];
+        var members = database.Successors.Members.Union(database.List.Members);
+        var isAnyUnheard = !members.IsSubsetOf(view.Copies.Select(c => c.Report.Copy));
+        return [.. view.Up.Except(view.Parting).Except(view.WithoutCopy).Except(answers.Select(a => a.Node))
+            .Remove(database.Last.Node).Where(MayAnswer)];
+
+        bool MayAnswer(NodeId node) => view.Of(node) is { } report
+            ? members.Contains(report.Copy) && report is { IsHung: false, CannotAnswer: false, Copied: null }
+            : isAnyUnheard && !view.Remote.Contains(node);
+    }
+
+    /// <summary>Rule 8: otherwise, a standby may have been a primary in a history that this log lacks.</summary>
+    private static bool Applies(DatabaseState database) =>
+        database is { AwaitsPrimary: true, IsInDoubt: false, IsLaterPrimaryGivenUp: false };
+
+    private static bool IsLast(DatabaseState database, HeardCopy copy) =>
+        copy.Node == database.Last.Node && copy.Report.Copy == database.Last.Copy;
+
+    private static bool HasAnswered(DatabaseState database, HeardCopy copy) =>
+        copy.Report.IsSilent && copy.Report.Entry == database.TakeoverAt;
+
+    private static NodeId[] Ahead(DatabaseState database, DatabaseView view, HeardCopy last) =>
+    [
+        .. from copy in view.Copies
+           where HasAnswered(database, copy) && !copy.Report.IsStray
+           let end = copy.Report.End
+           let whole = Lineage.EndsRecord(end) ? end : end with { Position = copy.Report.Replayed }
+           where whole > last.Report.End
+           where Lineage.Beginning(database.Promotions, end.Timeline)?.Copy == last.Report.Copy
+           select copy.Node,
+    ];
+}

@@ -1,0 +1,59 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
+
+namespace Drcm.Simulation.Databases;
+
+/// <summary>Judges rule 10. A primary that was set back may cost acknowledged rows only if nothing could show that in
+/// time. A standby that has these rows then keeps them. No other crash may look like a set-back.</summary>
+internal sealed class SetBackJudge(DatabaseWorld world)
+{
+    /// <summary>For each promotion whose primary was set back: whether its spool shows that.</summary>
+    private readonly Dictionary<LogIndex, bool> _isRemembered = [];
+
+    /// <summary>The WAL with which primaries have continued after they had lost acknowledged rows.</summary>
+    private readonly List<string> _continued = [];
+
+    public bool HasHappened => _isRemembered.Count > 0;
+
+    public void Note(SimulatedCopy primary, LogIndex promotion, bool isRemembered)
+    {
+        _isRemembered[promotion] = isRemembered;
+        world.Tell($"{primary.Node} is set back to {primary.Wal}");
+    }
+
+    public void CheckFinding(DatabaseState database, DatabaseView view)
+    {
+        if (!HasHappened && world.Rules == DatabaseRules.All && SetBack.Finding(database, view) is { } finding)
+            world.Fail($"no data were set back, but the leader says: {finding}");
+    }
+
+    /// <summary>Gives up the rows that the promotion may lose. Any other loss is a violation later on.</summary>
+    public void CheckPromotion(DatabaseState database, DatabaseView view, NodeId chosen)
+    {
+        var last = database.Last;
+        if (!_isRemembered.TryGetValue(last.At, out var isRemembered) || isRemembered) return;
+        var answers = view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt).ToArray();
+        if (answers.FirstOrDefault(a => a.Report.Copy == last.Copy) is not { Report.End: var end }) return;
+        if (answers.Any(a => a.Report.End > end)) return;
+        var isEarly = view.TakeoverFor < PlannedTarget.AnswerTime
+            && (chosen == last.Node || chosen != database.Move?.Node);
+        if (isEarly && view.Copies.Except(answers).Any(c => view.IsUp(c) && IsSuccessor(c))) return;
+        var wal = world.Of(chosen).Wal;
+        if (chosen == last.Node && !world.Acknowledged.StartsWith(wal, StringComparison.Ordinal)) return;
+        if (chosen == last.Node && world.Acknowledged != wal) _continued.Add(wal);
+        world.GiveUpBeyond(wal);
+
+        bool IsSuccessor(HeardCopy copy) => database.Successors.Copies.Contains(copy.Report.Copy);
+    }
+
+    /// <param name="former">The WAL that the copy had before it was rewound or replaced.</param>
+    /// <param name="isKept">The node has kept it, and raised an alert.</param>
+    public void CheckReturn(SimulatedCopy copy, string former, bool isKept)
+    {
+        if (isKept && !HasHappened && world.Rules == DatabaseRules.All)
+            world.Fail($"no data were set back, but {copy.Node} says so");
+        if (!isKept && _continued.Any(wal => former.StartsWith(wal + wal[^1], StringComparison.Ordinal)))
+            world.Fail($"{copy.Node} drops {former} without an alert, although the primary has lost these rows");
+    }
+}
