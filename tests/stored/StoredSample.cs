@@ -27,7 +27,17 @@ internal sealed class StoredSample(string directory)
     /// <summary>As <see cref="SecondPair"/>, from release fc604ebd: the checks and the new wishes are in the snapshot.</summary>
     public const string ThirdPair = "3/pair";
 
-    public static ImmutableArray<string> All { get; } = [Three, Pair, SecondThree, SecondPair, ThirdThree, ThirdPair];
+    /// <summary>As <see cref="ThirdThree"/>, from release a082b0a6.</summary>
+    public const string FourthThree = "4/three";
+
+    /// <summary>As <see cref="ThirdPair"/>, from release a082b0a6.</summary>
+    public const string FourthPair = "4/pair";
+
+    /// <summary>Three nodes with a replicated PostgreSQL and a replicated directory, from release a082b0a6.</summary>
+    public const string FourthDatabase = "4/database";
+
+    public static ImmutableArray<string> All { get; } =
+        [Three, Pair, SecondThree, SecondPair, ThirdThree, ThirdPair, FourthThree, FourthPair, FourthDatabase];
 
     /// <summary>Boot ID of the host on which the daemons wrote the run directories.</summary>
     public const string BootId = "sample";
@@ -54,7 +64,11 @@ internal sealed class StoredSample(string directory)
     /// <summary>JSON output of that release: <c>status</c>, and for each node <c>n1-verify</c>, <c>n1-inspect</c> and <c>n1-audit</c>.</summary>
     public JsonElement Printed(string name)
     {
-        using var json = JsonDocument.Parse(File.ReadAllBytes(Path.Combine(directory, "printed", $"{name}.json")));
+        // Release a082b0a6 printed these two passphrases, and later releases have to hide them.
+        var text = File.ReadAllText(Path.Combine(directory, "printed", $"{name}.json"))
+            .Replace("sample-phrase", "***", StringComparison.Ordinal)
+            .Replace("second-phrase", "***", StringComparison.Ordinal);
+        using var json = JsonDocument.Parse(text);
         return json.RootElement.Clone();
     }
 

@@ -34,6 +34,25 @@ public sealed class ClusterProperties
         for (ulong seed = 1; seed <= Upgrades; seed++) Assert.Equal("", Violation(ClusterStory.Of(seed, nodes: null, TimeSpan.FromSeconds(12), isPair, isUpgraded: true)));
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Upgrade_FromThePreviousReleaseUnderFaults_NothingRunsTwiceOrIsLost(bool hasDatabase, bool hasDisk)
+    {
+        var options = new ClusterOptions
+        {
+            IsUpgraded = true, HasDatabase = hasDatabase, HasDisk = hasDisk, Faulty = TimeSpan.FromSeconds(12),
+        };
+        for (ulong seed = 1; seed <= 9; seed += 4)
+        {
+            var story = ClusterStory.Parse(options.StoryOf(seed).ToString());
+
+            Assert.Equal(StateMachine.FeatureLevel.Newest - 1, story.FirstLevel);
+            Assert.Equal("", Violation(story));
+        }
+    }
+
     /// <summary>Most hosts are lost for good, and an operator continues the cluster without them. When the lost hosts return in any order, nothing exclusive runs twice. With
     /// empty spools they join the cluster again.</summary>
     [Fact]

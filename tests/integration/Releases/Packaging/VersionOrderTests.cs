@@ -16,6 +16,7 @@ public sealed class VersionOrderTests : IDisposable
     [InlineData(EarlierReleases.First)]
     [InlineData(EarlierReleases.Second)]
     [InlineData(EarlierReleases.Third)]
+    [InlineData(EarlierReleases.Fourth)]
     public async Task Version_OfTheseSources_SortsAfterThePackageOfTheRelease(string release)
     {
         var package = EarlierReleases.PackageOf(release);

@@ -23,6 +23,7 @@ public sealed class ReleaseFixtureTests : IDisposable
     [InlineData(EarlierReleases.First)]
     [InlineData(EarlierReleases.Second)]
     [InlineData(EarlierReleases.Third)]
+    [InlineData(EarlierReleases.Fourth)]
     public async Task Fixture_OpenedByThisRelease_SaysWhatTheReleasePrinted(string release)
     {
         var directory = Path.Combine(Releases, release);
@@ -38,7 +39,8 @@ public sealed class ReleaseFixtureTests : IDisposable
         // The shutdown at the end of that day has cancelled the move.
         var state = Node("node3").State(cluster.GetProperty("applied").GetInt64());
         if (release != EarlierReleases.First) StoredWishes.AssertHold(state, new("node1"), new("node2"));
-        if (release == EarlierReleases.Third) StoredWishes.AssertAsPrinted(state, Printed(directory, "status.json"));
+        if (release is not (EarlierReleases.First or EarlierReleases.Second))
+            StoredWishes.AssertAsPrinted(state, Printed(directory, "status.json"));
     }
 
     private static string Here([CallerFilePath] string file = "") => file;

@@ -24,6 +24,7 @@ public sealed class StoredClusterTests : IDisposable
     [Theory]
     [InlineData(StoredSample.Three)]
     [InlineData(StoredSample.ThirdThree)]
+    [InlineData(StoredSample.FourthThree)]
     public async Task Start_OnTheFilesOfAKilledDaemon_IsInTheSameCluster(string name)
     {
         var sample = StoredSample.Unpack(name, _files.Root);

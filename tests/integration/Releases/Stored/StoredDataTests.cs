@@ -79,6 +79,8 @@ public sealed class StoredDataTests : IDisposable
     [InlineData(StoredSample.SecondPair)]
     [InlineData(StoredSample.ThirdThree)]
     [InlineData(StoredSample.ThirdPair)]
+    [InlineData(StoredSample.FourthThree)]
+    [InlineData(StoredSample.FourthPair)]
     public void Wishes_OfOperators_StillHold(string name)
     {
         var sample = StoredSample.Unpack(name, _files.Root);
@@ -89,7 +91,9 @@ public sealed class StoredDataTests : IDisposable
     [Theory]
     [InlineData(StoredSample.ThirdThree)]
     [InlineData(StoredSample.ThirdPair)]
-    public void Wishes_OfTheThirdRelease_KeepTheirAuthorAndEnd(string name)
+    [InlineData(StoredSample.FourthThree)]
+    [InlineData(StoredSample.FourthPair)]
+    public void Wishes_SinceTheThirdRelease_KeepTheirAuthorAndEnd(string name)
     {
         var sample = StoredSample.Unpack(name, _files.Root);
 
@@ -116,6 +120,8 @@ public sealed class StoredDataTests : IDisposable
     [InlineData(StoredSample.SecondPair, "n2")]
     [InlineData(StoredSample.ThirdThree, "n1")]
     [InlineData(StoredSample.ThirdPair, "n2")]
+    [InlineData(StoredSample.FourthThree, "n1")]
+    [InlineData(StoredSample.FourthPair, "n2")]
     public void RunDirectory_OfAKilledDaemon_ListsWhatItLeft(string name, string node)
     {
         var sample = StoredSample.Unpack(name, _files.Root);

@@ -66,6 +66,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [InlineData(EarlierReleases.First, FeatureLevel.First)]
     [InlineData(EarlierReleases.Second, FeatureLevel.Second)]
     [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
+    [InlineData(EarlierReleases.Fourth, FeatureLevel.Fourth)]
     public async Task Drcm_OfThisRelease_WorksWithAnEarlierDaemon(string release, int level) =>
         await TryAllAsync(RunProgram.Drcm, await releases.DaemonAsync(release), level, "use a drcm of the same release");
 
@@ -73,6 +74,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [InlineData(EarlierReleases.First, FeatureLevel.First)]
     [InlineData(EarlierReleases.Second, FeatureLevel.Second)]
     [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
+    [InlineData(EarlierReleases.Fourth, FeatureLevel.Fourth)]
     public async Task Drcm_OfAnEarlierRelease_WorksWithThisDaemon(string release, int level) =>
         await TryAllAsync(await releases.CliAsync(release), TestPrograms.Daemon, level, "--help", "did you mean");
 

@@ -15,16 +15,29 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
 
     /// <summary>As the packages do it. The primary that the earlier release has promoted keeps running.</summary>
     [Fact]
-    public Task Upgrade_DaemonsAreExchanged_NoRowIsLostAndATakeoverWorks() => UpgradeAsync(d => d.KillAsync(Test), [1, 2, 3]);
+    public Task Upgrade_DaemonsAreExchanged_NoRowIsLostAndATakeoverWorks() =>
+        UpgradeAsync(EarlierReleases.Previous, d => d.KillAsync(Test), [1, 2, 3]);
 
     /// <summary>The primary moves between the releases.</summary>
     [Full]
     [Fact]
-    public Task Upgrade_DaemonsAreStopped_NoRowIsLostAndATakeoverWorks() => UpgradeAsync(d => d.TerminateAsync(Test), [2, 1, 3]);
+    public Task Upgrade_DaemonsAreStopped_NoRowIsLostAndATakeoverWorks() =>
+        UpgradeAsync(EarlierReleases.Previous, d => d.TerminateAsync(Test), [2, 1, 3]);
 
-    private async Task UpgradeAsync(Func<HostDaemon, Task> end, int[] order)
+    [Full]
+    [Fact]
+    public Task Upgrade_DaemonsOfTheThirdReleaseAreExchanged_NoRowIsLostAndATakeoverWorks() =>
+        UpgradeAsync(EarlierReleases.Third, d => d.KillAsync(Test), [1, 2, 3]);
+
+    [Full]
+    [Fact]
+    public Task Upgrade_DaemonsOfTheThirdReleaseAreStopped_NoRowIsLostAndATakeoverWorks() =>
+        UpgradeAsync(EarlierReleases.Third, d => d.TerminateAsync(Test), [2, 1, 3]);
+
+    private async Task UpgradeAsync(string release, Func<HostDaemon, Task> end, int[] order)
     {
-        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story, program: await releases.DaemonAsync(EarlierReleases.Third));
+        var old = await releases.DaemonAsync(release);
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story, program: old);
         await shop.BeginAsync();
         await shop.UntilRowAsync();
         // So the history has more than one promotion of the earlier release.
@@ -35,7 +48,7 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
         foreach (var daemon in order.Select(n => shop[n]))
         {
             await end(daemon);
-            // The earlier release would delete them.
+            // Release fc604ebd would delete them.
             await ShopCluster.RunAsync(daemon, SiteFolders.Make);
             daemon.Program = TestPrograms.Daemon;
             await daemon.StartAsync(Test);
@@ -45,7 +58,7 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
             await shop.UntilWholeAsync();
             await shop.UntilRowAsync();
         }
-        await shop.UntilAsync("the cluster has level 4", s => s.Cluster.FeatureLevel >= FeatureLevel.Fourth);
+        await shop.UntilAsync("all features are there", s => s.Cluster.FeatureLevel == FeatureLevel.Newest);
 
         var primary = await shop.UntilWholeAsync();
         await primary.PowerOffAsync(Test);

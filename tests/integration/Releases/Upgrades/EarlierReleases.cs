@@ -17,8 +17,14 @@ public sealed class EarlierReleases : IDisposable
     /// <summary>The release with feature level 2.</summary>
     public const string Second = "7c04e8ed";
 
-    /// <summary>The release with feature level 3, and the one before this release.</summary>
+    /// <summary>The release with feature level 3.</summary>
     public const string Third = "fc604ebd";
+
+    /// <summary>The release with feature level 4.</summary>
+    public const string Fourth = "a082b0a6";
+
+    /// <summary>The release before this one. <c>.ci/run</c> has the stories of mixed clusters with it.</summary>
+    public const string Previous = Fourth;
 
     private static readonly string Packages = Path.GetFullPath(Path.Combine(RepositoryScripts.Root, "..", "shared", "releases"));
 

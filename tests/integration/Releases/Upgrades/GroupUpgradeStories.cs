@@ -69,6 +69,16 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
     public Task Upgrade_LeaderLast_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Second, LeaderLast);
 
     [Fact]
+    public Task Upgrade_FromThePreviousReleaseLeaderFirst_NothingRunsTwice() =>
+        UpgradeAsync(EarlierReleases.Previous, LeaderFirst);
+
+    [Full]
+    [Fact]
+    public Task Upgrade_FromThePreviousReleaseLeaderLast_NothingRunsTwice() =>
+        UpgradeAsync(EarlierReleases.Previous, LeaderLast);
+
+    [Full]
+    [Fact]
     public Task Upgrade_FromTheThirdReleaseLeaderFirst_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Third, LeaderFirst);
 
     [Full]

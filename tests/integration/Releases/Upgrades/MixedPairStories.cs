@@ -18,6 +18,11 @@ public sealed class MixedPairStories(EarlierReleases releases)
     public Task PowerOff_EachInTurn_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() => PowerOffEachAsync(EarlierReleases.First);
 
     [Fact]
+    public Task PowerOff_EachInTurnWithThePreviousRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() =>
+        PowerOffEachAsync(EarlierReleases.Previous);
+
+    [Full]
+    [Fact]
     public Task PowerOff_EachInTurnWithTheThirdRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() => PowerOffEachAsync(EarlierReleases.Third);
 
     /// <summary>A generation begins with a snapshot, so the returning node has to read a snapshot of the other release.</summary>

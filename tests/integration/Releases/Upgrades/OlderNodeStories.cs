@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Cli;
 using Drcm.Integration.Tests.Stories.Membership;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
@@ -54,6 +55,33 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         Assert.Equal([ofThis.Nodes[0].Version, "2.0.0+fc604eb", "2.0.0+fc604eb"], ofThis.Nodes.Select(n => n.Version));
         Assert.Equal(ofThis.Nodes.Select(n => n.Version), ofOld.Nodes.Select(n => n.Version));
         Assert.StartsWith(ofOld.Nodes[0].Version, ofThis.Cluster.Version, StringComparison.Ordinal);
+    }
+
+    /// <summary>A rolling upgrade waits for <c>status --check</c> after each node.</summary>
+    [Fact]
+    public async Task Upgrade_FromThePreviousRelease_IsHealthyForBothReleasesAfterEachNode()
+    {
+        var old = await releases.DaemonAsync(EarlierReleases.Previous);
+        string[] programs = [await releases.CliAsync(EarlierReleases.Previous), RunProgram.Drcm];
+        int[] all = [1, 2, 3];
+        var text = _cluster.Text(all);
+        foreach (var node in all) _cluster.Start(node, text, old);
+        await _cluster.UntilAtHomeAsync(1, all, Test);
+
+        foreach (var upgraded in all)
+        {
+            await ReplaceAsync(upgraded, text);
+            foreach (var node in all)
+            {
+                await _cluster.UntilAsync(node, "it is healthy", s => Health.Of(s).Level == HealthLevel.Good, Test);
+                foreach (var drcm in programs)
+                {
+                    var check = await _cluster.RunAsync(node, ["status", "--check"], Test, drcm);
+                    Assert.True(check.Exit == 0, $"{drcm} on n{node}, after n{upgraded}: {check.Output}");
+                }
+            }
+        }
+        await _cluster.UntilAsync(1, "the level rises", s => s.Cluster.FeatureLevel == FeatureLevel.Newest, Test);
     }
 
     /// <summary>The older nodes would neither know nor end it.</summary>

@@ -56,9 +56,17 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
 
     /// <summary>A node can go back until the last one is upgraded.</summary>
     [Fact]
-    public async Task Upgrade_FromTheThirdRelease_EitherReleaseLeadsTheOtherUntilNewFeaturesCome()
+    public Task Upgrade_FromThePreviousRelease_EitherReleaseLeadsTheOtherUntilNewFeaturesCome() =>
+        UpgradeAsync(EarlierReleases.Previous);
+
+    [Full]
+    [Fact]
+    public Task Upgrade_FromTheThirdRelease_EitherReleaseLeadsTheOtherUntilNewFeaturesCome() =>
+        UpgradeAsync(EarlierReleases.Third);
+
+    private async Task UpgradeAsync(string release)
     {
-        var old = await releases.DaemonAsync(EarlierReleases.Third);
+        var old = await releases.DaemonAsync(release);
         await LeadInTurnAsync(old);
 
         foreach (var node in All.Where(n => n != Upgraded)) await ReplaceAsync(node, program: null);

@@ -26,9 +26,11 @@ public sealed class ContractStories(EarlierReleases releases)
 
     [Calm]
     [Full]
-    [Fact]
-    public async Task Upgrade_FromTheThirdRelease_HostsShowWhatTheTableSays() =>
-        await ContractCluster.RunAsync(Upgrading, ClusterTiming.Calm, program: await releases.DaemonAsync(EarlierReleases.Third));
+    [Theory]
+    [InlineData(EarlierReleases.Third)]
+    [InlineData(EarlierReleases.Fourth)]
+    public async Task Upgrade_FromAnEarlierRelease_HostsShowWhatTheTableSays(string release) =>
+        await ContractCluster.RunAsync(Upgrading, ClusterTiming.Calm, program: await releases.DaemonAsync(release));
 
     [Timed]
     [Full]
