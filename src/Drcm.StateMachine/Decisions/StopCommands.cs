@@ -24,8 +24,8 @@ internal static class StopCommands
         else if (command.Kind == SwitchKind.Start) Start(plan, slots, name, command.Job);
         else if (command.Job is null && WhyJobComesFirst(slots.Select(s => plan.State.Slots[s])) is { } busy)
             plan.Refuse(busy);
-        else if (command.Kind == SwitchKind.Restart && WhyNotRestart(slots) is { } whyNot)
-            plan.Refuse(RefusalCode.Invalid, whyNot);
+        else if (command.Kind == SwitchKind.Restart && slots.Any(s => WhyNotRestart(s) is not null))
+            RestartOthers(plan, slots, name, command);
         else if (command.Resource is { } resource && Running(plan.State, slots).DistinctBy(s => s.Owner).Skip(1).Any())
             RestartInTurn.Begin(plan, resource, Running(plan.State, slots));
         else Stop(plan, slots, name, command);
@@ -116,9 +116,27 @@ internal static class StopCommands
             ? slot.StopNote?.Until != command.End?.Until
             : command.Job is null);
 
-    private static string? WhyNotRestart(ImmutableArray<SlotId> slots) =>
-        slots.SelectMany(_ => Replication.All, (slot, kind) => kind.WhyNotRestart(slot))
-            .FirstOrDefault(why => why is not null);
+    /// <summary>Restarts the members of a group that are no databases, which have a command of their own.</summary>
+    private static void RestartOthers(Plan plan, ImmutableArray<SlotId> slots, string name, SwitchSlot command)
+    {
+        var others = slots.RemoveAll(s => WhyNotRestart(s) is not null);
+        if (others.IsEmpty)
+        {
+            plan.Refuse(RefusalCode.Invalid, WhyNotRestart(slots[0])!);
+            return;
+        }
+        var left = Running(plan.State, slots.RemoveRange(others)).Select(s => s.Id.Resource).Distinct().ToArray();
+        var restarts = Running(plan.State, others).Length > 0;
+        Stop(plan, others, restarts || left.Length == 0 ? name : $"the rest of {name}", command);
+        foreach (var id in restarts ? left : [])
+        {
+            var restart = id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)} --all");
+            plan.Note($"the server of {id} keeps running; to restart it as well, run {restart}");
+        }
+    }
+
+    private static string? WhyNotRestart(SlotId slot) =>
+        Replication.All.Select(kind => kind.WhyNotRestart(slot)).FirstOrDefault(why => why is not null);
 
     private static void Start(Plan plan, ImmutableArray<SlotId> slots, string name, JobMark? job)
     {
