@@ -31,7 +31,9 @@ public sealed class StatusAndAlertsTests
             Assert.True((health.Level == HealthLevel.Critical) == critical.Length > 0,
                 $"after '{input[^1]}', the status is {health.Level}:\n{string.Join('\n', health.Sentences)}\n"
                 + $"critical alerts:\n{string.Join('\n', critical)}");
-            Assert.True(health.Level > HealthLevel.Good || health.Incidents.IsEmpty, $"after '{input[^1]}'");
+            // A failure that has healed is worth an alert, and only a note in the status.
+            var lasting = health.Incidents.Where(i => i.Kind != IncidentKind.Failing);
+            Assert.True(health.Level > HealthLevel.Good || !lasting.Any(), $"after '{input[^1]}'");
         }
     }
 

@@ -186,6 +186,23 @@ public sealed partial class HealthTests
         Assert.Equal(word, StatusTables.SlotWord(shop).Text);
     }
 
+    /// <summary>The level is the exit code of <c>status --check</c>.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Of_RunsAgainAfterFailures_IsHealthyWithANoteAndAnAlert(int count)
+    {
+        var slot = new SlotLine(
+            "ip:web@n1", "ip", "web", "n1", "n1", SlotPhase.Started, 7, null, "", [new FailureLine("n1", count)], "",
+            true, false, null, ["n2"], "");
+
+        var health = Health.Of(Good with { Slots = [slot] });
+
+        Assert.Equal(HealthLevel.Good, health.Level);
+        Assert.Equal(["healthy", "failing"], health.Findings.Select(f => f.Code));
+        Assert.Equal("failing:ip:web@n1", Assert.Single(health.Incidents).Key);
+    }
+
     /// <summary>One member that fails on the backup node keeps the whole group from moving there.</summary>
     [Fact]
     public void Of_EveryBackupHasFailedAMember_IsDegradedAndNamesTheGroup()

@@ -14,12 +14,13 @@ internal static class RiskFindings
     public static IEnumerable<Finding> Of(ClusterStatus status) =>
         [.. Failures(status), .. Flapping(status), .. status.Cluster.HasQuorum ? LastOnes(status) : []];
 
+    /// <summary>Failures that have healed are a note: monitoring and upgrades wait for the health.</summary>
     private static IEnumerable<Finding> Failures(ClusterStatus status)
     {
         var failed = status.Slots.Where(s => s is { Failures.IsEmpty: false, IsRetired: false, LeftTo: null }).ToList();
         if (failed.Count == 0) yield break;
         var first = Quoted(failed[0].Group ?? failed[0].Slot);
-        yield return new(Degraded, "failing", [.. failed.Select(s => s.Slot)],
+        yield return new(failed.TrueForAll(HasHealed) ? Good : Degraded, "failing", [.. failed.Select(s => s.Slot)],
             $"{Count(failed.Count, "resource")} with failures: "
             + Names([.. failed.Select(s => $"{s.Slot} ({Counted(s)})")]),
             $"correct what drcm why {first} shows, then run drcm resource clear {first}")
@@ -31,6 +32,10 @@ internal static class RiskFindings
         static string Counted(SlotLine slot) =>
             Incident.List(slot.Failures.Select(f => $"{Sentences.Failures(f.Count)} on {f.Node}"));
     }
+
+    /// <summary>It runs again, or is meant not to, and every node may still get it.</summary>
+    private static bool HasHealed(SlotLine slot) =>
+        (slot.IsRunning || slot.StoppedWith is not null) && !slot.Failures.Any(f => f.IsBarred);
 
     /// <summary>Nothing ends it but time, so it does not change the health. A node to which nothing fails back has a
     /// finding that does.</summary>
