@@ -4,6 +4,7 @@ using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model.Fencing;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Configuration;
@@ -33,13 +34,16 @@ internal static class CheckCommand
 
     private static int Run(string path, string? node, bool asksNodes, bool asJson)
     {
-        var file = ConfigFiles.Read(path);
+        var text = ConfigFiles.Text(path);
+        var file = CmConfigReader.Read(text);
         var linux = new LinuxHost();
         linux.ShowUnits(file.Definition?.Resources.OfType<ServiceDefinition>().Select(s => s.ServiceName) ?? []);
         var here = node is null ? null : (NodeId?)new NodeId(node);
         var host = HostCheck.Check(file, Path.GetFullPath(path), here, linux);
         ImmutableArray<Diagnostic> findings =
             [.. Diagnostic.InOrder(file.Diagnostics.Concat(host).Concat(FoundOptions.Findings(file, linux)))];
+        if (file.Definition is not null && RequestSize.WhyTooLarge(text) is { } why)
+            findings = findings.Add(Diagnostic.Warning(default, why, RequestSize.Remedy));
         here ??= file.Definition?.NodeOf(linux.Hostname)?.Id;
         if (asksNodes && file.Definition is not null) findings = findings.AddRange(ClusterCheck.Findings(path, here, findings));
         ImmutableArray<FenceMeans> fencing = file.Definition is { } definition ? FenceCheck.Means(definition, here, linux) : [];

@@ -33,6 +33,9 @@ internal sealed class ControlClient(string socketPath)
     /// <summary>What would end if the file were applied; nothing if the daemon is of a release that does not know the question.</summary>
     public async Task<ConfigPreview> PreviewAsync(string file, CancellationToken cancellationToken)
     {
+        // The daemon would refuse it with the same code as an unknown question.
+        if (RequestSize.WhyTooLarge(file) is { } why)
+            throw ControlException.Invalid($"{why}; nothing was changed", RequestSize.Remedy);
         try
         {
             var request = Request(ControlProtocol.ConfigPreview) with { File = file };
