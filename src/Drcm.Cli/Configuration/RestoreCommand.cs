@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Files;
+using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Configuration;
@@ -28,7 +29,9 @@ internal static class RestoreCommand
         try
         {
             File.Copy(config, kept, overwrite: true);
-            // A link stays, and its file is replaced. Owner and mode stay, too.
+            Close(kept, edited);
+            Close(config, inForce.Text);
+            // A link stays, and its file is replaced. Owner and group stay, too.
             File.WriteAllText(config, inForce.Text);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -37,6 +40,13 @@ internal static class RestoreCommand
         }
         Console.WriteLine($"{config} is configuration {inForce.Index} again; the edited file is {kept}");
         return ExitCodes.Success;
+    }
+
+    /// <summary>Only the owner may change a mode, so it is set only if it differs.</summary>
+    private static void Close(string path, string text)
+    {
+        var mode = File.GetUnixFileMode(path);
+        if (SecretFiles.ModeFor(text, mode) is var closed && closed != mode) File.SetUnixFileMode(path, closed);
     }
 
     /// <summary>The daemon has kept its former file in that case.</summary>

@@ -4,6 +4,7 @@ using Drcm.Node.Peers.Datagrams;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.Leases.KeepAlive;
@@ -117,10 +118,13 @@ internal sealed partial class NodeLoop : INodeEffects
             if (applied is { IsEffective: true, Event.Event: ClusterConfigured configured })
                 Keep(index, batch.At, batch.Actor, configured);
             var name = EventNames.Of(applied.Event.Event);
+            var reason = applied.Event.Reason;
+            // Earlier releases stored some settings with their secrets.
+            if (applied.Event.Event is ClusterConfigured) reason = Secrets.Shown(reason);
             if (applied.WhyNot is { } whyNot) LogIgnored(index.Value, name, whyNot);
             else if (isNews && applied.Event.Event is QuorumConflict) LogConflict(index.Value, applied.Event.Reason);
-            else if (isNews) LogEvent(index.Value, name, applied.Event.Reason);
-            else LogReplayed(index.Value, name, applied.Event.Reason);
+            else if (isNews) LogEvent(index.Value, name, reason);
+            else LogReplayed(index.Value, name, reason);
         }
     }
 

@@ -76,6 +76,21 @@ public sealed class ConfigHistoryTests : IDisposable
     }
 
     [Fact]
+    public async Task Restore_BothFilesHaveAPassword_ClosesBoth()
+    {
+        await WriteAsync($"{_directory.Nodes(1)}\n[CM_CHECKS]\nweb, /bin/true --password hush\n");
+        using var daemon = _directory.Start();
+        await HistoryAsync(1);
+        await System.IO.File.AppendAllTextAsync(File, "# edited\n", Test);
+        System.IO.File.SetUnixFileMode(File, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);
+
+        Assert.Equal(0, (await AskAsync("restore")).Exit);
+
+        foreach (var path in new[] { File, $"{File}.edited" })
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, System.IO.File.GetUnixFileMode(path));
+    }
+
+    [Fact]
     public async Task Restore_OnlyTheEditedFileHasThisHost_KeepsIt()
     {
         await WriteAsync(_directory.Nodes(1));

@@ -18,7 +18,9 @@ internal static class UnappliedEdit
         if (file.Definition is { } same && ConfigDigest.Of(same) == ConfigDigest.OfText(state.DefinitionText)) return [];
         if (unwritten is not null)
             return [new UnfitReport(new HostFault(HostFaultKind.Unwritten).ToString(), unwritten)];
-        var why = file.Definition is { } own ? string.Join("; ", DefinitionChanges.Between(inForce, own)) : "it has errors";
+        var why = file.Definition is { } own
+            ? string.Join("; ", DefinitionChanges.Between(inForce, own, isPublic: true))
+            : "it has errors";
         if (why.Length == 0) return [];
         // The log keeps the first reason of a finding, so each edit has a name of its own.
         return [new UnfitReport(new HostFault(HostFaultKind.Edit, ConfigDigest.OfText(why)[..8]).ToString(), why)];

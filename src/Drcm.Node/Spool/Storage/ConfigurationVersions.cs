@@ -16,6 +16,7 @@ internal sealed partial class ConfigurationVersions(string configFile, string sp
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _directory = Path.Combine(spoolDir, ConfigurationVersion.Folder);
+    private bool _areOthersClosed;
 
     /// <summary>Stores a version once: a restarted daemon reads old entries again.</summary>
     /// <param name="at">Null: it has come with a snapshot.</param>
@@ -29,9 +30,20 @@ internal sealed partial class ConfigurationVersions(string configFile, string sp
             Directory.CreateDirectory(_directory);
             var mode = Secrets.AreIn(version.Text) ? OwnerOnly : OwnerOnly | UnixFileMode.GroupRead;
             DurableFile.Replace(path, Encoding.UTF8.GetBytes(version.Render()), written => File.SetUnixFileMode(written, mode));
+            if (!_areOthersClosed) Close(kept);
             foreach (var old in kept.SkipLast(ConfigurationVersion.CountMax - 1)) File.Delete(old);
         },
         why => LogNotKept(index.Value, _directory, why));
+
+    /// <summary>An earlier release may have taken a password in them for none.</summary>
+    private void Close(string[] versions)
+    {
+        _areOthersClosed = true;
+        foreach (var path in versions.Where(p => File.GetUnixFileMode(p) != OwnerOnly))
+        {
+            if (Secrets.AreIn(File.ReadAllText(path))) File.SetUnixFileMode(path, OwnerOnly);
+        }
+    }
 
     private static string NameOf(string actor, string node)
     {

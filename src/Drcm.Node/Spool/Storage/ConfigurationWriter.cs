@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Native;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
@@ -82,16 +83,27 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
         // If cm.cfg is a link, the file that it names is replaced and the link stays.
         var target = File.ResolveLinkTarget(configFile, returnFinalTarget: true)?.FullName ?? configFile;
         var mode = File.Exists(target) ? File.GetUnixFileMode(target) : UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-        if (former.Length > 0) DurableFile.Replace(configFile + ".previous", Encoding.UTF8.GetBytes(former));
-        DurableFile.Replace(target, Encoding.UTF8.GetBytes(file));
-        // The first password in the file must not become readable for everybody on the other nodes.
-        File.SetUnixFileMode(target, HasPassword(file) && !HasPassword(former) ? mode & ~UnixFileMode.OtherRead : mode);
-        if (former.Length > 0) File.SetUnixFileMode(configFile + ".previous", mode);
+        uint? group = File.Exists(target) ? Ownership.Of(target).Group : null;
+        if (former.Length > 0) Write(configFile + ".previous", former, mode, group);
+        Write(target, file, mode, group);
+        BestEffort.Do(() => Close(configFile + ".edited"));
         LogKept(configFile, index.Value, configFile + ".previous");
     }
 
-    private static bool HasPassword(string file) =>
-        OwnFile.Of(file).Definition is { } definition && SecretFiles.HasPassword(definition);
+    /// <summary>A password must not become readable for everybody on the other nodes.</summary>
+    /// <param name="group">Null: that of the daemon.</param>
+    private static void Write(string path, string text, UnixFileMode mode, uint? group) =>
+        DurableFile.Replace(path, Encoding.UTF8.GetBytes(text), written =>
+        {
+            if (group is { } kept) PeerCredentials.GiveTo(written, kept);
+            File.SetUnixFileMode(written, SecretFiles.ModeFor(text, mode));
+        });
+
+    private static void Close(string path)
+    {
+        if (new FileInfo(path) is { Exists: true, LinkTarget: null } file)
+            file.UnixFileMode = SecretFiles.ModeFor(LimitedFile.Config(path), file.UnixFileMode);
+    }
 
     private LogIndex Marked() =>
         File.Exists(_mark) && long.TryParse(File.ReadAllText(_mark).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var index)

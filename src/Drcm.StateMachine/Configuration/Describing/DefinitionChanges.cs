@@ -31,7 +31,8 @@ public static class DefinitionChanges
     }
 
     /// <summary>One line for each change, in the order of the file; empty if both have the same meaning.</summary>
-    public static ImmutableArray<string> Between(ClusterDefinition from, ClusterDefinition to) =>
+    /// <param name="isPublic">For an event or the status: without the text of a database's settings.</param>
+    public static ImmutableArray<string> Between(ClusterDefinition from, ClusterDefinition to, bool isPublic = false) =>
     [
         .. Nodes(from, to),
         .. Resources(from, to),
@@ -41,7 +42,7 @@ public static class DefinitionChanges
         .. Uses(from, to),
         .. Rows(from.Checks, to.Checks, c => c.Name, c => $": {Secrets.Shown(c.Target)}", (_, c) => $": {Secrets.Shown(c.Target)}"),
         .. Rows(from.Replications, to.Replications, r => $"replication {r.Name}", r => $" of {r.Directory} with {r.Follows}", removed: ": pushed no longer; the copies stay where they are"),
-        .. ServerSection.All.SelectMany(section => ServerLines(section, from, to)),
+        .. ServerSection.All.SelectMany(section => ServerLines(section, from, to, isPublic)),
         .. Timing(from, to),
         .. Rows(from.Alerts, to.Alerts, r => $"alerts to {r.Label}", _ => ""),
     ];
@@ -75,19 +76,22 @@ public static class DefinitionChanges
         ];
     }
 
-    private static IEnumerable<string> ServerLines(ServerSection section, ClusterDefinition from, ClusterDefinition to)
+    private static IEnumerable<string> ServerLines(
+        ServerSection section, ClusterDefinition from, ClusterDefinition to, bool isPublic)
     {
+        string Shown(string line) => Secrets.Shown(isPublic ? section.Public(line) : line);
+
         foreach (var database in to.Resources.Select(r => r.Id).Where(id => id.Kind == section.Kind))
         {
             var (before, after) = (section.LinesOf(from, database.Nickname), section.LinesOf(to, database.Nickname));
             foreach (var line in after.Except(before, StringComparer.Ordinal))
             {
                 yield return before.FirstOrDefault(l => section.Subject(l) == section.Subject(line)) is { } former
-                    ? $"~ {database}: {Secrets.Shown(former)} -> {Secrets.Shown(line)}"
-                    : $"+ {database}: {Secrets.Shown(line)}";
+                    ? $"~ {database}: {string.Join(" -> ", new[] { former, line }.Select(Shown).Distinct())}"
+                    : $"+ {database}: {Shown(line)}";
             }
             foreach (var line in before.ExceptBy(after.Select(section.Subject), section.Subject))
-                yield return $"- {database}: {Secrets.Shown(line)}";
+                yield return $"- {database}: {Shown(line)}";
             if (section.IsOrdered && !before.Where(after.Contains).SequenceEqual(after.Where(before.Contains)))
                 yield return $"~ {database}: another order in [{section.Name}]";
         }

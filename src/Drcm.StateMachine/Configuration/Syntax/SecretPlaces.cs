@@ -20,7 +20,7 @@ public static partial class SecretPlaces
 
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase;
 
-    private const string Passwords = "(?<!by)pass(word|wd|phrase)?|pwd|secret|token";
+    internal const string Passwords = "(?<!by)pass(word|wd|phrase)?|pwd|secret|token";
 
     private const string Keys = @"(api|secret|access|auth|private|\w[_-])key";
 
@@ -43,7 +43,11 @@ public static partial class SecretPlaces
         + $$"""["']?(?<secret>(\\\s|[^\s,"']|["'](?=\w)|{{InnerComma}})+))""";
 
     /// <exception cref="RegexMatchTimeoutException">The line is too difficult.</exception>
-    public static IEnumerable<Range> In(string line)
+    public static IEnumerable<Range> In(string line) => InWords(line).Concat(SecretSettings.In(line));
+
+    /// <summary>Without the values of <see cref="SecretSettings"/>, which may have many words.</summary>
+    /// <exception cref="RegexMatchTimeoutException">The line is too difficult.</exception>
+    internal static IEnumerable<Range> InWords(string line)
     {
         if (!line.AsSpan().ContainsAny(Hints)) yield break;
         if (Fence().Match(line) is { Success: true } fence)

@@ -35,6 +35,9 @@ public sealed class ServerSection
     /// <summary>Returns what a line sets. A database has one line for it.</summary>
     public required Func<string, string> Subject { get; init; }
 
+    /// <summary>Returns what everybody may read of a line: events and the status need no login.</summary>
+    public required Func<string, string> Public { get; init; }
+
     /// <summary>True if the lines mean something else in another order.</summary>
     public bool IsOrdered { get; init; }
 

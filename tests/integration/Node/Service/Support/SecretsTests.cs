@@ -36,6 +36,7 @@ public sealed class SecretsTests : IDisposable
     [InlineData("a, u:g, PGPASSWORD='it is' psql, b", "a, u:g, PGPASSWORD='***' psql, b", "it is")]
     [InlineData("a, u:g, run --api-token Tok123 -v", "a, u:g, run --api-token *** -v", "Tok123")]
     [InlineData("a, u:g, run --api-key Key123 -v", "a, u:g, run --api-key *** -v", "Key123")]
+    [InlineData("shop, ssl_passphrase_command = echo Phr4se", "shop, ssl_passphrase_command = echo ***", "Phr4se")]
     [InlineData("a, curl -uann:Pw1234 x", "a, curl -uann:*** x", "Pw1234")]
     [InlineData("a, curl -fsu ann:Pw1234 x", "a, curl -fsu ann:*** x", "Pw1234")]
     [InlineData("a, curl --user=ann:Pw1234 x", "a, curl --user=ann:*** x", "Pw1234")]

@@ -43,6 +43,7 @@ public static partial class PostgresSections
         Remark = "A setting for PostgreSQL on all nodes of that database. It overrides postgresql.conf.",
         Example = "shop, work_mem = 64MB",
         Fault = FaultOfSetting, Spelt = line => $"{NameOf(line)} = {TypedValueOf(line)}", Subject = NameOf,
+        Public = line => Plain().IsMatch(line) ? line : NameOf(line),
     };
 
     public static ServerSection Access { get; } = new()
@@ -52,6 +53,7 @@ public static partial class PostgresSections
         Remark = "Who may log in, on all nodes of that database. These lines come before those of pg_hba.conf.",
         Example = "shop, host shop app 192.168.10.0/24 scram-sha-256",
         Fault = FaultOfAccess, Spelt = line => line, Subject = line => line, IsOrdered = true,
+        Public = _ => "a line of pg_hba.conf",
     };
 
     /// <param name="line">A row of <see cref="Settings"/>, without the nickname.</param>
@@ -107,6 +109,11 @@ public static partial class PostgresSections
 
     [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_.]*\s*=", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Setting();
+
+    /// <summary>One of PostgreSQL's own settings with a number or a switch.</summary>
+    [GeneratedRegex(
+        @"^\w+ = '?(-?[\d.]+ ?[A-Za-z]{0,3}|on|off)'?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Plain();
 
     [GeneratedRegex(@"^'([^'\\]|\\.|'')*'$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Quoted();
