@@ -65,6 +65,9 @@ internal static class ApplyCommand
         if (isDryRun && await files.CopyAsync(client, request, choices, cancellationToken) is { } code) return code;
         if (isDryRun) return OperatorAction.Foretell(await client.ForecastAsync(request, cancellationToken), asJson);
         var plan = asJson ? null : await ShowPlanAsync(client, request, cancellationToken);
+        // drcm node remove is the command that prepares, and has a warning of its own.
+        if (choices.Prepare is null && plan is not { Refused.IsEmpty: false })
+            AskAboutNodes(definition, status, onlyTells);
         if (basis is not null && !isSure)
         {
             if (plan is { Refused.IsEmpty: false }) return OperatorAction.Foretell(plan, isJson: false);
@@ -170,6 +173,19 @@ internal static class ApplyCommand
         if (lacks.IsEmpty) return;
         var list = $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\nThe plan does not know that: a start that needs any of it will fail.";
         Ask(list, "that the file is to be applied all the same", isSure);
+    }
+
+    /// <summary>A join is a version in the history, so the undo of an edit may take a node out unnoticed.</summary>
+    /// <exception cref="ControlException">The user did not confirm.</exception>
+    private static void AskAboutNodes(ClusterDefinition next, ClusterStatus status, bool isSure)
+    {
+        string[] leaving = [.. status.Nodes.Select(n => n.Name).Except(next.Nodes.Select(n => n.Id.Value))];
+        if (leaving is not [var first, .. var others]) return;
+        var leave = $"{string.Join(", ", leaving)} {(others is [] ? "leaves" : "leave")} the cluster";
+        Ask(
+            $"With this file, {leave}: what runs there is stopped, and drcm keeps running there without a say.\n"
+            + $"To move the resources first and end the daemon, use drcm node remove {ShellWords.Quoted(first)}.",
+            $"that {leave}", isSure);
     }
 
     private static void AskAboutData(ImmutableArray<string> leftBehind, bool isSure)

@@ -11,7 +11,7 @@ internal sealed class ApplyOptions(bool alwaysAsks = false)
     {
         Description = alwaysAsks
             ? "do not ask"
-            : "do not ask, even if resources will run nowhere or a node lacks something for them",
+            : "do not ask, even if a node leaves, resources will run nowhere or a node lacks something for them",
     };
     private readonly Option<bool> _dryRun = OperatorAction.DryRun();
     private readonly Option<bool> _wait = Waiting.Option();

@@ -85,12 +85,36 @@ public sealed class ApplyTests : IDisposable
         Assert.Equal(isApplied, served.Source.Commands.Any(c => c.Request.Command == ControlProtocol.ConfigApply));
     }
 
+    [Theory]
+    [InlineData("echo no | {0} -qec '{1}' /dev/null", true, false)]
+    [InlineData("echo yes | {0} -qec '{1}' /dev/null", true, true)]
+    [InlineData("echo no | {0} -qec '{1} --yes' /dev/null", false, true)]
+    [InlineData("echo no | {1} 2>&1", false, true)]
+    public async Task Apply_NodesLeave_AsksOnlyAtATerminal(string line, bool asks, bool isApplied)
+    {
+        Assert.SkipUnless(File.Exists(Terminal), $"{Terminal} is missing: install util-linux");
+        await using var served = await ServeAsync(new ConfigPreview([], []));
+        served.Source.Shown = served.Source.Shown with { Nodes = FakeDaemon.Status.Nodes };
+        var apply = $"{RunProgram.Drcm} config apply {_file} --socket {served.Path}";
+
+        var result = await RunProgram.ToEndAsync(
+            "/bin/sh", ["-c", string.Format(CultureInfo.InvariantCulture, line, Terminal, apply)], Token);
+
+        Assert.Contains("use drcm node remove n2", result.Output, StringComparison.Ordinal);
+        Assert.Equal(asks, result.Output.Contains("confirm that n2, n3 leave the cluster", StringComparison.Ordinal));
+        Assert.Equal(isApplied, served.Source.Commands.Any(c => c.Request.Command == ControlProtocol.ConfigApply));
+    }
+
     private static async Task<ServedSocket> ServeAsync(ConfigPreview preview)
     {
         var served = await ServedSocket.StartAsync();
         served.Source.Preview = preview;
         served.Source.Answer = new CommandAnswer(CommandOutcome.Committed, 58, []);
-        served.Source.Shown = FakeDaemon.Status with { Cluster = FakeDaemon.Status.Cluster with { FeatureLevel = FeatureLevel.Newest } };
+        served.Source.Shown = FakeDaemon.Status with
+        {
+            Cluster = FakeDaemon.Status.Cluster with { FeatureLevel = FeatureLevel.Newest },
+            Nodes = [FakeDaemon.Status.Nodes[0]],
+        };
         return served;
     }
 }
