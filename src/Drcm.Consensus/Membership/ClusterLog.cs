@@ -55,6 +55,9 @@ public sealed partial class ClusterLog : IReplicatedLog
 
     public IPeerRequests Requests => _transport.Requests;
 
+    /// <inheritdoc cref="TransportOptions.Door"/>
+    public RequestDoor Door => _options.Door;
+
     public TransportCounters Counters { get; } = new();
 
     /// <summary>Peers that were refused because they use another key or another protocol.</summary>

@@ -18,7 +18,11 @@ public interface IPeerRequests
 }
 
 /// <param name="From">Name that the requesting node gave. It has proven that it belongs to the cluster, but not its name.</param>
-public readonly record struct PeerRequest(string From, ReadOnlyMemory<byte> Body);
+public readonly record struct PeerRequest(string From, ReadOnlyMemory<byte> Body)
+{
+    /// <summary>Where the request came from; null: from this node itself.</summary>
+    public IPAddress? Address { get; init; }
+}
 
 public static class RequestLimits
 {
@@ -33,4 +37,18 @@ public static class RequestLimits
 
     /// <summary>Number of requests that a node answers at the same time; further ones are refused.</summary>
     internal const int HandledMax = 64;
+}
+
+/// <summary>A request was not answered; the message contains the reason.</summary>
+/// <param name="mayHaveArrived">False if the request was certainly not handled. True if it may have been.</param>
+public sealed class PeerUnreachableException(string message, bool mayHaveArrived, Exception? inner = null)
+    : Exception(message, inner)
+{
+    public bool MayHaveArrived { get; } = mayHaveArrived;
+
+    /// <summary>True if the node has answered that it does not know the request, as an older release does.</summary>
+    public bool IsUnknownRequest { get; init; }
+
+    /// <summary>True if the node has answered that this one may not ask that (<see cref="RequestDoor"/>).</summary>
+    public bool IsRefused { get; init; }
 }

@@ -14,6 +14,9 @@ internal enum RequestStatus : byte
 
     /// <summary>The request failed. The body contains the reason, in UTF-8.</summary>
     Failed = 3,
+
+    /// <summary>The sender may not ask that. The body is a <see cref="RequestRefusal"/>.</summary>
+    Refused = 4,
 }
 
 /// <summary>A request or an answer on the wire: a tag (the kind, or the status) 1, length 4 (little endian), body.</summary>

@@ -1,7 +1,7 @@
 namespace Drcm.Consensus.Transport;
 
 /// <summary>The handlers of requests, by kind.</summary>
-internal sealed class RequestHandlers
+internal sealed class RequestHandlers(RequestDoor door)
 {
     private const int ReasonBytesMax = 4096;
     private readonly Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>?[] _handlers =
@@ -15,6 +15,11 @@ internal sealed class RequestHandlers
     /// <summary>Throws only if the token was cancelled. Other errors are returned as a status.</summary>
     public async ValueTask<(RequestStatus Status, ReadOnlyMemory<byte> Body)> AnswerAsync(byte kind, PeerRequest request, CancellationToken cancellationToken)
     {
+        if (door.Check(kind, request) is { } refusal)
+        {
+            return (RequestStatus.Refused, refusal.ToBytes());
+        }
+
         if (Volatile.Read(ref _handlers[kind]) is not { } handler)
         {
             return (RequestStatus.Unknown, default);

@@ -34,7 +34,8 @@ internal sealed class RequestServing(PeerStream stream, string from, RequestHand
                 }
 
                 next = ReadHeadAsync(gone);
-                var (status, answer) = await handlers.AnswerAsync(kind, new(from, body), gone.Token);
+                var request = new PeerRequest(from, body) { Address = (stream.RemoteEndPoint as IPEndPoint)?.Address };
+                var (status, answer) = await handlers.AnswerAsync(kind, request, gone.Token);
                 await stream.WriteAsync(RequestFrame.Write((byte)status, answer.Span), gone.Token);
             }
         }

@@ -2,10 +2,10 @@ namespace Drcm.Consensus.Transport;
 
 /// <summary>Sends requests over separate connections, with one request at a time on each. A connection is kept for later requests.</summary>
 internal sealed class TcpPeerRequests(
-    string self, PeerHandshake handshake, IPAddress? localAddress, TimeSpan connectTimeout, TransportCounters counters)
-    : IPeerRequests, IAsyncDisposable
+    string self, PeerHandshake handshake, IPAddress? localAddress, TimeSpan connectTimeout, TransportCounters counters,
+    RequestDoor door) : IPeerRequests, IAsyncDisposable
 {
-    private readonly RequestHandlers _handlers = new();
+    private readonly RequestHandlers _handlers = new(door);
     private readonly Lock _sync = new();
     private readonly CancellationTokenSource _stop = new();
     private Dictionary<string, RequestPeer> _peers = new(StringComparer.Ordinal);
@@ -46,7 +46,14 @@ internal sealed class TcpPeerRequests(
         var (status, body) = member == self
             ? await _handlers.AnswerAsync(kind, new(self, request), cancellationToken)
             : await PeerOf(member).AskAsync(kind, request, deadline.Token, cancellationToken);
-        return RequestHandlers.Open(member, kind, status, body);
+        if (status != RequestStatus.Refused)
+        {
+            return RequestHandlers.Open(member, kind, status, body);
+        }
+
+        var refusal = RequestRefusal.Read(body.Span);
+        door.Refused(refusal);
+        throw new PeerUnreachableException(refusal.Reason, mayHaveArrived: false) { IsRefused = true };
     }
 
     /// <summary>Answers the requests of one connection, until either side closes it or the other side breaks the format.</summary>

@@ -29,7 +29,7 @@ internal sealed class TcpTransport : ILogTransport
         var localAddress = options.LocalAddress ?? (IsAny(self.Address) ? null : self.Address);
         var handshake = _handshake = new PeerHandshake(options.Self, options.Keys, refused, counters) { Generation = options.Generation.Name, Paths = options.Paths };
         _peers = new(options.Self, handshake, localAddress, options.Times.Connect, counters);
-        _requests = new(options.Self, handshake, localAddress, options.Times.Connect, counters);
+        _requests = new(options.Self, handshake, localAddress, options.Times.Connect, counters, options.Door);
         _listener = new(
             [self, .. IsAny(self.Address) ? [] : options.Paths.Own], handshake, options.PreambleTimeout, () => ConnectionsPerMemberMax * (_peerCount + 1), counters, _peers.ServeAsync, _requests.ServeAsync);
         _listener.Guests = options.Guests;

@@ -25,6 +25,9 @@ public record TransportOptions
     /// <summary>Takes the connections of hosts that are no members yet; null: there are none.</summary>
     public GuestDoor? Guests { get; init; }
 
+    /// <summary>Decides who may send which request.</summary>
+    public RequestDoor Door { get; init; } = new();
+
     /// <summary>When members become candidates, and how long they wait for each other.</summary>
     public ElectionTimes Times { get; init; } = ElectionTimes.Default;
 

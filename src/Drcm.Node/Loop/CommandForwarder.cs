@@ -35,6 +35,7 @@ internal sealed class CommandForwarder
     /// <returns>Null: there is no leader.</returns>
     public async Task<CommandAnswer?> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
     {
+        if (_loop.IsRemoved) return CommandAnswer.Refused(RefusalCode.Invalid, PeerDoor.NoSay(_self));
         if (request is { Command: ControlProtocol.ConfigApply, Node: null }) request = request with { Node = _self };
         var (command, whyNot) = OperatorCommands.Read(actor, request);
         if (command is null) return CommandAnswer.Refused(RefusalCode.Invalid, whyNot);
@@ -92,10 +93,16 @@ internal sealed class CommandForwarder
     private async Task<CommandAnswer> SendAsync(
         string leader, string actor, ControlRequest request, Command command, CancellationToken cancellationToken)
     {
-        if (leader == _self) return await _loop.SubmitAsync(actor, command, cancellationToken);
+        // A leader that has left the configuration passes the door like any other node.
+        if (leader == _self && _loop.State.Definition?.Nodes.Any(n => n.Id.Value == _self) != false)
+            return await _loop.SubmitAsync(actor, command, cancellationToken);
         try
         {
             return await Call.AskAsync(_peers, leader, new ForwardedCommand(actor, request), cancellationToken);
+        }
+        catch (PeerUnreachableException e) when (e.IsRefused)
+        {
+            return CommandAnswer.Refused(RefusalCode.Invalid, e.Message);
         }
         catch (PeerUnreachableException e) when (!e.MayHaveArrived)
         {

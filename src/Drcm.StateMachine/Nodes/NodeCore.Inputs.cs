@@ -64,6 +64,19 @@ public partial class NodeCore
     /// <summary>Everything that was committed before this daemon's start has been applied, so the projection is no longer history.</summary>
     public void UpToDate(TimeSpan now) => Take(now, () => _file.UpToDate(State));
 
+    /// <summary>Another node has answered that the cluster does not have this one at that index (O22). The node
+    /// releases everything, until the log adds it again.</summary>
+    /// <param name="generation">Number of the generation of that index; not older than this node's.</param>
+    /// <returns>The index before which all entries are history now; null: the answer changes nothing.</returns>
+    public LogIndex? HearRemoval(TimeSpan now, long generation, LogIndex at)
+    {
+        // Indexes of two generations cannot be compared. This log ends when the node joins the newer one.
+        if (generation > Generation.Number) at = new LogIndex(Math.Max(at.Value, State.Version.Value + 1));
+        var isNews = false;
+        Take(now, () => isNews = _file.HearRemoval(State, at));
+        return isNews ? at : null;
+    }
+
     /// <summary>Digest of this node's own cm.cfg, as stored after the newest <see cref="INodeEffects.ConfigurationInForce"/>.</summary>
     public void OwnFile(TimeSpan now, string configDigest) => Take(now, () => _file.Kept(State, configDigest));
 
@@ -181,7 +194,7 @@ public partial class NodeCore
     /// <summary>Recovers the cluster: the remaining nodes continue from this node's log. Ends with <see cref="INodeEffects.Answer"/>.</summary>
     public void Recover(TimeSpan now, long id, RecoveryOrder order)
     {
-        if (_recovery.Refuse(now, State, order) is { } whyNot)
+        if (RecoveryRules.Refuse(RecoveryAt(now), order) is { } whyNot)
         {
             _effects.Answer(id, CommandOutcome.Refused, LogIndex.None, whyNot, RefusalCode.NotYet);
             return;

@@ -17,13 +17,16 @@ public partial class NodeCore
     /// <summary>This node leads the log, and its projection is complete.</summary>
     public bool IsLeading => _leader.IsLeading;
 
-    /// <summary>This node has read the whole log, and the configuration there does not contain it: it was removed.</summary>
+    /// <inheritdoc cref="OwnConfiguration.IsRemoved"/>
     public bool IsRemoved => _file.IsRemoved(State);
+
+    /// <inheritdoc cref="OwnConfiguration.IsUpToDate"/>
+    public bool IsUpToDate => _file.IsUpToDate(State);
 
     public Generation Generation => _lease.View.Generation;
 
     /// <summary>Lost and remaining nodes, and whether an operator may let the rest continue.</summary>
-    public RecoveryOutlook RecoveryAt(TimeSpan now) => _recovery.OutlookAt(now, State);
+    public RecoveryOutlook RecoveryAt(TimeSpan now) => _recovery.OutlookAt(now, State, IsRemoved);
 
     /// <summary>The other node of a pair in which either node may continue alone; null: there is no such pair.</summary>
     public NodeId? Peer => _pair.Peer;
@@ -77,6 +80,7 @@ public partial class NodeCore
                 : [.. Upgrade.Behind(State, definition, heard, _options.Level).Where(b => b.Release is not null || State.Nodes[b.Node].Status != NodeStatus.Up)],
             Unstopped = _reconciler.Unstopped,
             Violation = Violation,
+            IsRemoved = IsRemoved,
             Outsiders = new Outsiders(State, LeaderView.Blind with { Reports = heard }),
             DiscardedIn = _lease.View.Histories.DiscardedIn,
             RefusedForGood = _lease.Refused.ToImmutableSortedDictionary(r => r.Key, r => now - r.Value),

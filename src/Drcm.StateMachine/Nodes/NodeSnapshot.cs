@@ -20,6 +20,9 @@ public sealed record NodeSnapshot(
     /// <inheritdoc cref="NodeCore.Violation"/>
     public string? Violation { get; init; }
 
+    /// <inheritdoc cref="NodeCore.IsRemoved"/>
+    public bool IsRemoved { get; init; }
+
     /// <summary>Resources that could not be stopped here.</summary>
     public ImmutableArray<UnstoppedResource> Unstopped { get; init; } = [];
 

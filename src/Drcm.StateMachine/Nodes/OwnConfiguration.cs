@@ -9,6 +9,7 @@ namespace Drcm.StateMachine.Nodes;
 internal sealed class OwnConfiguration(NodeCoreOptions options, INodeEffects effects)
 {
     private LogIndex _comparedAt = LogIndex.None;
+    private LogIndex _removedAt = LogIndex.None;
     private bool _isUpToDate;
     private bool _isSucceeded;
 
@@ -21,8 +22,25 @@ internal sealed class OwnConfiguration(NodeCoreOptions options, INodeEffects eff
     /// <summary>Index of the configuration after which the file was edited, for the leader; none: the file was not edited, or another configuration is in force now.</summary>
     public LogIndex EditedAfter(ClusterState state) => Edited is { } edited && edited.After == state.ConfiguredAt ? edited.After : LogIndex.None;
 
-    /// <summary>This node has read the whole log, and the configuration there does not contain it: it was removed.</summary>
-    public bool IsRemoved(ClusterState state) => IsUpToDate(state) && state.Definition is not null && !state.Nodes.ContainsKey(options.Self);
+    /// <summary>The cluster does not have this node: by the whole log, or by another node's answer (O22). Entries
+    /// before the index of that answer are history.</summary>
+    public bool IsRemoved(ClusterState state) => state.Version < _removedAt
+        || ((IsUpToDate(state) || _removedAt != LogIndex.None)
+            && state.Definition is not null && !state.Nodes.ContainsKey(options.Self));
+
+    /// <summary>Another node has answered that the cluster does not have this one at that index.</summary>
+    /// <returns>False: this node knows that already, or has read further.</returns>
+    public bool HearRemoval(ClusterState state, LogIndex at)
+    {
+        if (at < state.Version || (at == state.Version && state.Nodes.ContainsKey(options.Self))) return false;
+        if (_removedAt != LogIndex.None && IsRemoved(state)) return false;
+        _removedAt = at;
+        effects.Note(
+            $"the cluster does not name this node, {options.Self}, at index {at}: it was removed, or is not added yet. "
+            + "It stops its resources, and gets no entries and no key; run 'systemctl disable --now drcm' here, "
+            + "or add it with 'drcm config apply FILE' on a node of the cluster");
+        return true;
+    }
 
     /// <summary>Everything that was committed before this daemon's start has been applied.</summary>
     public void UpToDate(ClusterState state)
@@ -57,7 +75,7 @@ internal sealed class OwnConfiguration(NodeCoreOptions options, INodeEffects eff
     }
 
     /// <summary>This node has read the log up to its own start. For a node in the configuration, its introduction in the log shows that as well.</summary>
-    private bool IsUpToDate(ClusterState state) =>
+    public bool IsUpToDate(ClusterState state) =>
         _isUpToDate || (state.Nodes.TryGetValue(options.Self, out var self) && self.Incarnation == options.Incarnation);
 
     private void Compare(ClusterState state)
@@ -68,8 +86,8 @@ internal sealed class OwnConfiguration(NodeCoreOptions options, INodeEffects eff
         if (!isNamed)
         {
             effects.Note(
-                $"the configuration of index {state.ConfiguredAt} does not name this node, {options.Self}: it stops its resources and then only copies the log; "
-                + "stop drcmd here, or bring it back with 'drcm config apply FILE'");
+                $"the configuration of index {state.ConfiguredAt} does not name this node, {options.Self}: it stops "
+                + "its resources; stop drcmd here, or bring it back with 'drcm config apply FILE' on another node");
         }
         effects.ConfigurationInForce(state.ConfiguredAt, state, isNamed ? state.ConfigurationFile : "");
     }

@@ -11,7 +11,8 @@ internal sealed class RecoveryRules(
     Func<bool> isLeading)
 {
     /// <summary>Lost and remaining nodes, and whether an operator may let the rest continue.</summary>
-    public RecoveryOutlook OutlookAt(TimeSpan now, ClusterState state)
+    /// <param name="isRemoved">The state may still name this node, but the cluster does not.</param>
+    public RecoveryOutlook OutlookAt(TimeSpan now, ClusterState state, bool isRemoved)
     {
         var heard = lease.HeardReports(now);
         var silence = lease.View.Timing.DeadAfter;
@@ -20,14 +21,15 @@ internal sealed class RecoveryRules(
         var others = state.Nodes.Keys.Where(n => n != options.Self).ToArray();
         var lost = others.Where(n => !IsHeard(n) || HasNewSpool(n)).Select(n => new LostNode(n, now - lease.View.VoiceAt(n), state.Nodes[n] is { Status: NodeStatus.Down, Since: var since } ? since : null, HasNewSpool(n))).ToImmutableArray();
         ImmutableArray<NodeId> remaining = [.. others.Except(lost.Select(l => l.Node)).Append(options.Self).Order()];
-        var refusal = WhyNot(now, state, heard, lost, remaining);
+        var refusal = isRemoved
+            ? ("this node was removed from the cluster", "recover the cluster on one of its nodes")
+            : WhyNot(now, state, heard, lost, remaining);
         return new RecoveryOutlook(lost, remaining, StartsOn(state, remaining)) { Refusal = refusal };
     }
 
     /// <returns>Why the order is refused; null: it is accepted.</returns>
-    public string? Refuse(TimeSpan now, ClusterState state, RecoveryOrder order)
+    public static string? Refuse(RecoveryOutlook outlook, RecoveryOrder order)
     {
-        var outlook = OutlookAt(now, state);
         if (outlook.Refusal is var (whyNot, remedy)) return $"{whyNot}; {remedy}";
         return order.Lost.SetEquals(outlook.Lost.Select(l => l.Node))
             ? null

@@ -112,6 +112,8 @@ internal sealed class Waiting
             var open = _goals.Select(g => (Goal: g, Now: status.Slots.FirstOrDefault(s => s.Slot == g.Slot)))
                 .Where(g => !g.Goal.IsReached(g.Now)).ToArray();
             if (open.Length == 0 && IsKnown(status, index)) return [];
+            if (status.IsRemoved)
+                return [$"{status.Cluster.Node} has left the cluster and cannot see the rest; ask a node that stays"];
             string[] handovers =
             [
                 .. status.Databases.Where(d => d.MovesTo is { } next && open.Any(o => o.Goal.Node == next))

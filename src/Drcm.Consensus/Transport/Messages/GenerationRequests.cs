@@ -6,7 +6,7 @@ namespace Drcm.Consensus.Transport.Messages;
 internal sealed class GenerationRequests(IPeerRequests requests, Func<LogGeneration> generation) : IPeerRequests
 {
     /// <summary>Added to the kind of a request in later generations. Both kinds are below 16, in the range that is reserved for the log.</summary>
-    private const byte LaterKinds = 8;
+    public const byte LaterKinds = 8;
 
     public ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
     {

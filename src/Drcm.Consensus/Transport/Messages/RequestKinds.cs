@@ -1,7 +1,7 @@
 namespace Drcm.Consensus.Transport.Messages;
 
 /// <summary>Kinds of <see cref="Transport.IPeerRequests"/> that the log itself uses.</summary>
-internal static class RequestKinds
+public static class RequestKinds
 {
     public const byte Hello = 1;
     public const byte Join = 2;
@@ -11,4 +11,12 @@ internal static class RequestKinds
 
     /// <summary>A member without a log asks the leader to remove it.</summary>
     public const byte RemoveMe = 6;
+
+    /// <summary>Whether the log itself sends this kind of request.</summary>
+    public static bool IsOfLog(byte kind) => kind < 2 * GenerationRequests.LaterKinds;
+
+    /// <summary>Whether the request only asks if there is a cluster, and who its members are. Hosts with empty spools
+    /// that got no answer would begin a second cluster.</summary>
+    public static bool IsHello(byte kind) =>
+        kind is Hello or Hello + GenerationRequests.LaterKinds;
 }

@@ -82,7 +82,8 @@ internal sealed partial class AlertDispatcher(
 
     private async Task JudgeAsync(CancellationToken cancellationToken)
     {
-        if ((loop.State.Definition ?? identity.Definition).Alerts.IsEmpty) return;
+        // A removed node reaches no majority either, but nobody has to act on that.
+        if (loop.IsRemoved || (loop.State.Definition ?? identity.Definition).Alerts.IsEmpty) return;
         var (seen, isLeading) = await loop.AskAsync((core, now) => (core.SnapshotAt(now), core.IsLeading)).WaitAsync(cancellationToken);
         var definition = seen.State.Definition ?? identity.Definition;
         var (now, wall) = (MonotonicClock.Now, wallClock.GetUtcNow());

@@ -62,10 +62,11 @@ internal sealed class Dismissal(NodeId self, IReplicatedLog log, NodeLoop loop, 
         return state.Nodes.ContainsKey(node) ? $"{node} may still run resources" : null;
     }
 
-    /// <summary>Empty if this daemon ends. It does so only if it has read its removal itself.</summary>
+    /// <summary>Empty if this daemon ends. It does so only if it knows of its removal itself.</summary>
     private ReadOnlyMemory<byte> Answer()
     {
-        if (loop.State.Definition?.Nodes.Any(n => n.Id == self) != false) return "not yet"u8.ToArray();
+        if (!loop.IsRemoved && loop.State.Definition?.Nodes.Any(n => n.Id == self) != false)
+            return "not yet"u8.ToArray();
         _dismissed.TrySetResult();
         return ReadOnlyMemory<byte>.Empty;
     }

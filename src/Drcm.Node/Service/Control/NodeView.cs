@@ -38,6 +38,8 @@ internal sealed class NodeView(
     /// <summary>Members try to connect several times a second. One that was not refused for this long was accepted, or is gone.</summary>
     private static readonly TimeSpan RefusedWindow = TimeSpan.FromSeconds(15);
 
+    public RemovedHosts Removed { get; } = new(identity.Definition, TimeProvider.System);
+
     public async Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken) =>
         StatusOf(await loop.AskAsync((core, now) => core.SnapshotAt(now)).WaitAsync(cancellationToken));
 
@@ -48,8 +50,9 @@ internal sealed class NodeView(
         var facts = protection();
         var status = StatusReport.Of(identity, seen, log.Leadership, loop.LeaderChanges, Counters(seen), means.All(m => m.EndsHost));
         var (flapping, conflictAt) = history.LastHour(status.At);
-        return status with
+        return Removed.AddTo(status with
         {
+            IsRemoved = seen.IsRemoved,
             Nodes = [.. status.Nodes.Select(n => n with { Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs) })],
             Refused = [.. log.RefusedPeers.Within(RefusedWindow).Select(r => StatusReport.Refused(identity, r.Address, r.Reason, r.Ago))],
             MissingAddresses = [.. udp.Missing.Select(a => a.ToString())],
@@ -67,7 +70,7 @@ internal sealed class NodeView(
                 : status.Cluster,
             HistoryBeginsAfter = history.BeginsAfter.Value,
             Key = new KeyLine(ring.Fingerprint, seen.State.KeyRotation?.Fingerprint, StatusReport.Word(seen.State.KeyRotation?.Step ?? KeyStep.Done)),
-        };
+        });
     }
 
     public Task<StateFile> StateAsync(CancellationToken cancellationToken) => forecasts.StateAsync(cancellationToken);

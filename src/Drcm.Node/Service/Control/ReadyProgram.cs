@@ -43,7 +43,8 @@ internal static class ReadyProgram
         var nodes = definition.Nodes.Where(n => n.IsActive)
             .ToDictionary(n => n.Id.Value, n => NodeAddresses.Of(n, definition).Log);
         var ring = new KeyRing(new AuthKeyStore(AuthKeyRules.KeyedBy(arguments.ConfigFile, File.Exists), key));
-        await using var asking = new PeerAsking(ring.Transport, nodes, ConnectTimeout);
+        var host = arguments.Node ?? definition.NodeOf(Dns.GetHostName())?.Id.Value;
+        await using var asking = new PeerAsking(ring.Transport, nodes, ConnectTimeout, host);
         foreach (var answer in await Task.WhenAll(nodes.Keys.Select(n => AskAsync(asking, n, question))))
             await Console.Out.WriteLineAsync(JsonSerializer.Serialize(answer, ReadinessJson.Default.ReadinessAnswer));
         return 0;

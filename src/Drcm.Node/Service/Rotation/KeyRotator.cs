@@ -52,6 +52,7 @@ internal sealed partial class KeyRotator
     /// <exception cref="PeerUnreachableException">The leader does not answer.</exception>
     public async Task<KeyAnswer> AskLeaderAsync(string verb, CancellationToken cancellationToken)
     {
+        if (_loop.IsRemoved) return new KeyAnswer(false, PeerDoor.NoSay(_self.Value));
         if (_log.Leadership.Leader is not { } leader) return new KeyAnswer(false, "no leader is known");
         var request = new KeyRequest(verb).ToBytes();
         return KeyAnswer.Read(await _requests.AskAsync(leader, PeerKind.Key, request, cancellationToken));
@@ -135,7 +136,10 @@ internal sealed partial class KeyRotator
         var definition = seen.State.Definition;
         if (definition is null) return;
         var live = Live(seen, definition);
-        var asked = live.Select(async node => (Node: node, Answer: await AskAsync(node, step, fingerprint, key, cancellationToken)));
+        // A node that leaves gets no key (O22). Without one it would lose its lease, so the rotation waits for it.
+        var asked = live.Select(async node => (Node: node, Answer: IsHandedOut(step) && IsLeaving(seen.State, node)
+            ? new KeyAnswer(false, "it gets no key, and has to leave the cluster first; drcm why shows what it keeps")
+            : await AskAsync(node, step, fingerprint, key, cancellationToken)));
         var answers = await Task.WhenAll(asked);
         var confirmed = answers.Where(a => a.Answer.IsDone).Select(a => a.Node).ToImmutableSortedSet();
         _progress = new KeyProgress(
@@ -145,6 +149,11 @@ internal sealed partial class KeyRotator
         if (confirmed.Count == live.Count && HasSettled(seen.State))
             await _loop.ProposeAsync(new AdvanceKeyRotation(step + 1, fingerprint, live, confirmed), cancellationToken);
     }
+
+    private static bool IsHandedOut(KeyStep step) => step is KeyStep.None or KeyStep.AcceptBoth;
+
+    private static bool IsLeaving(ClusterState state, NodeId node) =>
+        state.Definition?.Nodes.Any(n => n.Id == node) == false;
 
     private static ImmutableSortedSet<NodeId> Live(NodeSnapshot seen, ClusterDefinition definition) =>
     [
@@ -163,7 +172,7 @@ internal sealed partial class KeyRotator
 
     private Task<KeyAnswer> AskAsync(NodeId node, KeyStep step, string fingerprint, byte[] key, CancellationToken cancellationToken)
     {
-        var request = step is KeyStep.None or KeyStep.AcceptBoth
+        var request = IsHandedOut(step)
             ? new KeyRequest("take", fingerprint, step, key)
             : new KeyRequest("confirm", fingerprint, step);
         return TryAskAsync(node.Value, request, cancellationToken);
@@ -199,6 +208,7 @@ internal sealed partial class KeyRotator
     private KeyAnswer Begin(ClusterState state)
     {
         if (!_log.Leadership.IsSelf) return NoLeader();
+        if (IsLeaving(state, _self)) return new KeyAnswer(false, $"{_self} leaves the cluster, so it makes no key");
         if (state.KeyRotation is null && _begun is null)
         {
             var key = RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);

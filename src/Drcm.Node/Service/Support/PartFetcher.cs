@@ -20,7 +20,8 @@ internal sealed record CollectedPart(
 
 /// <summary>Fetches the parts of a report from the daemons, over the log's port.</summary>
 /// <param name="secrets">For the status of older releases, which do not hide them.</param>
-internal sealed class PartFetcher(TransportKeys keys, Secrets secrets)
+/// <param name="host">The node of this host; null: it is none.</param>
+internal sealed class PartFetcher(TransportKeys keys, Secrets secrets, string? host)
 {
     /// <summary>A host that is switched off does not answer at all, but a busy one must not be missed.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
@@ -46,7 +47,7 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets)
         string node, IPEndPoint endPoint, int bytesMax, CancellationToken deadline)
     {
         var nodes = new Dictionary<string, IPEndPoint>(StringComparer.Ordinal) { [node] = endPoint };
-        await using var asking = new PeerAsking(keys, nodes, ConnectTimeout);
+        await using var asking = new PeerAsking(keys, nodes, ConnectTimeout, host);
         using var packed = new MemoryStream();
         var (result, why) = (ReportNode.Complete, "");
         try

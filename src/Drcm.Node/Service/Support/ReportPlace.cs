@@ -10,6 +10,11 @@ internal sealed record ReportPlace(string ConfigFile, LocalSettings Local)
 {
     /// <summary>The configuration in force, as far as the spool has it; else that of cm.cfg; null: neither can be
     /// read.</summary>
-    public ClusterDefinition? Definition() => AppliedConfiguration.Read(Local.SpoolDir)?.Places
-        ?? CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(ConfigFile), "")).Definition;
+    public ClusterDefinition? Definition() => AppliedConfiguration.Read(Local.SpoolDir)?.Places ?? OwnDefinition();
+
+    /// <summary>This host's node in its own cm.cfg, which a removed node keeps; null: there is none.</summary>
+    public string? OwnNode() => OwnDefinition()?.NodeOf(Dns.GetHostName())?.Id.Value;
+
+    private ClusterDefinition? OwnDefinition() =>
+        CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(ConfigFile), "")).Definition;
 }

@@ -111,7 +111,7 @@ internal static class ReportProgram
         // A host that is no node has a part too: that may be the problem.
         var own = (nodes.Count > 0 ? named : null) ?? definition?.NodeOf(Dns.GetHostName())?.Id.Value ?? "this-host";
         var share = (FilesBytesMax - OwnBytesMore) / nodes.Keys.Union([own], StringComparer.Ordinal).Count();
-        var (fetcher, whyNot) = Fetcher(place, secrets);
+        var (fetcher, whyNot) = Fetcher(place, secrets, named ?? place.OwnNode());
         return await Task.WhenAll(
             nodes.Keys.Where(n => n != own).Select(n => AskAsync(n, share, AskingMax)).Prepend(OwnAsync()));
 
@@ -133,13 +133,13 @@ internal static class ReportProgram
         }
     }
 
-    private static (PartFetcher? Fetcher, string? WhyNot) Fetcher(ReportPlace place, Secrets secrets)
+    private static (PartFetcher? Fetcher, string? WhyNot) Fetcher(ReportPlace place, Secrets secrets, string? host)
     {
         try
         {
             var keyedBy = AuthKeyRules.KeyedBy(place.ConfigFile, File.Exists);
             var ring = new KeyRing(new AuthKeyStore(keyedBy, File.ReadAllBytes(AuthKeyRules.KeyPathOf(keyedBy))));
-            return (new PartFetcher(ring.Transport, secrets), null);
+            return (new PartFetcher(ring.Transport, secrets, host), null);
         }
         catch (Exception e) when (e is IOException or ArgumentException)
         {

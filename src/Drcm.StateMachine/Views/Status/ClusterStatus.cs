@@ -28,6 +28,12 @@ public sealed record ClusterStatus(
     /// <summary>Peers that the answering node refused recently, or that refused it.</summary>
     public ImmutableArray<RefusedLine> Refused { get => field.IsDefault ? [] : field; init; } = [];
 
+    /// <summary>True if the cluster does not have the answering node. Its other lines are then out of date.</summary>
+    public bool IsRemoved { get; init; }
+
+    /// <summary>Hosts that are no nodes of the cluster, and still connect to the answering node.</summary>
+    public ImmutableArray<RemovedLine> RemovedHosts { get => field.IsDefault ? [] : field; init; } = [];
+
     /// <summary>Events up to this index are no longer on the answering node; a snapshot has their result. 0 if the node has all events.</summary>
     public long HistoryBeginsAfter { get; init; }
 

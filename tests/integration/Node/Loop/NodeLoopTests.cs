@@ -46,6 +46,19 @@ public sealed class NodeLoopTests : IAsyncLifetime
         Assert.All(times.Zip(times.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, Timing.KeepAliveInterval, Timing.KeepAliveInterval + Slack));
     }
 
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(1, true)]
+    public void HearRemoval_FromAnotherNode_ReleasesOnlyIfThatHasReadFurther(int ahead, bool isBelieved)
+    {
+        _cluster.IsLogCut = true;
+
+        _cluster.Loop.HearRemoval(0, new LogIndex(_cluster.Loop.State.Version.Value + ahead));
+        _cluster.Run(Timing.KeepAliveInterval);
+
+        Assert.Equal((isBelieved, !isBelieved), (_cluster.Loop.IsRemoved, Host.IsRunning));
+    }
+
     [Fact]
     public void StepOnce_NothingToDo_KeepsTheLeaseWithFewTurns()
     {

@@ -55,8 +55,22 @@ internal static class ClusterFindings
         }
     }
 
+    /// <summary>The answering node is not in the configuration.</summary>
+    public static Finding Removed(ClusterStatus status) => new(
+        status.Cluster.HasQuorum && !status.IsRemoved ? Degraded : Critical, "removed", [status.Cluster.Node],
+        $"The configuration in force does not name this node, {status.Cluster.Node}: it runs nothing and has no say",
+        "Run systemctl disable --now drcm here, or add the node with drcm config apply on a node of the cluster");
+
     public static IEnumerable<Finding> OfKeysAndAlerts(ClusterStatus status)
     {
+        foreach (var host in status.RemovedHosts)
+        {
+            yield return new(Good, "removed-host", [host.Node],
+                $"{host.Node} ({host.Address}) is not in the configuration, but still connects, "
+                + (host.HasKey ? "and has the auth key" : "and is refused"),
+                "run systemctl disable --now drcm there"
+                + (host.HasKey ? ". If that host is not yours any more, block it, then run drcm auth rotate" : ""));
+        }
         foreach (var refused in status.Refused.Where(r => r.Node is not null).OrderBy(r => r.Node, StringComparer.Ordinal))
         {
             yield return new(Degraded, "refused", [refused.Node!],
@@ -91,9 +105,7 @@ internal static class ClusterFindings
         return cluster switch
         {
             _ when !status.Nodes.IsEmpty && status.Nodes.All(node => node.Name != self) =>
-                new(cluster.HasQuorum ? Degraded : Critical, "removed", [self],
-                    $"The configuration in force does not name this node, {self}: it runs nothing and only copies the log",
-                    "Stop drcm here, or add the node again with drcm config apply"),
+                Removed(status),
             { HasQuorum: false, Pair.WhyNotAlone: { } whyNot } => new(Critical, "no-quorum", [],
                 $"No quorum: {self} {(hasLease ? "keeps its" : "stops its floating addresses and other exclusive")} "
                 + $"resources, and it does not continue alone: {whyNot}"),

@@ -62,6 +62,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
             HealthLevel.Degraded => "DEGRADED",
             HealthLevel.Critical => "CRITICAL",
         };
+        if (status.IsRemoved) return $"{word}: {status.Cluster.Node} is no node of the cluster";
         // The log of such a node may be old, and others may have released or taken over what it names.
         if (!status.Cluster.HasQuorum && active.Count > 0) return $"{word}: no quorum, so {status.Cluster.Node} does not know which nodes are up and what they run";
         return $"{word}: {active.Count(node => node.Status == NodeStatus.Up)} of {Count(active.Count, "node")} up, {running} of {Count(slots.Count, "resource")} running"
@@ -88,6 +89,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
 
     private static IEnumerable<Finding> All(ClusterStatus status) => status.Recovery is { IsLeftBehind: true }
         ? ClusterFindings.OfJoining(status)
+        : status.IsRemoved ? [ClusterFindings.Removed(status)]
         :
         [
             .. JobFindings.Of(status),
