@@ -16,7 +16,7 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
     private const int RequestPatience = 10;
     private readonly Channel<SimConnection> _incoming = Channel.CreateBounded<SimConnection>(BacklogMax);
     private readonly CancellationTokenSource _stop = new();
-    private readonly RequestHandlers _handlers = new();
+    private readonly RequestHandlers _handlers = new(new RequestDoor());
 
     public IConnectionListenerFactory Incoming => this;
 
