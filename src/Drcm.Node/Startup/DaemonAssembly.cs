@@ -90,6 +90,7 @@ internal static class DaemonAssembly
         var groups = new StartedGroups(local.RunDir, isSameBoot);
         var interfaces = new InterfaceRecord(local.RunDir, isSameBoot);
         var guard = new GuardLink(local.RunDir, identity.BootId, identity.Id, groups, interfaces, adopted, identity.Definition, local.WatchdogDevice);
+        var primaries = PrimaryAssembly.Watch(local.RunDir, isSameBoot, lease.Inherited, loggers);
         var holder = new AddressHolder(new NeighbourProbe())
         {
             LinksOf = interfaces.Of, Found = (ip, link) => interfaces.Record([(ip, link)]),
@@ -99,7 +100,7 @@ internal static class DaemonAssembly
         var configuration = new ConfigurationWriter(identity.ConfigFile, local.SpoolDir, applied, edited, loggers.CreateLogger<ConfigurationWriter>());
         var safetyLog = loggers.CreateLogger<DataSafety>();
         var safety = new DataSafety(local.SpoolDir) { Notice = text => safetyLog.LogWarning("{Text}", text) };
-        var databases = new OwnCopies(identity.Id, spool.Incarnation);
+        var databases = new OwnCopies(identity.Id, spool.Incarnation) { Watch = primaries };
         var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases, safety);
         var copies = new CopyHistory(local.SpoolDir);
         var gates = new PushGates(local.RunDir, local.ClusterGroup);

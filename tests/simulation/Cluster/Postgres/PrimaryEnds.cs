@@ -9,8 +9,8 @@ internal sealed class PrimaryEnds(World world)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
-    /// <summary>A slow standby confirms more rarely than the daemon asks.</summary>
-    private static readonly TimeSpan Steady = TimeSpan.FromSeconds(3);
+    /// <summary>Enough for a standby to catch up, and for several probes.</summary>
+    private static readonly TimeSpan Steady = TimeSpan.FromSeconds(2.5);
 
     private readonly Dictionary<NodeId, TimeSpan> _aloneSince = [];
     private readonly Dictionary<NodeId, TimeSpan> _confirmedSince = [];
