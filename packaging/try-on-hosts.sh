@@ -51,10 +51,10 @@ CFG
 
 # node1 dies more often than three times an hour, so an operator has to allow its failback.
 healthy() {
-    ! prints 'ends the wait' on 3 drcm status --check || on 3 drcm node activate node1
+    ! holds 'node("node1").delays_failback' on 3 drcm status || on 3 drcm node activate node1
     on 3 drcm status --check
 }
-index() { on 3 drcm events tail -n 1 --json | sed 's/.*"index": *\([0-9]*\).*/\1/'; }
+index() { on 3 drcm events tail -n 1 --json | jq .index; }
 moves() { on 3 drcm events tail --after "$1" --type slot.assigned --json 2>/dev/null | grep -c . || true; }
 daemon_of() { on "$1" systemctl show --property=MainPID --value drcm; }
 watch_client() { "$hosts" client ping -D -O -i 0.02 "$floating" >"$work/ping" 2>&1 & background+=($!); }
@@ -72,8 +72,8 @@ foretold() {
     on 3 "$@" --json | sed -En 's/.*"slot":"ip:web@node1","begins_ms":[^,]*,"lasts_ms":([0-9]+).*"slot":"ip:web@node1","before":[^,]*,"after":"([^"]*)".*/\1 \2/p'
 }
 
-owner() { on 3 drcm status --json | sed -En 's/.*"slot":"ip:web@node1",[^}]*"owner":"([^"]*)".*/\1/p'; }
-restart_leader() { on "$(on 3 drcm status --json | sed -En 's/.*"leader":"node([0-9])".*/\1/p')" systemctl restart drcm; }
+owner() { on 3 drcm status --json | jq -r '.slots[] | select(.slot == "ip:web@node1").owner // empty'; }
+restart_leader() { on "$(on 3 drcm status --json | jq -r '.cluster.leader[-1:]')" systemctl restart drcm; }
 
 rows=()
 # row NAME SECONDS HARM UNDO [COMMAND]: harm, time for it, undo, until all is well again. COMMAND: its forecast is to agree.

@@ -5,6 +5,7 @@
 
 trial=$(basename "$0")
 hosts=${DRCM_HOSTS:?$trial: DRCM_HOSTS is to name the program that makes hosts}
+command -v jq >/dev/null || { echo "$trial: jq is missing; install it on this machine" >&2; exit 2; }
 work=$(mktemp -d)
 failures=0
 # Seconds between two questions of until_true. On a busy machine, set DRCM_PAUSE=1.
@@ -48,3 +49,13 @@ prints() {
     shift
     [[ $("$@" 2>&1) =~ $pattern ]]
 }
+
+# What the conditions of holds may use besides jq's own functions.
+# shellcheck disable=SC2016 # jq expands them.
+terms='def node($name): .nodes[] | select(.name == $name);
+    def copy($node): (.disks + .databases)[].copies[] | select(.node == $node);
+    def advises($command): any(.. | strings; contains($command));'
+
+# holds CONDITION COMMAND...: whether the condition of jq is true of what the command prints with --json, whatever its
+# exit code is. Trials wait and decide by this, because sentences change from release to release.
+holds() { [[ $("${@:2}" --json 2>/dev/null | jq "$terms any(($1); .)") == true ]]; }

@@ -36,9 +36,8 @@ ask() {
 }
 # Failures that are over count for ten minutes, unless an operator clears them.
 healthy() {
-    local said
-    said=$(ask status --check) && return
-    [[ $said != *"with failures"* ]] || ask resource clear group:data
+    ask status --check && return
+    ! holds '.slots[].failures != []' ask status || ask resource clear group:data
     return 1
 }
 address_of() { on "$1" ip -o -4 addr show dev eth0 | awk '{ sub("/.*", "", $4); print $4; exit }'; }
@@ -46,8 +45,9 @@ acknowledged() { grep -c " h$1-" "$work/received" || true; }
 has_more() { (($(acknowledged "$1") > $2)); }
 # until_writes K [BLOCKS]
 until_writes() { until_true "$patience" "h$1 acknowledges blocks" has_more "$1" $(($(acknowledged "$1") + ${2:-3})); }
-until_said() { until_true "$patience" "status says: $1" prints "$1" ask status; }
-until_event() { until_true "$patience" "the event $1" prints "$1" ask events tail -n 50; }
+until_status() { until_true "$patience" "the status has $1" holds "$1" ask status; }
+until_event() { until_true "$patience" "the event $1" holds true ask events tail --type "$1"; }
+until_other_leader() { until_status '.cluster | .has_quorum and (.leader == "h1" or .leader == "witness")'; }
 # until_logged K EVENT: costs the host much less than drcm does.
 until_logged() { until_true "$patience" "h$1 logs $2" on "$1" grep -qF " $2: " /var/log/drcm/drcm.log; }
 is_apart() { on "$1" drbdsetup events2 --now r0 | grep -E 'connection:(Connecting|StandAlone)'; }
@@ -183,7 +183,10 @@ stays_unused() {
 
 # received_at WORD LINE: when the client received the word, after so many lines of its list.
 received_at() { awk -v word="$1" -v after="$2" 'NR > after && $2 == word { print $1; found = 1; exit } END { exit !found }' "$work/received"; }
-outdated_at() { awk -v after="$1" 'NR > after && /disk\.outdated/ { print $1; found = 1; exit } END { exit !found }' "$work/events"; }
+outdated_at() {
+    awk -v after="$1" 'NR > after && /"event":"disk\.outdated"/ { print $1; found = 1; exit } END { exit !found }' \
+        "$work/events"
+}
 
 # window NAME COMMAND...: the command makes a disk fail. Measures the time from the report of the kernel of h1 until the witness has disk.outdated.
 # Both times are taken on this machine. Fails if the log gets no entry.
@@ -210,10 +213,10 @@ window() {
 keep() {
     local advice part host=''
     local -a parts words
-    until_said 'split brain'
+    until_status '.disks[0].split_brain'
     # The second host becomes StandAlone a moment after the first one, which changes the commands.
     sleep 10
-    advice=$({ ask status --json || true; } | python3 -c 'import json, sys; print(json.load(sys.stdin)["disks"][0]["split_brain"])')
+    advice=$({ ask status --json || true; } | jq -r '.disks[0].split_brain')
     say "$advice"
     [[ $advice == *"To keep that of h$1: "* ]] || { fail "status has no commands that keep the copy of h$1"; return 0; }
     advice=${advice#*"To keep that of h$1: "}
@@ -263,15 +266,15 @@ step_power_cut() {
 step_cable() {
     local before
     # Cut off from the leader as well, h1 could not write alone, and h2 would take over: that is the next step.
-    if prints 'leader h2' ask status; then on 2 /usr/lib/drcm/renew; fi
-    until_said 'leader (h1|witness)'
+    if holds '.cluster.leader == "h2"' ask status; then on 2 /usr/lib/drcm/renew; fi
+    until_other_leader
     until_true "$patience" "health with another leader" healthy
     "$hosts" cut 1
-    until_said 'h2.*(outdated|lacks)'
+    until_status 'copy("h2").why_not'
     until_writes 1
     before=$(acknowledged 2)
     "$hosts" crash 1
-    until_said 'h1 is down'
+    until_status 'node("h1").status == "down"'
     "$hosts" heal 1
     power_on 1
     until_writes 1
@@ -283,7 +286,7 @@ step_cut_off() {
     on 1 ip link set eth0 down
     until_writes 2
     on 1 ip link set eth0 up
-    until_said 'h1 has frozen writes'
+    until_status 'copy("h1").is_frozen'
     "$hosts" crash 1
     power_on 1
     on 2 drbdadm connect r0 || true
@@ -303,7 +306,7 @@ step_full_disk() {
 step_read_only() {
     local name="an error makes the file system read-only"
     on 1 sh -ec 'mount -o remount,errors=remount-ro /srv/data; echo trial >/sys/fs/ext4/drbd0/trigger_fs_error'
-    until_event 'resource\.repaired'
+    until_event resource.repaired
     row "$name"
     has_nothing_below "$name"
 }
@@ -311,7 +314,7 @@ step_read_only() {
 # An administrator overrides the handler.
 step_split_brain() {
     "$hosts" cut 2
-    until_said 'h2.*(outdated|lacks)'
+    until_status 'copy("h2").why_not'
     on 2 sh -ec 'cp /etc/drbd.d/r0.res /root; sed -i "/fencing/s/resource-and-stonith/dont-care/" /etc/drbd.d/r0.res
         drbdadm adjust r0; drbdadm primary --force r0; mount /dev/drbd0 /mnt; date >/mnt/by-hand; umount /mnt
         drbdadm secondary r0; cp /root/r0.res /etc/drbd.d; drbdadm adjust r0; sync'
@@ -337,8 +340,7 @@ step_accept_loss() {
     until_writes 1 10
     "$hosts" crash 1
     on 2 systemctl start drbd
-    until_said 'drcm drbd accept-loss r0 h2'
-    until_said 'secondary +Outdated'
+    until_status '.disks[0].needs_accept_loss == "h2" and copy("h2").state == "Outdated"'
     before=$(acknowledged 2)
     ask drbd accept-loss r0 h2 </dev/null >&2 || fail "accept-loss was refused"
     ((failures == 0)) || return 0
@@ -377,7 +379,7 @@ step_primary_disk() {
     "$hosts" crash 2
     before=$(acknowledged 1)
     power_on 1
-    until_true "$patience" "h1 and the witness have a leader" prints 'leader (h1|witness)' ask status
+    until_other_leader
     stays_unused 1 "$before" "$name" || return 0
     power_on 2
     row "$name"
@@ -460,8 +462,8 @@ install_on 1 & first=$!
 install_on 2
 wait "$first"
 version=$(on 1 sed -En 's/^version: ([0-9.]+).*/\1/p' /proc/drbd)
-until_true "$patience" "both hosts have joined" prints 'node\.up.*node\.up.*node\.up' ask events tail -n 100
-"$work/package/usr/lib/drcm/drcm" events tail --follow -n 1 --run-dir "$work/run" \
+until_status '[.nodes[].status] == ["up", "up", "up"]'
+"$work/package/usr/lib/drcm/drcm" events tail --follow -n 1 --json --run-dir "$work/run" \
     > >(python3 -uc 'import sys, time; [print(time.time(), line, end="") for line in sys.stdin]' >"$work/events") 2>/dev/null &
 background+=($!)
 # The first handshakes of an emulated host may take longer than they are allowed to.
@@ -473,6 +475,7 @@ for k in 1 2; do
         systemctl start drbd; drbdadm adjust r0; sync'
 done
 row "\`drcm drbd init\`"
+if holds '.cluster.feature_level >= 5' ask status; then until_event data.replaced; fi
 
 for step in "${steps[@]}"; do
     ((failures == 0)) || break

@@ -7,7 +7,7 @@ package=$(readlink -f "${1:?first-month.sh PACKAGE.deb}")
 # shellcheck source=packaging/trials/manual.sh
 . "$(dirname "$0")/manual.sh"
 
-until_up() { until_true $patience "$1 is up" prints "$1 +[^ ]+ +[^ ]+ +up " on 3 drcm status; }
+until_up() { until_status 3 "node(\"$1\").status == \"up\""; }
 sql() { "$hosts" client psql "host=$net.52 user=shop password=shop dbname=postgres connect_timeout=2" -Atc "$1"; }
 
 # Begins a change as the manual does: with a copy of the file.
@@ -73,7 +73,7 @@ typed 3 'drcm node standby n1 --dry-run' 'start +service:web +n2'
 typed 3 'drcm node standby n1 --wait'
 until_served_by n2
 "$hosts" reboot 1 >&2
-until_true $patience "n1 is back, and stands by" prints 'n1 +[^ ]*standby|n1 stands by' on 1 drcm status
+until_status 1 'node("n1") | .status == "up" and .standby == "operator"'
 typed 3 'drcm node activate n1'
 until_served_by n1
 until_healthy
@@ -94,8 +94,8 @@ until_true $patience "PostgreSQL is stopped" prints '^inactive' on 1 systemctl i
 
 job A wrong file on one node
 edit 2 /etc/drcm/cm.cfg 's/\.50$/.50, 16, eth0/'
-until_true 60 "the edit is noticed" prints 'drcm config restore' on 3 drcm status
-typed 3 'drcm status' 'n2' 012
+until_status 3 'node("n2").config_matches == false'
+typed 3 'drcm status' 'n2.*drcm config restore' 012
 typed 2 'drcm config diff' 'ip:web' 01
 typed 2 'drcm config restore'
 until_healthy
@@ -162,7 +162,7 @@ job "Change a node's address"
 on 4 ip address add "$net.24/24" dev eth0
 for k in 1 2 3 4; do edit $k /etc/drcm/cm.cfg "s/= $net.14\$/= $net.24/"; done
 for k in 1 2 3 4; do typed $k '/usr/lib/drcm/renew'; done
-until_true $patience "n4 is reached at its new address" prints " $net.24 +up " on 3 drcm status
+until_status 3 "node(\"n4\") | .address == \"$net.24\" and .status == \"up\""
 until_healthy
 
 job Remove a node

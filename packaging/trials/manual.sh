@@ -32,7 +32,12 @@ copy() { on "$1" tar -C /etc/drcm -c "${@:3}" | on "$2" tar -C /etc/drcm -x; }
 # edit K FILE EXPRESSION...: what an editor does.
 edit() { on "$1" sed -i -E "$(printf '%s\n' "${@:3}")" "$2"; }
 
-is_on() { prints "\"slot\":\"$1@[^\"]*\",[^}]*\"owner\":\"$2\",\"phase\":\"started\"" on "$asked" drcm status --json; }
+# until_status K CONDITION: of the status on host K; see holds.
+until_status() { until_true $patience "the status on n$1 has $2" holds "$2" on "$1" drcm status; }
+is_on() {
+    holds ".slots[] | [.kind + \":\" + .nickname, .owner, .phase] == [\"$1\", \"$2\", \"started\"]" \
+        on "$asked" drcm status
+}
 until_on() { until_true $patience "$1 runs on $2" is_on "$@"; }
 until_healthy() { until_true $patience "health" on "$asked" drcm status --check; }
 # until_served_by NODE [ADDRESS]

@@ -64,7 +64,7 @@ apply() {
 # apply_with_restart SETTING
 apply_with_restart() {
     apply
-    until_true $patience "the status names $1" prints "restart.*$1" on 3 drcm postgres status
+    until_status 3 ".databases[].copies[].pending_restart | strings | test(\"$1\")"
     typed 3 'drcm postgres restart shop --all'
 }
 

@@ -139,7 +139,7 @@ step_tablespace() {
     typed 3 'drcm postgres status' 'tablespace' 0123
     typed 3 'drcm postgres switchover shop n2' 'tablespace' 1234
     until_primary 1
-    until_true $patience "commits wait for n3 alone" prints 'Commits wait for n3 ' on 3 drcm postgres status
+    until_status 3 '.databases[] | .is_list_in_force and [.copies[] | select(.is_awaited).node] == ["n3"]'
     measured 'n2 loses the disk of the tablespace'
     "$hosts" crash 1
     until_primary 3

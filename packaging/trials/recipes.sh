@@ -156,7 +156,7 @@ $(cat "$work/rows")"
     "$hosts" crash 2
     wait $!
     "$hosts" start 2 >&2
-    until_true $patience "status names the command" prints 'confirm-down' on 2 drcm status
+    until_status 2 'advises("confirm-down")'
     typed 2 'drcm node confirm-down n1 --yes'
     until_served_by n2
     "$hosts" start 1 >&2
@@ -165,7 +165,7 @@ $(cat "$work/rows")"
 
     job "With a witness"
     join_with 3 "drcm node join $net.11 TOKEN --witness"
-    until_true $patience "the witness votes" prints '3 of 3' on 1 drcm status
+    until_status 1 'node("n3") | .is_voter and .status == "up"'
     until_healthy
     "$hosts" crash 1
     until_served_by n2

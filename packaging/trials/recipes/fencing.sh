@@ -117,7 +117,7 @@ confirm_down() {
     begin 1 2 3 <<<"$(echo '[CM_SERVER]'; exclusive_rows; nodes)"
     typed 3 'drcm node confirm-down n1 --yes' '' 1234
     "$hosts" crash 1
-    until_true "$patience" "status names the command" prints 'confirm-down n1' on 3 drcm status
+    until_status 3 'advises("confirm-down n1")'
     typed 2 'systemctl is-active nginx' inactive 3
     typed 3 "$confirm --yes"
     until_served_by n2

@@ -59,7 +59,7 @@ table inet cable {
     chain out { type filter hook output priority 0; ip daddr { $net.12, $net.13 } drop; }
 }
 RULES
-    until_true "$patience" "status names both paths" prints 'to n2 is DEAD.*to n3 is DEAD' on 1 drcm status
+    until_status 1 'all(node("n2", "n3"); any(.paths[]; .is_alive | not))'
     typed 1 'drcm resource restart service:web --wait'
     until_served_by n1
     typed 3 'drcm events tail --since 1h --type node.down' '^$|[Nn]o event'

@@ -63,7 +63,7 @@ database_by_hand() {
     job "Replace a disk"
     typed 2 "systemctl stop drcm; $(sed -n 2p <<<"$stop"); find /var/lib/postgresql/$version/main -mindepth 1 -delete"
     typed 2 'systemctl start drcm'
-    until_true "$patience" "status names the command" prints 'reinit' on 3 drcm status
+    until_status 3 'advises("postgres reinit")'
     typed 3 'drcm postgres reinit shop n2'
     until_rows "$net.12" 1
     until_healthy
@@ -87,11 +87,11 @@ accept_loss() {
     replicas
     until_rows "$net.12" 1
     "$hosts" crash 2
-    until_true "$patience" "n2 is down" prints 'n2 +[^ ]+ +[^ ]+ +down' on 3 drcm status
+    until_status 3 'node("n2").status == "down"'
     shop "$net.52" 'insert into t values (2)' || fail "the database takes no row"
     "$hosts" crash 1
     "$hosts" start 2 >&2
-    until_true "$patience" "status names the command" prints 'accept-loss' on 3 drcm status
+    until_status 3 'advises("accept-loss")'
     until_true "$patience" "n2 has shown its copy" on 3 sh -c "$accept --dry-run"
     ! shop "$net.52" 'insert into t values (0)' 2>/dev/null || fail "n2 has taken over by itself"
     typed 3 "$accept --yes"
