@@ -12,7 +12,7 @@ busy=()
 # What tests would skip without.
 tools=(iproute2 nftables util-linux procps iputils-ping kmod e2fsprogs tzdata curl make man-db shellcheck
     gcc libc6-dev dpkg-dev rpm prometheus chromium rsync openssh-server opensmtpd postgresql resource-agents
-    nginx mariadb-server redis-server bird2 jq apparmor systemd psmisc pgbackrest pgbouncer)
+    nginx mariadb-server redis-server bird2 jq apparmor systemd psmisc pgbackrest pgbouncer acl attr)
 
 say() { printf '[%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 

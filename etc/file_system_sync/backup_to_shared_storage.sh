@@ -1,6 +1,9 @@
 #!/bin/bash
 # Backs up the directories of all *_sync_list.sh to BACKUP_STORAGE_LOCATION/CLUSTER_NAME/DIR on BACKUP_STORAGE_SERVER (my_cluster_info.sh), from the
 # node that serves them, so that there is one backup and not one of each node. RsyncMirror and RsyncCopy mean there what they mean between the nodes.
+# RsyncRotate DIR [30] mirrors to Rotating/N/DIR there; N is the day of the week, or with 30 the day of the month.
+# After a move, this node may lack files that only the backup still has. So until a backup is complete again, what it
+# deletes or overwrites is kept in a folder .drcm-aside there.
 # usage: backup_to_shared_storage.sh, as BACKUP_USER, from cron of both nodes. Exit: 0 done, or it is not for this node to do; 1 not done, with the reason.
 set -u
 unset SERVICENAME
@@ -8,8 +11,36 @@ unset SERVICENAME
 # shellcheck source-path=SCRIPTDIR source=sync_file_system_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/sync_file_system_include.sh" || exit 1
 
+RsyncMirror() { push_directory "$1" "${RYSNCargs:---delete}" "${keeping[@]}"; }
+RsyncCopy() { push_directory "$1" "${RYSNCcopyargs:-}" "${keeping[@]}"; }
+
+RsyncRotate() {
+    local day
+    if [ "${2:-}" = 30 ]; then day=$(date -u +%d); else day=$(date -u +%w); fi
+    local push_base=$push_base/Rotating/$day
+    local push_by="mkdir -p '$push_base' && rsync"
+    RsyncMirror "$1"
+}
+
+on_storage() {
+    local ssh
+    read -ra ssh <<<"${SSH:-ssh}"
+    "${ssh[@]}" -n -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 \
+        "$BACKUP_USER@$BACKUP_STORAGE_SERVER" "$1"
+}
+
+# Names the folders $1 of this run that have files, and removes the others.
+report_kept() {
+    local folder
+    while IFS= read -r folder; do
+        echo "WARNING - the backup had files that this node lacks, or other versions of them. They are kept in" \
+            "$folder on $BACKUP_STORAGE_SERVER; delete that folder when you need none of them" >&2
+    done < <(on_storage "for d in '$push_base/$1' '$push_base'/Rotating/*/'$1'; do
+        find \"\$d\" -depth -type d -empty -delete; rmdir \"\${d%/*}\"; ls -d \"\$d\"; done 2>/dev/null")
+}
+
 back_up() {
-    local list lists=()
+    local list lists=() keeping=() kept record
     sync_failures=0
     read_cluster_info || return 1
     require_settings CLUSTER_NAME BACKUP_STORAGE_SERVER BACKUP_STORAGE_LOCATION BACKUP_USER PRIMARY_FILESYSTEMS_IP BACKUP_FILESYSTEMS_IP || return 1
@@ -34,8 +65,14 @@ back_up() {
         lists+=("$list")
     done
     [ ${#lists[@]} -gt 0 ] || { echo "ERROR - no *_sync_list.sh in $DRCMdir/my_cluster_conf names a directory; the sync_*.sh write them" >&2; return 1; }
+    # The token changes with each move. If the record cannot be read, files are kept.
+    record=$push_base/.drcm-token kept=.drcm-aside/$(date -u +%Y%m%dT%H%M%SZ)-$$
+    [ "$(on_storage "cat '$record'" 2>/dev/null)" = "$side $token" ] ||
+        keeping=(--backup --backup-dir="$kept" --suffix=)
     for list in "${lists[@]}"; do run_lists "$list" || sync_failures=$((sync_failures + 1)); done
-    [ "$sync_failures" = 0 ]
+    [ ${#keeping[@]} = 0 ] || report_kept "$kept"
+    [ "$sync_failures" = 0 ] || return 1
+    [ ${#keeping[@]} = 0 ] || on_storage "echo '$side $token' >'$record'" || return 1
 }
 
 log_errors_of back_up
