@@ -48,6 +48,12 @@ remove_crontab() {
     rm -f -- "$target" "$temporary" || fail "$target could not be removed; look for a read-only file system"
 }
 
+# A stop would delete the only copy.
+if [ "$action" != status ] && [ ! -L "$target" ] && [ "$template" -ef "$target" ]; then
+    [ "$action" != stop ] || exit 0
+    fail "the template $template is the installed file; move it to another directory, and correct its row in cm.cfg"
+fi
+
 case $action in
     start) install_crontab ;;
     stop) remove_crontab ;;

@@ -52,11 +52,22 @@ check_templates() {
     ! names_address "$stop_template" || fail "$stop_template has $address; it would not stop it: edit it"
 }
 
+# A profile that is neither of the templates has somebody's changes, which are nowhere else. It gets a second name,
+# which needs no room on the disk, and which the system ignores because it begins with a dot.
+keep_edited_profile() {
+    local kept
+    ! cmp -s -- "$profile" "$start_template" && ! cmp -s -- "$profile" "$stop_template" || return 0
+    kept=${profile%/*}/.${profile##*/}.drcm-old-$(sha256sum <"$profile" | cut -c 1-8)
+    [ -e "$kept" ] || ln -L -- "$profile" "$kept" || cp -p -- "$profile" "$kept" || return 1
+    echo "$me: $profile differs from both templates; it is kept as $kept" >&2
+}
+
 # A copy that is complete, or none: nobody may read half a profile. It keeps the mode of the profile, which may hold secrets.
 install_profile() {
     local temporary=${profile%/*}/.${profile##*/}.drcm
     rm -f -- "$temporary"
-    if ! (umask 077 && cat -- "$1" >"$temporary") || ! chmod --reference="$profile" -- "$temporary" ||
+    if ! keep_edited_profile || ! (umask 077 && cat -- "$1" >"$temporary") ||
+        ! chmod --reference="$profile" -- "$temporary" ||
         ! chown --reference="$profile" -- "$temporary" || ! mv -fT -- "$temporary" "$profile"; then
         rm -f -- "$temporary"
         fail "$profile could not be written; look for a full or read-only file system"

@@ -43,6 +43,11 @@ internal sealed partial class CrontabPlace(
         try
         {
             if (!TryContent(crontab, out var content, out var problem)) return new WorkStep(problem);
+            if (WouldReplaceTemplate(crontab))
+            {
+                return new WorkStep($"the template {crontab.TemplateFile} is the installed file; "
+                    + "move it to another directory, and correct its row in cm.cfg");
+            }
             KeepForeign(crontab);
             if (isGuarded)
             {
@@ -71,6 +76,7 @@ internal sealed partial class CrontabPlace(
     {
         try
         {
+            if (WouldReplaceTemplate(crontab)) return WorkStep.Done;
             KeepForeign(crontab);
             _installed.TryRemove(crontab.Id, out _);
             if (!BuiltInScript.Is(crontab))
@@ -125,6 +131,11 @@ internal sealed partial class CrontabPlace(
             ? text.AsSpan().SequenceEqual(known)
             : Jobs(text) is [_, ..] jobs && jobs.All(IsGuarded))
         || (TryContent(crontab, out var content, out _) && text.AsSpan().SequenceEqual(content));
+
+    /// <summary>A start would overwrite the only copy of the template, and a stop would delete it.</summary>
+    private static bool WouldReplaceTemplate(CrontabDefinition crontab) => BuiltInScript.Is(crontab)
+        && FileFacts.RealPath(crontab.TemplateFile)
+            == Path.Combine(FileFacts.RealPath(crontab.InstallLocation), NameOf(crontab));
 
     /// <summary>The lines that begin with a time.</summary>
     private static string[] Jobs(byte[] text) =>

@@ -120,7 +120,12 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
         await host.MustAsync(Copy, Address, "24", "office", "stop");
         Assert.Equal("", await host.HoldersAsync(Address));
         Assert.Equal("address1=10.88.0.11/24", (await host.ShellAsync($"cat {Profile}")).TrimEnd());
-        Assert.Equal("office.nmconnection\n", await host.ShellAsync($"ls -A {Path.GetDirectoryName(Profile)}"));
+        // Only the first profile was neither of the templates.
+        var folder = Path.GetDirectoryName(Profile);
+        Assert.Matches(
+            "^\\.office.nmconnection.drcm-old-[0-9a-f]{8}\noffice.nmconnection\n$",
+            await host.ShellAsync($"LC_ALL=C ls -A {folder}"));
+        Assert.Equal("address1=10.88.0.11/24\n", await host.ShellAsync($"cat {folder}/.office*"));
     }
 
     [Fact]

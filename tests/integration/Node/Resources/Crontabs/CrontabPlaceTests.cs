@@ -151,6 +151,19 @@ public sealed class CrontabPlaceTests : IDisposable
         Assert.Equal(Template, File.ReadAllText(crontab.InstalledFile));
     }
 
+    [Fact]
+    public void StartAndStop_TemplateIsTheInstalledFile_LeaveIt()
+    {
+        var crontab = _host.Crontab(Template);
+        crontab = crontab with { InstallLocation = Path.GetDirectoryName(crontab.TemplateFile)! };
+
+        var start = _host.Place().Start(crontab, CronHost.Token);
+        Assert.Equal(WorkStep.Done, _host.Place().Stop(crontab));
+
+        Assert.Contains("is the installed file", start.Problem, StringComparison.Ordinal);
+        Assert.Equal(Template, File.ReadAllText(crontab.TemplateFile));
+    }
+
     private static async Task CallAsync(WorkStep step, ScriptAction action)
     {
         Assert.Null(step.Problem);
