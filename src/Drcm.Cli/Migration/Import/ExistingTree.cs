@@ -16,6 +16,8 @@ internal sealed class ExistingTree(string directory, string text, CmConfigFile f
 
     private readonly OriginalFile _original = new(text);
 
+    private bool HasSyncSettings => host.Stat($"{directory}/my_cluster_conf/my_cluster_info.sh") is not null;
+
     public IEnumerable<string> Keeps()
     {
         if (file.Definition is not { } definition) yield break;
@@ -29,6 +31,11 @@ internal sealed class ExistingTree(string directory, string text, CmConfigFile f
         foreach (var part in (string[])["crontabs", "my_cluster_conf"])
             if (host.Stat($"{directory}/{part}") is { IsDirectory: true })
                 yield return $"{directory}/{part}, untouched";
+        if (HasSyncSettings)
+        {
+            yield return "the sync_*.sh scripts copy ACLs, holes and owners by name, read the list of one host, and "
+                + "obey RYSNCargs and RYSNCcopyargs";
+        }
     }
 
     public IEnumerable<string> Changes()
@@ -46,6 +53,13 @@ internal sealed class ExistingTree(string directory, string text, CmConfigFile f
         yield return "addresses and crontabs are exclusive: a node that is cut off releases them before another may take them; other kinds are only with exclusive=yes in [CM_OPTIONS]";
         foreach (var resource in definition.Resources.OfType<FilesystemDefinition>().Where(IsDisk))
             yield return $"{resource.Id}: {resource.Source} looks like a disk; if two nodes can reach it, write filesystem:{resource.Id.Nickname}, exclusive=yes into [CM_OPTIONS] (docs/fencing.md)";
+        if (HasSyncSettings)
+        {
+            yield return "the sync_*.sh scripts need the other node's key in known_hosts and each directory on both "
+                + "nodes; they push no empty directory, and refuse a few options in RYSNCargs (docs/migrating.md)";
+            yield return "backup_to_shared_storage.sh backs up the directories of all lists, and writes below "
+                + "BACKUP_STORAGE_LOCATION/CLUSTER_NAME; your old backups stay where they are";
+        }
         foreach (var reason in ConfigFindings.Unneeded(_original)) yield return $"no longer needed: {reason}";
         yield return "drcm_server, cm_stat and rstats print as before; drcm status, why, events and audit tell more";
     }
