@@ -45,9 +45,8 @@ internal sealed class ControlAssembly
 
     public ControlRoutes Routes { get; } = new();
 
-    public void AddViews(NodeView view, ForecastHandler forecasts)
+    public void AddViews(INodeView view, ForecastHandler forecasts)
     {
-        DoorAssembly.Assemble(Identity, _log, Loop, view.Removed);
         new ViewRoutes(view).AddTo(Routes);
         PeerStatusHandler.Open(Peers, view);
         var why = new LeaderWhy(Identity.Id, _log, new ExplanationHandler(Identity, Loop, _log, view));

@@ -203,6 +203,7 @@ internal static class DaemonAssembly
         var view = new NodeView(
             identity, loop, history, log, udp, ring, () => Protection(watch, guard, floating, local), agents, forecasts,
             new ReportGenerator(auditFile, identity.ConfigFile, TimeProvider.System), aside);
+        DoorAssembly.Assemble(identity, log, loop, view.Removed);
         var alerts = new AlertDispatcher(
             identity, spool.Incarnation, loop, log, view.StatusOf, commands,
             new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock()),

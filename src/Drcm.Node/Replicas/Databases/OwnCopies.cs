@@ -20,6 +20,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     private readonly List<Task> _ending = [];
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClusterState _state = ClusterState.Empty;
+    private LogIndex _removedAt = LogIndex.None;
     private bool _isDiscarded;
 
     /// <summary>Never completes, but is faulted by a mistake in the program.</summary>
@@ -45,7 +46,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     {
         lock (_lock)
         {
-            if (_isDiscarded) return;
+            if (_isDiscarded || state.Version < _removedAt) return;
             // Entries before the node's own introduction are history (O9): their promotions are over.
             if (state.Nodes.TryGetValue(self, out var node) ? node.Incarnation != incarnation : !_state.Nodes.ContainsKey(self)) return;
             foreach (var (id, copy) in _copies) copy.IsStopWanted = Stops.EndsServers(state, id);
@@ -86,6 +87,21 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
                 _copies.Remove(row.Id, out var copy);
                 _ending.Add(Task.Run(() => EndAsync(row, copy)));
             }
+        }
+    }
+
+    /// <summary>The cluster does not have this node at that index, and gives it no more entries: its servers stop.
+    /// The data stay, and the node may be added again. Returns at once.</summary>
+    public void Leave(LogIndex removedAt, IEnumerable<DatabaseDefinition> rows)
+    {
+        lock (_lock)
+        {
+            // An earlier daemon may have left servers running.
+            if (_state.Definition is null && _removedAt == LogIndex.None)
+                _ending.AddRange(rows.Select(row => Task.Run(() => EndAsync(row, null))));
+            _ending.AddRange(_copies.Values.Select(copy => copy.StopAsync()));
+            _copies.Clear();
+            (_state, _removedAt) = (ClusterState.Empty, removedAt);
         }
     }
 
