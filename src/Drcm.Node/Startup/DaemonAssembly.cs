@@ -222,7 +222,7 @@ internal static class DaemonAssembly
         var steps = new CopySteps(identity.Id, log.Requests, databases);
         var jobs = new JobParts(loop, view, commands, forecasts, steps, identity.ConfigFile);
         new JobHandler(identity.Id, jobs, loggers.CreateLogger<JobHandler>()).AddTo(words.Routes);
-        var disks = DrbdAssembly.Assemble(words, () => log.Leadership.IsSelf);
+        var disks = DrbdAssembly.Assemble(words, safety, () => log.Leadership.IsSelf);
         PartHandler.Open(log.Requests, new ReportPlace(identity.ConfigFile, local), view);
         var control = new ControlServer(
             new ControlOptions(Path.Combine(local.RunDir, ControlProtocol.SocketName), local.ClusterGroup),

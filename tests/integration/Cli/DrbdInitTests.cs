@@ -19,7 +19,9 @@ public sealed class DrbdInitTests
         var result = await RunAsync(Answer, "--dry-run");
 
         Assert.Equal((0, ""), (result.Exit, result.Errors));
-        Assert.StartsWith("r0 keeps 10 GB the same on /dev/vdb of n1 and /dev/sdc of n2. Both disks are empty.\n", result.Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "r0 keeps 10 GB the same on /dev/vdb of n1 and /dev/sdc of n2.\nBoth disks are overwritten. ",
+            result.Output, StringComparison.Ordinal);
         Assert.Contains("DRBD uses TCP port 7790 between 192.0.2.1 and 192.0.2.2; a firewall has to let it pass.\n", result.Output, StringComparison.Ordinal);
         Assert.Contains("    on h2 { disk /dev/sdc; address 192.0.2.2:7790; node-id 1; }\n", result.Output, StringComparison.Ordinal);
         Assert.Equal(["n1 Look", "n2 Look"], _steps.Order(StringComparer.Ordinal));

@@ -51,7 +51,10 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     private static IEnumerable<string> Lines(DrbdSetup setup, DiskHost[] hosts)
     {
         var (one, other) = (setup.Hosts[0], setup.Hosts[1]);
-        yield return $"{setup.Name} keeps {DatabaseFindings.Size(hosts.Min(h => h.Bytes))} the same on {one.Disk} of {one.Node} and {other.Disk} of {other.Node}. Both disks are empty.";
+        yield return $"{setup.Name} keeps {DatabaseFindings.Size(hosts.Min(h => h.Bytes))} the same on "
+            + $"{one.Disk} of {one.Node} and {other.Disk} of {other.Node}.";
+        yield return "Both disks are overwritten. wipefs finds no data on them, but anything that it does not "
+            + "recognise is lost.";
         yield return $"{one.Node} gets an {setup.Type} file system on it, and DRBD copies the whole disk to {other.Node}.";
         yield return $"DRBD uses TCP port {setup.Port} between {one.Address} and {other.Address}; a firewall has to let it pass.";
         yield return $"Both hosts start DRBD at boot, and get {setup.File}:";

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Drcm.Node.Replicas.Drbd;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 using Drcm.StateMachine.Configuration.Model;
@@ -9,7 +10,7 @@ using Drcm.StateMachine.Views.Protocol;
 namespace Drcm.Node.Service.Drbd;
 
 /// <summary>The part of this host in <c>drcm drbd init</c>. Only a resource that it has created itself, on an empty disk, is ever forced to be primary.</summary>
-internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskMonitor monitor)
+internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskMonitor monitor, DataSafety safety)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
 
@@ -48,8 +49,9 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     }
 
     /// <returns>Why it failed; null: it did not.</returns>
-    public async Task<string?> CreateAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
+    public async Task<string?> CreateAsync(DiskOrder order, CancellationToken cancellationToken)
     {
+        var (run, setup) = (order.Run, order.Setup);
         if (await EmptyDisk.WhyNotAsync(DiskOf(setup), programs, cancellationToken) is { } whyNot) return whyNot;
         try
         {
@@ -61,6 +63,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
             return $"{setup.File} cannot be written: {e.Message}";
         }
         _created = run;
+        safety.Confirmed(DiskSource.NameOf(setup.Name), DiskOf(setup), order.By ?? "an operator");
         if (!IsFirst(setup)) _ = StayBehindAsync(run, setup);
         return await DoAsync(MetadataCommand(setup.Name, await VersionAsync(cancellationToken)), cancellationToken)
             ?? await DoAsync(["drbdadm", "up", setup.Name], cancellationToken)
@@ -98,7 +101,8 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
                 ?? await DemoteAsync(setup.Name, cancellationToken);
             return problem is null
                 ? null
-                : $"{problem}; {setup.Name} is there, so do the rest by hand: drbdadm primary {setup.Name}; "
+                : $"{problem}; {setup.Name} is there, so do the rest by hand, unless it is in use by then, "
+                    + $"because mkfs erases it: drbdadm primary {setup.Name}; "
                     + $"mkfs.{setup.Type} {setup.Device}; drbdadm secondary {setup.Name}";
         }
         finally
@@ -122,7 +126,8 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         version >= 9 ? ["drbdadm", "create-md", "--max-peers=2", name] : ["drbdadm", "create-md", name];
 
     private static string Undoing(DrbdSetup setup, string disk) =>
-        $"to begin again, run there: drbdadm down {setup.Name}; wipefs --all {ShellWords.Quoted(disk)}; rm {setup.File}";
+        $"to delete it with all its data and begin again, run there: drbdadm down {setup.Name}; "
+        + $"wipefs --all {ShellWords.Quoted(disk)}; rm {setup.File}";
 
     private static bool HasMaker(string type) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(d => File.Exists(Path.Combine(d, $"mkfs.{type}")));

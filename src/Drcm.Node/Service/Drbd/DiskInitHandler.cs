@@ -54,7 +54,7 @@ internal sealed class DiskInitHandler
             if (!work.IsCompleted) return false;
             _newest = (order.Run, order.Step, Task.Run(() => order.Step switch
             {
-                DiskStep.Create => _init.CreateAsync(order.Run, order.Setup, CancellationToken.None),
+                DiskStep.Create => _init.CreateAsync(order, CancellationToken.None),
                 DiskStep.Begin => _init.BeginAsync(order.Run, order.Setup, CancellationToken.None),
                 _ => _init.UndoAsync(order.Run, order.Setup, CancellationToken.None),
             }));

@@ -17,7 +17,9 @@ internal static class SplitBrainText
         // After a crash, DRBD counts all parts that were in use. After a new disk, it counts all of it.
         var amounts = string.Create(CultureInfo.InvariantCulture, $"{one.Node} has changed up to {first.OutOfSync} KiB alone, {other.Node} up to {second.OutOfSync} KiB");
         return $"{disk.Disk} {was} written on two nodes while they were apart (split brain), and drcm keeps both copies: {amounts}. "
-            + $"{test}{History(disk)}. {Keep(disk, one, other)}. {Keep(disk, other, one)}";
+            + $"{test}{History(disk)}. "
+            + "Keeping one copy overwrites the changes of the other for good, so first save the files that you need. "
+            + $"{Keep(disk, one, other)}. {Keep(disk, other, one)}";
     }
 
     /// <summary>DRBD does not know when a copy was written, but the log knows who had the file system.</summary>

@@ -32,7 +32,9 @@ internal static class DiskFindings
             if (line.Differing is { } bytes)
             {
                 yield return new(HealthLevel.Degraded, "copies-differ", [line.Slot], $"the copies of {line.Disk} differ in {Words.Size(bytes)}, although DRBD calls both current",
-                    $"DRBD copies these parts from the primary when it connects again. On the secondary: drbdadm disconnect {line.Disk}; drbdadm connect {line.Disk}");
+                    "When DRBD connects again, it overwrites these parts on the secondary, which may have the right "
+                    + "data. So check the files on the primary first. "
+                    + $"Then, on the secondary: drbdadm disconnect {line.Disk}; drbdadm connect {line.Disk}");
             }
             if (IsApartAtRest(line))
             {
