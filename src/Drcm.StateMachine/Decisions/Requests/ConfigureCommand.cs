@@ -21,11 +21,14 @@ internal static class ConfigureCommand
             return;
         }
         ImmutableArray<string> changes = state.Definition is { } current ? DefinitionChanges.Between(current, definition) : [];
+        var logged = state.Definition is { } old && !old.ServerLines.SequenceEqual(definition.ServerLines)
+            ? DefinitionChanges.Between(old, definition, isPublic: true)
+            : changes;
         if (command.Upgraded is { } copy)
         {
             var id = ResourceKinds.Database(copy.Database);
             var place = definition.Resources.First(row => row.Id == id).Summary;
-            changes = [$"an operator upgraded {id} to {place} on {copy.Node}: the other nodes copy its data"];
+            logged = changes = [$"an operator upgraded {id} to {place} on {copy.Node}: the other nodes copy its data"];
         }
         foreach (var sentence in changes) plan.Note(sentence);
         if (!EnableFeatures.Allow(plan, definition, command)) return;
@@ -37,7 +40,7 @@ internal static class ConfigureCommand
             $"{(state.Definition is null ? "first" : "new")} configuration{(editedOn.IsDefaultOrEmpty ? "" : $" from the edited cm.cfg of {Words.List(editedOn)}")}: "
             + $"{definition.Nodes.Length} nodes, {Topology.Of(definition).Slots.Count} resources"
             + VotersToChange(state, Topology.Of(definition))
-            + string.Concat(changes.Select(c => $"; {c}")));
+            + string.Concat(logged.Select(c => $"; {c}")));
         if (state.Definition is { } former) FailureCounts.BeginAnew(plan, former);
         if (plan.State.ConfiguredAt == state.ConfiguredAt) return;
         foreach (var kind in Replication.All) kind.AfterConfigure(plan, state);
