@@ -29,9 +29,10 @@ internal static class Administrator
         mv "$PGDATA.part" "$PGDATA.bak"
         """;
 
-    /// <summary>drcm would keep replaced data for a week, and the disk is small.</summary>
+    /// <summary>drcm would keep former data for a week or longer, and the disk is small.</summary>
     private const string MakeRoom = $$"""
-        find "${PGDATA%/*}" -maxdepth 1 -path "$PGDATA.replaced-*" ! -name '*{{SiteFolders.Date}}' -exec rm -rf {} +
+        find "${PGDATA%/*}" -maxdepth 1 \( -path "$PGDATA.replaced-*" -o -path "$PGDATA.diverged-*" \) \
+            ! -name '*{{SiteFolders.Date}}' -exec rm -rf {} +
         """;
 
     /// <summary>What each script begins with. drcm may start the next server before pg_ctl does, or before it has seen the end of the former one.</summary>

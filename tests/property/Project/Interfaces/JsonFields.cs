@@ -130,6 +130,8 @@ internal static class JsonFields
         ("between nodes: job answer", JobJson.Default.CopyAnswer),
         ("between nodes: tablespace question", TablespaceJson.Default.TablespaceNeeds),
         ("between nodes: tablespace answer", TablespaceJson.Default.TablespaceAnswer),
+        ("between nodes: other data question", OtherDataJson.Default.DataQuestion),
+        ("between nodes: other data answer", OtherDataJson.Default.DataAnswer),
         ("between nodes: job question", JobJson.Default.CopyQuestion),
         ("between nodes: look now", VisitJson.Default.LookQuestion),
         ("between nodes: visit answer", VisitJson.Default.VisitAnswer),

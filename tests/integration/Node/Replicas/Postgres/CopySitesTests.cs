@@ -7,6 +7,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Views.Protocol.Postgres;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
@@ -80,6 +81,22 @@ public sealed class CopySitesTests
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1, "99/main"));
 
         Assert.StartsWith("the PostgreSQL cluster 99/main does not exist: ", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task FindAsync_JoinHasAskedAboutTheCluster_ItsYesIsForTheDataThatAreThere()
+    {
+        await using var database = await TestDatabase.MakePrimaryAsync();
+        using var directory = new TemporaryDirectory();
+        directory.Make("postgres");
+        directory.Write(PostgresJoin.FileOf(new ResourceId(ResourceKind.Postgres, "a/b")), $"{database.Files.Data}\n");
+
+        var site = await FindAsync(database, directory, key: 1);
+
+        Assert.NotNull(site.Agreement.For(Agreement.NameOf(site.Files)!));
+        await database.AskAsync("create database later");
+        site = await FindAsync(database, directory, key: 1);
+        Assert.Null(site.Agreement.For(Agreement.NameOf(site.Files)!));
     }
 
     private static Task<CopySite> FindAsync(TestDatabase database, TemporaryDirectory directory, byte key, string? cluster = null)
