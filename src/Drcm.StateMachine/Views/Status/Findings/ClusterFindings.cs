@@ -111,7 +111,8 @@ internal static class ClusterFindings
                 + $"resources, and it does not continue alone: {whyNot}"),
             { HasQuorum: false } => new(Critical, "no-quorum", [],
                 $"No quorum: {self} reaches no majority of the voters, so nothing is started or moved"
-                + (hasLease || status.IsOfWitness ? "" : $", and {self} has released what is exclusive"),
+                + (hasLease || status.IsOfWitness ? "" : $", and {self} has released what is exclusive")
+                + OwnServers.Of(status),
                 "bring nodes or links back"
                 + (status.LogWaiting is null ? ". If most hosts are lost for good: drcm cluster recover" : "")),
             { Pair: { IsAlone: true, WhyNotAlone: { } stopped } } when !hasLease =>
