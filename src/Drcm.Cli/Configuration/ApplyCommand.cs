@@ -46,6 +46,8 @@ internal static class ApplyCommand
         Ask(preview.Dropped, onlyTells);
         var leftBehind = OnlyCopies.LeftBehind(definition, status);
         AskAboutData(leftBehind, onlyTells);
+        // The forecast of a dry run has these sentences.
+        if (!isDryRun) AskAboutData(preview.Waits, onlyTells);
         var files = choices.WithFiles ? await FileCopies.PlanAsync(client, file, cancellationToken) : FileCopies.None;
         ImmutableArray<string> lacks = choices.Config is not { } config ? [] :
         [

@@ -40,10 +40,12 @@ internal sealed class ModelCopy(string database, NodeId node)
     {
         if (IsSlow) return _last;
         var known = state.Databases.GetValueOrDefault(database);
-        var after = PredictedCopy.After(_last, known, node);
-        // Its standbys report the new timeline at once, so it has begun that before it fails.
+        // A promotion that has failed has begun no timeline that a standby could have received.
+        if (known is { AwaitsPrimary: true, Last: var last } && last.Node != node && _last.End > last.From
+            && known.Failed.GetValueOrDefault(last.Node) == known.TakeoverAt && _last.Entry == last.At)
+            _last = _last with { End = last.From };
         return _last = IsWeak && CopyOrders.Of(known, node, _last) is Promote order
-            ? _last with { Entry = order.Entry, Used = order.Entry, Role = CopyRole.Down, End = after.End }
-            : after;
+            ? _last with { Entry = order.Entry, Used = order.Entry, Role = CopyRole.Down }
+            : PredictedCopy.After(_last, known, node);
     }
 }

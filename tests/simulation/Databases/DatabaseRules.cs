@@ -1,6 +1,7 @@
 namespace Drcm.Simulation.Databases;
 
-/// <summary>The parts of the rules of docs/internals/postgres.md. Each is off in one broken variant, which must lose a row.</summary>
+/// <summary>The parts of the rules of docs/internals/postgres.md. Each is off in one broken variant, which must be
+/// caught.</summary>
 internal sealed record DatabaseRules
 {
     public static DatabaseRules All { get; } = new();
@@ -93,15 +94,15 @@ internal sealed record DatabaseRules
     /// <summary>Rule 5: no loss is accepted while a standby streams from the last primary.</summary>
     public bool Streams { get; init; } = true;
 
-    /// <summary>Rule 10: a primary remembers how much WAL it has flushed.</summary>
+    /// <summary>Rule 11: a primary remembers how much WAL it has flushed.</summary>
     public bool Remembers { get; init; } = true;
 
-    /// <summary>Rule 10: the answer of the last primary does not count if a standby has more.</summary>
+    /// <summary>Rule 11: the answer of the last primary does not count if a standby has more.</summary>
     public bool SetBack { get; init; } = true;
 
-    /// <summary>Rule 10: … and the standbys that are up get time to answer.</summary>
+    /// <summary>Rule 11: … and the standbys that are up get time to answer.</summary>
     public bool Waits { get; init; } = true;
 
-    /// <summary>Rule 10: … and one with more that answers too late keeps its data.</summary>
+    /// <summary>Rule 11: … and one with more that answers too late keeps its data.</summary>
     public bool Late { get; init; } = true;
 }

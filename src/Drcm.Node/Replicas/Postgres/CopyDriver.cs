@@ -37,6 +37,7 @@ internal sealed class CopyDriver : ICopyDriver
     private readonly IdleWatch _idle;
     private readonly LackingTablespace _tablespace;
     private readonly StandbyCrashes _crashes;
+    private readonly LostPrimary _lostPrimary;
     private readonly MaintenanceHold _hold = new();
     private readonly DatabaseServer _server;
     private readonly Upgrader _upgrader;
@@ -67,6 +68,7 @@ internal sealed class CopyDriver : ICopyDriver
         _idle = new IdleWatch(site, _hold);
         _tablespace = new LackingTablespace(site.Files);
         _crashes = new StandbyCrashes(TimeProvider.System, site.Files.Log);
+        _lostPrimary = new LostPrimary(site);
         _server = new DatabaseServer(site.Files);
         _care = new CopyCare(site, _hold);
         _upgrader = new Upgrader(site, () => _order is StayStopped && _done is StayStopped stop ? stop.Entry : null);
@@ -208,6 +210,7 @@ internal sealed class CopyDriver : ICopyDriver
             IsLate = _watch.IsLate,
             IsStray = memory.IsStray,
             Receipt = ReceiptOf(progress, look),
+            ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, look),
             IsInForce = isPrimary && progress.InForceSince is not null,
             InForceSince = isPrimary ? progress.InForceSince ?? 0 : 0,
             Flushed = answer?.Flushed ?? [],

@@ -36,6 +36,9 @@ internal sealed class CopySites(
     /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
 
+    /// <inheritdoc cref="CopySite.IsDown"/>
+    public Func<NodeId, bool> IsDown { get; init; } = _ => false;
+
     /// <summary>These four are as in <see cref="CopySite"/>, with the nickname of the database first.</summary>
     public Func<string, bool> MayGiveUp { get; init; } = _ => false;
 
@@ -72,6 +75,7 @@ internal sealed class CopySites(
             notice)
         {
             Self = self,
+            IsDown = IsDown,
             Cluster = row.Cluster,
             Safety = Safety,
             OtherFolders = token => OtherFoldersAsync(row.Id, token),

@@ -128,6 +128,10 @@ internal sealed class CopyWork
     {
         if (_hold.IsOn || _own.Server.Running is not { } server) return;
         await _own.Server.StopAsync(cancellationToken);
+        // Rule 11: the last look at the primary may have missed its last rows.
+        if (server.IsPrimary && ControlFile.Of(_site.Files) is { IsStoppedPrimary: true } control
+            && _site.Memory.Memory is { Known.Timeline: > 0 } memory)
+            _site.Memory.Know(memory.Name, memory.Known with { Position = control.Checkpoint });
         if (server.IsPrimary && _care.Shared.Report.Lowers) await LimitLowering.RunAsync(_site);
         _care.Archive.NoteStop();
     }

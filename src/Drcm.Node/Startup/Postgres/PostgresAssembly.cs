@@ -7,6 +7,7 @@ using Drcm.Node.Spool.Keys;
 using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Protocol;
 using Microsoft.Extensions.Logging;
@@ -63,6 +64,7 @@ internal static class PostgresAssembly
             && !Maintenance.Covers(loop.State, new ResourceId(ResourceKind.Postgres, name), identity.Id),
         MayGiveUp = name => loop.State is { Level: >= FeatureLevel.Fourth } state
             && (!state.Databases.TryGetValue(name, out var database) || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
+        IsDown = node => loop.State.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up,
         HeardCopies = name => HeardCopiesAsync(loop, name),
         Deleted = (name, folder) => Tell(commands, identity.Id, ControlProtocol.PostgresDeleted, name, folder),
         SetAside = (name, why) => Tell(commands, identity.Id, ControlProtocol.PostgresSetAside, name, why),

@@ -44,7 +44,7 @@ public static class Lineage
     public static Promotion? Beginning(ImmutableArray<Promotion> history, int timeline) =>
         history.LastOrDefault(p => p.From.Timeline < timeline);
 
-    /// <summary>Rule 10: where a primary has continued its own timeline without records that it had sent to a copy.
+    /// <summary>Rule 11: where a primary has continued its own timeline without records that it had sent to a copy.
     /// </summary>
     /// <param name="whole">End of the last whole record of the copy.</param>
     /// <returns>Null: no primary has done that, or the history has these records all the same.</returns>

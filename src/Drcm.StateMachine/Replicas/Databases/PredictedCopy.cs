@@ -14,7 +14,7 @@ public static class PredictedCopy
     public static CopyReport AfterCatchingUp(CopyReport own, DatabaseState? database, NodeId node)
     {
         var after = After(own, database, node);
-        var hasAll = database?.Move?.Node == node || (own.Role == CopyRole.Primary && database?.Last.Node == node);
+        var hasAll = database?.Move?.Node == node || (!own.IsSilent && database?.Last.Copy == own.Copy);
         if (!after.IsSilent || !hasAll) return after;
         var end = Newest(after.End, database!.Last.From);
         return after with { End = end with { Position = Math.Max(after.End.Position, AllWal) } };

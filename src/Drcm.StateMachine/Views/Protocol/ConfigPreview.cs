@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Configuration.Model.Uses;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Protocol;
@@ -19,9 +20,13 @@ public sealed record ConfigPreview(ImmutableArray<UseLine> Uses, ImmutableArray<
     /// <summary>True if the file means the same as the configuration in force.</summary>
     public bool IsInForce { get; init; }
 
+    /// <summary>A sentence for each database whose commits would begin to wait.</summary>
+    public ImmutableArray<string> Waits { get => field.IsDefault ? [] : field; init; } = [];
+
     public static ConfigPreview Of(ClusterState state, ClusterDefinition next) => Ended(state, next) with
     {
         ConfiguredAt = state.ConfiguredAt.Value,
+        Waits = [.. WaitingCommits.After(state, next)],
         IsInForce = CanonicalText.AreOfSameFile(state.DefinitionText, CanonicalText.Render(next)),
     };
 

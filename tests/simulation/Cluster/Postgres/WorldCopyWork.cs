@@ -69,6 +69,7 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
         if (!data.HasSettings && !data.WasStandby) return Replace(order, primary);
         if (!_hasEndedReceiver) return ReachSilence(order);
         if (!IsGivenUp(order) && _origin.WhyNotCompared(primary, IsMaintained) is { } why) return why;
+        if (!IsGivenUp(order)) _origin.CheckAhead(order);
         if (IsGivenUp(order)) return Replace(order, primary);
         if (Lineage.Contains(order.History, data.Server.End)) return Stream(order, primary);
         return data.Memory.HasRunByHand || !order.History.Any(p => p.From.Timeline == data.Server.End.Timeline) ? Replace(order, primary) : Rewind(order, primary);

@@ -42,6 +42,13 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
         return null;
     }
 
+    /// <summary>Rule 11, after the comparison.</summary>
+    public void CheckAhead(CopyOrder order)
+    {
+        if (Lineage.SetBackTo(order.History, data.Server.End) is not null)
+            SetAside("has WAL that the primary has lost");
+    }
+
     private void SetAside(string why)
     {
         if (data.Memory.IsStray || !world.Rules.ChecksOrigin) return;

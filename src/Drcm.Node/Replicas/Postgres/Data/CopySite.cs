@@ -71,6 +71,9 @@ internal sealed record CopySite(
     /// <summary>Receives why the copy has become stray, as what follows "the copy" in a sentence.</summary>
     public Action<string> SetAside { get; init; } = _ => { };
 
+    /// <summary>Whether the log has a node as down, or no longer has it.</summary>
+    public Func<NodeId, bool> IsDown { get; init; } = _ => false;
+
     /// <summary>What the nodes report about their copies.</summary>
     public Func<Task<CopyReport[]>> HeardCopies { get; init; } = () => Task.FromResult<CopyReport[]>([]);
 

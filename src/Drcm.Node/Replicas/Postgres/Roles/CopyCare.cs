@@ -73,7 +73,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         {
             await LetNodesInAsync(session, cancellationToken);
             await Slots.ServeAsync(serve.List, session, cancellationToken);
-            await _slots.RemoveUnusedAsync(session, serve.List, cancellationToken);
+            await KeepSlotsAsync(serve.List, session, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
         }
         Primary = order is Follow
@@ -118,6 +118,20 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
         ? Removal.RunAsync(() => KeptData.SetAsideOverdue(site, DateTimeOffset.UtcNow), cancellationToken)
         : Task.CompletedTask;
+
+    /// <summary>While the list is closed, waiting commits may take all sessions. A standby could not make its slot
+    /// then, so the primary does.</summary>
+    private async Task KeepSlotsAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (list == SyncList.Closed)
+        {
+            var heard = await site.HeardCopies().WaitAsync(cancellationToken);
+            var standbys = heard.Where(c => c.Role != CopyRole.Primary).Select(c => c.Copy).Where(CopyName.HasSlot);
+            list = SyncList.Of(standbys, 1);
+            foreach (var copy in list.Copies) await CopySlots.KeepAsync(session, CopySlots.Of(copy), cancellationToken);
+        }
+        await _slots.RemoveUnusedAsync(session, list, cancellationToken);
+    }
 
     private async Task<string?[]> FaultsOfPrimaryAsync(DatabaseSession session, CancellationToken cancellationToken) =>
     [

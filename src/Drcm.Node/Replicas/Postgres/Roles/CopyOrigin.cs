@@ -76,7 +76,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         return null;
     }
 
-    /// <summary>Rule 10: the copy has answered too late to show that the primary was set back.</summary>
+    /// <summary>Rule 11: the copy has answered too late to show that the primary was set back.</summary>
     private async Task CheckAheadAsync(CopyOrder order, WalEnd end, CancellationToken cancellationToken)
     {
         if (Lineage.SetBackTo(order.History, end) is null) return;

@@ -16,9 +16,6 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 internal sealed record ServerFacts(
     bool IsPrimary, WalEnd End, WalEnd Known, bool IsStreaming, long Replayed, long? PrimaryEnd)
 {
-    /// <summary>A primary: timeline of its last checkpoint.</summary>
-    public int CheckpointTimeline { get; private init; }
-
     private const string Primary = """
         select ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int, pg_current_wal_flush_lsn(),
           timeline_id, checkpoint_lsn, false, pg_current_wal_flush_lsn(), null, null
@@ -41,6 +38,9 @@ internal sealed record ServerFacts(
         from pg_stat_replication where flush_lsn is not null
         """;
 
+    /// <summary>A primary: timeline of its last checkpoint.</summary>
+    public int CheckpointTimeline { get; private init; }
+
     /// <summary>Of a <see cref="ClosedStandby"/>, which shows nothing itself.</summary>
     public static ServerFacts OfClosed(WalEnd end) =>
         new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
@@ -55,13 +55,13 @@ internal sealed record ServerFacts(
         var rows = isPrimary
             ? await session.AskAsync(Primary, cancellationToken)
             : await session.AskAsync(Standby, cancellationToken, followed?.ShownHost ?? "", $"{followed?.Port ?? 0}");
-        var facts = rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed, var primaryEnd,
-            var idle]]
+        var facts = rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed,
+            var primaryEnd, var idle]]
             ? new ServerFacts(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known),
                 streams == "t" && (idle is null || receiver.HasLasted(idle, asked, MonotonicClock.Now)),
                 WalText.Position(replayed) ?? 0, WalText.Position(primaryEnd))
             : throw new DatabaseException("PostgreSQL changes its role");
-        // A crash takes a record that is flushed in part, and that must not look like a set-back (rule 10).
+        // A crash takes a record that is flushed in part, and that must not look like a set-back (rule 11).
         return !isPrimary ? facts : facts with
         {
             CheckpointTimeline = facts.Known.Timeline, Known = Lineage.EndsRecord(facts.End) ? facts.End : facts.Known,

@@ -3,16 +3,20 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then the node whose last failure is oldest, then the order of the nodes.</summary>
+/// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then the node whose last
+/// failure is oldest, then the order of the nodes.</summary>
 internal static class ChoosePrimary
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
         var answers = Answers(database, view);
-        if (Best(database, view, answers) is not { } chosen || Awaited(database, view, answers, chosen).Length > 0) return null;
+        if (Best(database, view, answers) is not { } chosen) return null;
+        if (Awaited(database, view, answers, chosen).Length > 0) return null;
         var (node, report) = chosen;
         var list = ListOf(database, view, answers, chosen);
-        var rows = (database.IsLossAccepted && report.Copy != database.Last.Copy) || database.IsLaterPrimaryGivenUp || (!view.Lost.IsEmpty && database.Successors.IsNobody) ? "the newest rows that are left" : "every acknowledged row";
+        var mayLack = (database.IsLossAccepted && report.Copy != database.Last.Copy) || database.IsLaterPrimaryGivenUp
+            || (!view.Lost.IsEmpty && database.Successors.IsNobody);
+        var rows = mayLack ? "the newest rows that are left" : "every acknowledged row";
         if (database.IsJustRestored) rows = database.Restores.IsEmpty ? "the upgraded data" : "the restored rows";
         return new ReasonedEvent(
             new DatabasePromoted(database.Name, database.TakeoverAt, node, report.Copy, report.End, list),
@@ -63,7 +67,8 @@ internal static class ChoosePrimary
 
     private static HeardCopy? Best(DatabaseState database, DatabaseView view, HeardCopy[] answers) => answers
         .Where(a => IsCandidate(database, view, a))
-        .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End).ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
+        .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End)
+        .ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
         .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
 
     /// <summary>Nodes that get time to answer before the chosen copy is promoted.</summary>
@@ -86,7 +91,8 @@ internal static class ChoosePrimary
         // A copy that has not reported may have WAL of its own, and would confirm what it does not have.
         // After an accepted loss, all others are replaced.
         var ready = view.ListOf(
-            answers.Where(a => a != chosen && !database.IsLossAccepted && view.IsLasting(a) && Lineage.Contains(history, a.Report.End)).Select(a => a.Report.Copy));
+            answers.Where(a => a != chosen && !database.IsLossAccepted && view.IsLasting(a))
+                .Where(a => Lineage.Contains(history, a.Report.End)).Select(a => a.Report.Copy));
         return view.IsAlways && ready.Needed < view.Needed ? SyncList.Closed : ready;
     }
 }

@@ -103,6 +103,6 @@ public sealed record HeardCopy(NodeId Node, CopyReport Report)
     /// <summary>The node has been silent for half of D, and may be dead.</summary>
     public bool IsOverdue { get; init; }
 
-    /// <summary>The last primary has lost WAL, so its answer says nothing about acknowledged rows (rule 10).</summary>
+    /// <summary>The last primary has lost WAL, so its answer says nothing about acknowledged rows (rule 11).</summary>
     public bool IsSetBack { get; init; }
 }

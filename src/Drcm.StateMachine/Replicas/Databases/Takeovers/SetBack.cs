@@ -2,7 +2,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rule 10: finds a last primary that has lost flushed WAL, for example to a snapshot or a disk's cache. A
+/// <summary>Rule 11: finds a last primary that has lost flushed WAL, for example to a snapshot or a disk's cache. A
 /// primary sends only what it has flushed, so no standby can have a whole record that it lacks.</summary>
 internal static class SetBack
 {

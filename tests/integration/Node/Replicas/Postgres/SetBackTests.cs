@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 
-/// <summary>Rule 10 with real servers: the data of the primary are set back to a snapshot, and its spool is not.
+/// <summary>Rule 11 with real servers: the data of the primary are set back to a snapshot, and its spool is not.
 /// </summary>
 [Calm]
 public sealed class SetBackTests

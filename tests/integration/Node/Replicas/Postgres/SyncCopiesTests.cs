@@ -30,4 +30,17 @@ public sealed class SyncCopiesTests
         await commit;
         Assert.Equal("2", await trio[a].Database.AskAsync("select count(*) from pg_replication_slots where active"));
     }
+
+    /// <summary>The standby opens no session, as if waiting commits had taken all of them.</summary>
+    [Fact]
+    public async Task Serve_ListIsClosed_MakesTheSlotOfAStandby()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var (a, b) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1]);
+        await trio[b].StopAsync(trio[b].Report! with { Copy = $"b_0123abcd{CopyName.WithSlot}" });
+
+        trio.ChangeList(SyncList.Closed);
+
+        await trio[a].Database.UntilAsync("select slot_name from pg_replication_slots", "drcm_0123abcd");
+    }
 }

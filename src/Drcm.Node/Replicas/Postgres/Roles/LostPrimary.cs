@@ -1,0 +1,49 @@
+using System.Diagnostics;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Finds out whether the primary of a standby still runs, although the log has its node as down (rule 5). The
+/// stream does not show that: a receiver notices a lost host only after <c>wal_receiver_timeout</c>.</summary>
+internal sealed class LostPrimary(CopySite site)
+{
+    /// <summary>Each question is a session on the primary.</summary>
+    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
+
+    private Task<bool>? _open;
+    private long _askedAt;
+    private bool _hasAnswered;
+
+    /// <summary>Returns at once.</summary>
+    /// <returns>See <see cref="CopyReport.ReachesLostPrimary"/>.</returns>
+    public bool IsReached(CopyOrder? order, CopyProgress progress, ServerFacts? look)
+    {
+        var isOfInterest = order is Follow follow && look is { IsStreaming: true } && site.IsDown(follow.Primary);
+        if (!isOfInterest || progress.Followed is not { } primary)
+        {
+            (_open, _hasAnswered) = (null, false);
+            return false;
+        }
+        if (_open is { IsCompletedSuccessfully: true } done) _hasAnswered = done.Result;
+        if (_open is null || (_open.IsCompleted && Stopwatch.GetElapsedTime(_askedAt) >= AskInterval))
+            (_open, _askedAt) = (AnswersAsync(primary), Stopwatch.GetTimestamp());
+        return _hasAnswered;
+    }
+
+    /// <summary>Ends by the timeout of the login. A refusal is an answer, too.</summary>
+    private async Task<bool> AnswersAsync(PrimaryAddress primary)
+    {
+        try
+        {
+            await using var session =
+                await DatabaseSession.OpenAsync(primary, site.Files.Owner, CancellationToken.None);
+            return true;
+        }
+        catch (DatabaseException e)
+        {
+            return e.InnerException is Npgsql.PostgresException;
+        }
+    }
+}
