@@ -8,6 +8,9 @@ internal sealed record ClusterBreak(WorldRules Rules, ulong Seed = 1)
     /// <summary>File name of a story that was written for this fault; null: random faults reveal it.</summary>
     public string? Story { get; init; }
 
+    /// <summary>The kind of the random stories.</summary>
+    public ClusterOptions Random { get; init; } = new();
+
     /// <summary>The other rules that are off. With only these off, the same story must cause no violation.</summary>
     public WorldRules Behind { get; init; } = WorldRules.All;
 

@@ -1,4 +1,5 @@
 using Drcm.Simulation.Broken;
+using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine.State;
@@ -101,6 +102,12 @@ internal static class ClusterBreaks
             new(WorldRules.All with { GuardEndsPrimary = false }) { Story = "primary-without-daemon" },
         ["primary-ends-with-lease"] =
             new(WorldRules.All with { ProbesStandbys = false }) { Story = "primary-without-quorum" },
+        ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
+        ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(1),
+        ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
+        ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(1),
+        ["only-the-first-push-keeps"] = (DirectoryRules.All with { KeepsUntilComplete = false }).CaughtFrom(1),
+        ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
         ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },
         ["own-copy-is-the-newest"] = new(OldDiskRules.OwnCopyIsTheNewest) { Story = "disk-of-the-primary-fails" },
         ["look-is-used-again"] = new(OldDiskRules.LookIsUsedAgain) { Story = "disk-is-busy" },
@@ -117,7 +124,7 @@ internal static class ClusterBreaks
         {
             var story = broken.Story is { } directed
                 ? ClusterBreak.StoryOf(directed) with { Seed = broken.Seed + (ulong)runs - 1 }
-                : ClusterStory.Of(broken.Seed + (ulong)runs - 1, nodes: null, new ClusterOptions().Faulty);
+                : broken.Random.StoryOf(broken.Seed + (ulong)runs - 1);
             var run = new ClusterRun(story, broken.Rules).Run(mustSettle: false);
             if (run.Violation.Length > 0) return run;
         }

@@ -7,6 +7,7 @@ internal static class ClusterCommand
 
     private const string Usage = """
         Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..16 | --pair] [--upgraded | --recovered] [--databases] [--disks] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
+               Drcm.Simulation cluster --seeds A..B --directories [--nodes 2..16 | --pair] [--break NAME] ...
                Drcm.Simulation cluster --story FILE [--break NAME]
                Drcm.Simulation cluster --break NAME|all|list
 
@@ -20,6 +21,8 @@ internal static class ClusterCommand
         --databases: a replicated PostgreSQL with clients and an operator who works by hand; no acknowledged row may be lost unless the log announces it. Without
         --pair and --recovered, a quarter of the seeds are of each of these kinds.
         --disks: the same for a DRBD resource whose disks and link fail; no acknowledged write may be lost. With --databases, each cluster has both.
+        --directories: a replicated directory; no push may destroy a write without setting it aside. Not with
+        --upgraded, --recovered, --databases or --disks.
         --digests: prints for each seed a hash of all decisions, to compare two programs with diff.
         --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant must be caught by its own story, and
         --break all does this for every variant.
@@ -49,6 +52,9 @@ internal static class ClusterCommand
                     break;
                 case "--disks":
                     options = options with { HasDisk = true };
+                    break;
+                case "--directories":
+                    options = options with { HasDirectory = true };
                     break;
                 case "--digests":
                     printsDigests = true;
@@ -81,6 +87,8 @@ internal static class ClusterCommand
                     return Refuse();
             }
         }
+        if (options is { HasDirectory: true } and not
+            { IsUpgraded: false, IsRecovered: false, HasDatabase: false, HasDisk: false }) return Refuse();
         if (options.Break == "list")
         {
             Console.WriteLine(string.Join('\n', ClusterBreaks.All.Keys));

@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
 
@@ -44,6 +45,9 @@ internal sealed record ClusterOptions
     /// <summary>The cluster has a DRBD resource, and a program that writes to it.</summary>
     public bool HasDisk { get; init; }
 
+    /// <summary>The cluster has a replicated directory, and a program that writes to it.</summary>
+    public bool HasDirectory { get; init; }
+
     /// <summary>The first release has neither databases nor disks. A recovery is not mixed with an upgrade.</summary>
     public ClusterStory StoryOf(ulong seed)
     {
@@ -52,7 +56,8 @@ internal sealed record ClusterOptions
         return isFromPrevious ? story.FromPreviousRelease() : story;
     }
 
-    private ClusterStory FaultsOf(ulong seed) => HasDisk ? DiskStories.Of(seed, this)
+    private ClusterStory FaultsOf(ulong seed) => HasDirectory ? DirectoryCluster.StoryOf(seed, this)
+        : HasDisk ? DiskStories.Of(seed, this)
         : HasDatabase ? DatabaseStories.Of(seed, this)
         : IsRecovered ? ClusterStory.OfLostMajority(seed, Nodes)
         : ClusterStory.Of(seed, Nodes, Faulty, IsPair, IsUpgraded);

@@ -14,6 +14,7 @@ internal sealed class ClusterSimulation(ClusterOptions options)
     private TimeSpan _virtual;
     private TimeSpan _settledMax;
     private (long Rows, int Promotions, int Losses, int GivenUp) _databases;
+    private (long Writes, long Pushes, long Kept) _files;
     private (long Writes, int Losses, int InWindow) _disks;
 
     /// <returns>0: no violation. 1: at least one.</returns>
@@ -44,6 +45,8 @@ internal sealed class ClusterSimulation(ClusterOptions options)
             _databases = (_databases.Rows + rows.Count, _databases.Promotions + rows.Promotions, _databases.Losses + rows.Losses, _databases.GivenUp + (hasGivenUp ? 1 : 0));
         if (run.World.Drbd?.Writes is { } writes) _disks = (_disks.Writes + writes.Count, _disks.Losses + writes.Losses, _disks.InWindow + writes.LossesInWindow);
         if (run.World.Drbd?.Writes.HasThawedByMistake == true) _thawed.Add(run.Story.Seed);
+        if (run.World.Directory is { } files)
+            _files = (_files.Writes + files.Writes, _files.Pushes + files.Pushes, _files.Kept + files.Kept);
         if (run.Violation.Length > 0) _failed.Add(run);
     }
 
@@ -67,6 +70,8 @@ internal sealed class ClusterSimulation(ClusterOptions options)
         foreach (var (reason, longest) in _notCovered) Console.WriteLine($"cluster: not covered, and seen for {longest.TotalMilliseconds:0} ms at most: {reason}");
         if (_thawed.Count > 0)
             Console.WriteLine($"cluster: not covered, and seen with seeds {string.Join(", ", _thawed)}: a replaced host with frozen writes meets a peer without a disk, and writes to its old copy");
+        if (options.HasDirectory)
+            Console.WriteLine($"cluster: {_files.Writes} writes, {_files.Pushes} pushes, {_files.Kept} set aside");
         if (options.HasDisk)
             Console.WriteLine($"cluster: {_disks.Writes} acknowledged writes, {_disks.Losses} announced losses; not covered: {_disks.InWindow} losses between a detach and its entry in the log");
         if (options.HasDatabase)
@@ -77,7 +82,8 @@ internal sealed class ClusterSimulation(ClusterOptions options)
 
     private void Tell(ClusterRun run)
     {
-        Console.WriteLine($"seed {run.Story.Seed}: {run.Violation} (again: cluster --seeds {run.Story.Seed}..{run.Story.Seed}{options.Again})");
+        var (seed, again) = (run.Story.Seed, (options.HasDirectory ? " --directories" : "") + options.Again);
+        Console.WriteLine($"seed {seed}: {run.Violation} (again: cluster --seeds {seed}..{seed}{again})");
         if (options.IsBrief) return;
         foreach (var line in run.World.Story.Split('\n')) Console.WriteLine($"    {line}");
         Console.WriteLine("  as a story, to be kept:");

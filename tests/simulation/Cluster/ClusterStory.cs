@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
@@ -42,6 +43,11 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
     public const string Disk = "disk";
 
     public const string DiskPair = "disk-pair";
+
+    /// <summary>The same two with a replicated directory.</summary>
+    public const string Directory = "directory";
+
+    public const string DirectoryPair = "directory-pair";
 
     /// <summary>After the shape of a cluster with a database: it has a DRBD resource as well.</summary>
     public const string AndDisk = "+disk";
@@ -156,7 +162,9 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
         if (isUpgraded) lines[0] = lines[0][..^(Upgraded.Length + 1)];
         if (lines.Length > 0
             && lines[0].Split(' ') is ["cluster", var seed, var nodes, var snapshots, .. var shape]
-            && (shape is [] || (shape is [var only] && (only is Pair or Database or DatabasePair or Disk or DiskPair or Database + AndDisk or DatabasePair + AndDisk || Shapes.ContainsKey(only))))
+            && (shape is [] or [Directory or DirectoryPair]
+                || (shape is [var only] && (only is Pair or Database or DatabasePair or Disk or DiskPair
+                    or Database + AndDisk or DatabasePair + AndDisk || Shapes.ContainsKey(only))))
             && Value(seed, "seed=") is { } first && Value(nodes, "nodes=") is { } size and >= 2 and <= 9 && Value(snapshots, "snapshots=") is { } share)
             return new ClusterStory(first, (int)size, (int)share, [.. lines.Skip(1).Select(FaultStep.Parse)], string.Concat(shape), isUpgraded) { IsMigrated = isMigrated };
         throw new FormatException("a story begins with a line like 'cluster seed=7 nodes=3 snapshots=0'");
@@ -177,6 +185,8 @@ internal sealed record ClusterStory(ulong Seed, int Nodes, int Snapshots, IReadO
         Pair => AsPair(Random(level), Seed),
         Database => DatabaseCluster.Random(new SplitMix64(Seed + 17), Nodes),
         DatabasePair => AsPair(DatabaseCluster.Random(new SplitMix64(Seed + 17), Nodes), Seed / 4),
+        Directory => DirectoryCluster.Of(Seed, Nodes),
+        DirectoryPair => AsPair(DirectoryCluster.Of(Seed, Nodes), Seed / 4),
         Disk => DiskCluster.Random(Seed, Nodes),
         DiskPair => AsPair(DiskCluster.Random(Seed, Nodes), Seed / 4),
         Database + AndDisk or DatabasePair + AndDisk => DiskCluster.Beside((this with { Shape = Shape[..^AndDisk.Length] }).Of(level)),

@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
@@ -53,6 +54,7 @@ internal sealed class World
         if (definition.Resources.Any(r => r.Id == DatabaseCluster.Id)) Database = new WorldDatabase(this);
         if (definition.Resources.Any(r => r is FilesystemDefinition { ReplicatedDisk: not null }))
             Drbd = new WorldDrbd(this);
+        if (!definition.Replications.IsEmpty) Directory = new WorldDirectory(this);
         Log.Begin(definition.Nodes.Where(n => n.IsVoter).Select(n => Hosts[n.Id]));
         foreach (var host in _hosts) host.StartDaemon();
     }
@@ -99,6 +101,9 @@ internal sealed class World
 
     /// <summary>Null: the cluster has no DRBD resource.</summary>
     public WorldDrbd? Drbd { get; }
+
+    /// <summary>Null: the cluster has no replicated directory.</summary>
+    public WorldDirectory? Directory { get; }
 
     /// <summary>The cluster has replicated data, which can be lost.</summary>
     public bool HasData => Database is not null || Drbd is not null;
@@ -252,6 +257,7 @@ internal sealed class World
         foreach (var host in _hosts) host.Advance();
         Database?.Advance();
         Drbd?.Advance();
+        Directory?.Advance();
         _overlaps.Check(_hosts);
         foreach (var host in _hosts)
         {

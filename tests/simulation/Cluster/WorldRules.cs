@@ -1,4 +1,5 @@
 using Drcm.Simulation.Broken;
+using Drcm.Simulation.Cluster.Directories;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.State;
@@ -17,6 +18,8 @@ internal sealed record WorldRules
     public GuardRules Guard { get; init; } = GuardRules.All;
 
     public SoloRules Solo { get; init; } = SoloRules.All;
+
+    public DirectoryRules Directories { get; init; } = DirectoryRules.All;
 
     public DecisionRules Decisions { get; init; } = DecisionRules.All;
 

@@ -114,7 +114,8 @@ internal sealed class WorldMachine(World world, WorldHost host)
         for (var i = 0; i < _scripts.Count;)
         {
             var script = _scripts[i];
-            if ((script.After is { } former && _scripts.Contains(former)) || world.Drbd?.Holds(host.Id, script) == true)
+            if ((script.After is { } former && _scripts.Contains(former)) || world.Drbd?.Holds(host.Id, script) == true
+                || world.Directory?.Holds(host.Id, script) == true)
             {
                 i++;
                 continue;

@@ -76,7 +76,7 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
     /// <summary>Each file that is set aside beside a directory, as <c>NAME=CONTENT</c>.</summary>
     public Task<string> AsideAsync(int node, string directory) => OnAsync(
         node,
-        $"shopt -s nullglob; for d in {directory}.drcm-aside-*/*; do (cd $d; grep -r '' *); done"
+        $"shopt -s nullglob; for d in {directory}.drcm-aside-*/*; do (cd $d; grep -rH '' *); done"
         + " | tr : = | sort | xargs");
 
     public async Task MoveAsync(int node)

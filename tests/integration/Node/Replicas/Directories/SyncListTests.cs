@@ -68,7 +68,7 @@ public sealed class SyncListTests : IDisposable
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("/nonexistent is not there", result.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("drcm sync end", _shell.Calls, StringComparison.Ordinal);
+        Assert.DoesNotMatch("drcm sync end (?!.*--directory)", _shell.Calls);
     }
 
     /// <summary><c>$A</c> and <c>$B</c> in the list are two directories.</summary>

@@ -1,0 +1,131 @@
+using Drcm.Simulation.Cluster.Hosts;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Replicas.Directories;
+using Drcm.StateMachine.State;
+
+namespace Drcm.Simulation.Cluster.Directories;
+
+/// <summary>The pushes of one daemon, as <c>Replicator</c>, <c>Pusher</c> and <c>PushReceiver</c> make them. The real
+/// rules decide who pushes, and what is set aside. rsync changes one file in each step.</summary>
+internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFolder own)
+{
+    /// <summary>Percentage of refused pushes that an operator repeats with <c>--overwrite</c>.</summary>
+    private const int OverwriteShare = 40;
+
+    private readonly Queue<NodeId> _targets = [];
+    private (WorldFolder To, bool Keeps, int Next)? _push;
+    private (long Life, LogIndex Token) _round;
+    private (long Life, LogIndex Token) _stopped;
+    private TimeSpan _dueAt;
+
+    private WorldHost Host => own.Host;
+
+    private ReplicationDefinition Row => world.Definition.Replications[0];
+
+    private DirectoryRules Rules => world.Rules.Directories;
+
+    /// <summary>The token under which this node may push now; null: it may not.</summary>
+    private LogIndex? Token => Host.IsTakingPart && SideOf(Host) is var side
+        && PushRule.WhyNotPush(side, Host.Id, (Host.Core!.LeaseEnd - Host.Clock) ?? TimeSpan.Zero) is null
+            ? side.Token
+            : null;
+
+    /// <summary>Ends a push to a node that begins to write.</summary>
+    public void EndPushTo(WorldFolder folder)
+    {
+        if (_push?.To == folder) _push = null;
+    }
+
+    /// <summary>Makes the last pushes of an orderly stop.</summary>
+    /// <returns>True: they are not over yet.</returns>
+    public bool HandOver(LogIndex token)
+    {
+        if (Token != token || Host.Projection!.Slots[DirectoryCluster.Slot].Phase != SlotPhase.Revoked) return false;
+        if (_stopped == (Host.Life, token)) return _push is not null || _targets.Count > 0;
+        _stopped = (Host.Life, token);
+        own.Record = (own.Record ?? new()).Stopping(token, own.Facts, directory.NewRun());
+        BeginRound(token);
+        return true;
+    }
+
+    public void Advance()
+    {
+        if (Host.IsTakingPart && SideOf(Host) is var side && side.Node == Host.Id)
+            own.Lineage = own.Lineage.Writing(side.Token);
+        if (Token is not { } held || _round != (Host.Life, held))
+        {
+            (_push, _dueAt) = (null, world.Now);
+            _targets.Clear();
+        }
+        if (Token is not { } now) return;
+        if (_push is { } push) Continue(push.To, push.Keeps, push.Next, now);
+        else if (_targets.TryDequeue(out var next)) Begin(directory.Of(next), now);
+        else if (world.Now >= _dueAt && Host.Projection!.Slots[DirectoryCluster.Slot].Phase == SlotPhase.Started)
+            BeginRound(now);
+    }
+
+    private static ActiveSide SideOf(WorldHost host) =>
+        ActiveSide.OfResource(host.Projection!, DirectoryCluster.Slot.Resource);
+
+    private void BeginRound(LogIndex token)
+    {
+        (_round, _dueAt) = ((Host.Life, token), world.Now + Row.Every);
+        _targets.Clear();
+        foreach (var target in PushRule.Targets(Host.Projection!, Row.Follows, Host.Id)) _targets.Enqueue(target);
+    }
+
+    private void Begin(WorldFolder to, LogIndex token)
+    {
+        if (own.Facts.IsEmpty || own.Lineage.Newest != token) return;
+        own.Record = (own.Record ?? new()).Pushing(token, own.Facts, directory.NewRun());
+        if (!Accepts(to, token)) return;
+        var isRefused = CopyRule.WhyNot(Host.Id, own.Lineage, to.Host.Id, to.Lineage) is not null;
+        if (isRefused && world.Percent() >= OverwriteShare) return;
+        var offered = Rules.CountsPushes
+            ? own.Record.AtLeast
+            : [.. own.Record.AtLeast.Select(v => v with { Serial = 1 })];
+        var verdict = AsideRule.Judge(to.Record, to.Lineage, to.Facts, offered, to.IsQuietSince);
+        if (Rules.Ignored.Contains(verdict)) verdict = CopyVerdict.Older;
+        var noted = Rules.KeepsUntilComplete ? verdict : CopyVerdict.Empty;
+        to.Record = (to.Record ?? new()).Receiving(token, offered, to.Facts, noted);
+        directory.EndPushesTo(to);
+        _push = (to, verdict.SetsAside(), 0);
+        if (verdict != CopyVerdict.Continued) world.Say($"{Host.Id} pushes to {to.Host.Id}: {verdict}");
+    }
+
+    private void Continue(WorldFolder to, bool keeps, int name, LogIndex token)
+    {
+        _push = null;
+        if (!Reaches(to.Host)) return;
+        if (name < WorldFolder.Names)
+        {
+            if (own.Files[name] != 0 || Row.Mode == ReplicationMode.Mirror)
+                directory.Replace(to, name, own.Files[name], keeps, Host.Id);
+            _push = (to, keeps, name + 1);
+            return;
+        }
+        if (!Accepts(to, token) || to.Record?.Received(token, to.Facts) is not { } received) return;
+        if (keeps) to.Flush();
+        (to.Record, to.Lineage, own.Record) = (received, own.Lineage, own.Record!.Pushed());
+        directory.Pushes++;
+        Report(to.Host.Id, token);
+    }
+
+    /// <summary>The failback waits for this report.</summary>
+    private void Report(NodeId to, LogIndex token)
+    {
+        var (state, slot) = (Host.Projection!, DirectoryCluster.Slot);
+        if (to != slot.Home || state.Slots[slot].HomeCopies.GetValueOrDefault(Row.Name) > state.Nodes[to].Epoch) return;
+        if (Host.Log.Leader is { } id && world.Hosts[id] is var leader && leader.Log == Host.Log && Reaches(leader))
+            leader.Submit(new ReportPush(Row.Name, slot, token, Host.Id, to, IsComplete: true, ""));
+    }
+
+    private bool Accepts(WorldFolder to, LogIndex token) =>
+        Reaches(to.Host) && to.Host.IsTakingPart && to.Lineage.Newest <= token
+        && PushRule.WhyNotReceive(SideOf(to.Host), to.Host.Id, Host.Id, token) is null;
+
+    private bool Reaches(WorldHost other) => other == Host || (other is { IsOn: true, IsFrozen: false }
+        && !world.Network.IsCut(Host.Id, other.Id) && !world.Network.IsCut(other.Id, Host.Id));
+}
