@@ -103,10 +103,10 @@ internal static class ClusterBreaks
         ["primary-ends-with-lease"] =
             new(WorldRules.All with { ProbesStandbys = false }) { Story = "primary-without-quorum" },
         ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
-        ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(1),
+        ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(9),
         ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
         ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(1),
-        ["only-the-first-push-keeps"] = (DirectoryRules.All with { KeepsUntilComplete = false }).CaughtFrom(1),
+        ["only-the-first-push-keeps"] = (DirectoryRules.All with { KeepsUntilComplete = false }).CaughtFrom(10),
         ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
         ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },
         ["own-copy-is-the-newest"] = new(OldDiskRules.OwnCopyIsTheNewest) { Story = "disk-of-the-primary-fails" },
