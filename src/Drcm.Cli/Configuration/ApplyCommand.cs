@@ -1,6 +1,7 @@
+using Drcm.Cli.Replicas.Postgres;
 using Drcm.Cli.Shell.Acting;
-using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Shell.Forecasts;
+using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Model.Ocf;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
@@ -65,7 +66,13 @@ internal static class ApplyCommand
         };
         if (!asJson) ShowLines(choices, path, text);
         if (isDryRun && await files.CopyAsync(client, request, choices, cancellationToken) is { } code) return code;
-        if (isDryRun) return OperatorAction.Foretell(await client.ForecastAsync(request, cancellationToken), asJson);
+        var others = await OtherDatabases.WarningsAsync(client, definition, file, cancellationToken);
+        if (isDryRun)
+        {
+            var forecast = await client.ForecastAsync(request, cancellationToken);
+            return OperatorAction.Foretell(forecast with { Notes = [.. forecast.Notes, .. others] }, asJson);
+        }
+        foreach (var other in others) await Console.Error.WriteLineAsync($"drcm: warning: {other}");
         var plan = asJson ? null : await ShowPlanAsync(client, request, cancellationToken);
         // drcm node remove is the command that prepares, and has a warning of its own.
         if (choices.Prepare is null && plan is not { Refused.IsEmpty: false })
