@@ -188,6 +188,20 @@ public sealed class WorkByHandTests
     }
 
     [Fact]
+    public async Task Leave_NodeWasRemovedWhileItsDaemonWasDown_StopsItsPrimary()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        var copies = new OwnCopies(A, new Incarnation(1));
+        copies.Servers[ResourceKind.Postgres] = new PostgresServers((_, _) => throw new InvalidOperationException());
+        var id = new ResourceId(ResourceKind.Postgres, "shop");
+
+        copies.Leave(new LogIndex(7), [new PostgresDefinition { Id = id, Cluster = primary.Files.Data }]);
+        await copies.DisposeAsync();
+
+        Assert.Empty(Postmaster.Processes(primary.Files));
+    }
+
+    [Fact]
     public async Task Maintenance_ServerIsStoppedByHand_StaysStoppedUntilItEnds()
     {
         await using var trio = await DatabaseTrio.StartAsync();
