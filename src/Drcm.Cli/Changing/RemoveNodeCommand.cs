@@ -50,7 +50,7 @@ internal static class RemoveNodeCommand
         {
             Waits = true,
             Basis = file,
-            Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}",
+            Warning = $"{name} leaves the cluster. {WhatIsLeft(text)}{WhatItKeeps(name, before)}",
             Prepare = async status =>
             {
                 RequireOtherCopies(name, status);
@@ -158,6 +158,12 @@ internal static class RemoveNodeCommand
             ? $"The rest survives {first}."
             : $"The rest does not survive {survival.StopsFor[0]}.";
     }
+
+    /// <summary>The cluster forgets these paths with the node, and its host may be erased next.</summary>
+    private static string WhatItKeeps(string name, ClusterStatus status) =>
+        status.SetAside.Where(l => l.Node == name && l.Until is null).Select(l => l.Path).ToArray() is [_, ..] paths
+            ? $" Data that may exist nowhere else stay on its host, in {Words.List(paths)}."
+            : "";
 
     /// <summary>Until then, the node may have the primary of a database.</summary>
     private static string KeepRunning(string name) =>
