@@ -4,6 +4,7 @@ using Drcm.Node.Resources.Addresses;
 using Drcm.Node.Resources.Announcements;
 using Drcm.Node.Resources.Crontabs;
 using Drcm.Node.Spool.Identity;
+using Drcm.Node.Spool.Safety;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -31,7 +32,8 @@ internal sealed partial class Leftovers
         // Leftovers are only stopped, so no neighbours are asked and no lease is needed.
         var addresses = new AddressHolder(new NeighbourProbe()) { LinksOf = new InterfaceRecord(identity.Local.RunDir, _isSameBoot).Of };
         _actions = DaemonAssembly.Actions(identity, new StartedGroups(identity.Local.RunDir, _isSameBoot), addresses, _ => null,
-            new ResourceLogs(identity.Local, TimeProvider.System), loggers);
+            new ResourceLogs(identity.Local, TimeProvider.System), loggers,
+            safety: new DataSafety(identity.Local.SpoolDir));
         _crontabs = DaemonAssembly.Crontabs(identity, loggers);
         _logger = loggers.CreateLogger<Leftovers>();
     }

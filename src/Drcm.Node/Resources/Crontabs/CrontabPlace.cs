@@ -22,8 +22,8 @@ internal sealed partial class CrontabPlace(
 {
     private readonly CronRules _rules = rules ?? CronRules.Debian;
 
-    /// <summary>What was last found installed and right, until the crontab stops. It tells an edited template from a
-    /// damaged copy.</summary>
+    /// <summary>What was last installed, or found installed and right, until the crontab stops. It tells an edited
+    /// template from a damaged copy.</summary>
     private readonly ConcurrentDictionary<ResourceId, byte[]> _installed = new();
 
     private const UnixFileMode SystemMode =
@@ -34,7 +34,7 @@ internal sealed partial class CrontabPlace(
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
-    /// <summary>Null in a process that is not the daemon. The daemon records its files at the next start.</summary>
+    /// <summary>Null: copies are kept all the same, but not reported.</summary>
     public DataSafety? Safety { get; init; }
 
     /// <param name="token">Token of the assignment under which the crontab is installed.</param>
@@ -49,6 +49,7 @@ internal sealed partial class CrontabPlace(
                     + "move it to another directory, and correct its row in cm.cfg");
             }
             KeepForeign(crontab);
+            _installed[crontab.Id] = content;
             if (isGuarded)
             {
                 FirstMinute.MakeDirectory(runDir);
@@ -125,11 +126,10 @@ internal sealed partial class CrontabPlace(
         }
     }
 
-    /// <summary>drcm has written all jobs of the text. A new daemon can judge only by their lease checks.</summary>
+    /// <summary>drcm has written exactly this text. Lease checks do not show that: somebody may have changed a job.
+    /// </summary>
     private bool IsOwn(CrontabDefinition crontab, byte[] text) =>
-        (_installed.TryGetValue(crontab.Id, out var known)
-            ? text.AsSpan().SequenceEqual(known)
-            : Jobs(text) is [_, ..] jobs && jobs.All(IsGuarded))
+        (_installed.TryGetValue(crontab.Id, out var known) && text.AsSpan().SequenceEqual(known))
         || (TryContent(crontab, out var content, out _) && text.AsSpan().SequenceEqual(content));
 
     /// <summary>A start would overwrite the only copy of the template, and a stop would delete it.</summary>
@@ -173,7 +173,7 @@ internal sealed partial class CrontabPlace(
         BestEffort.Do(() =>
         {
             foreach (var copy in Directory.GetFiles(crontab.InstallLocation, $"{Path.GetFileName(prefix)}????????"))
-                safety.SetAside($"{crontab.Id}", copy, $"somebody else had written {crontab.InstalledFile}");
+                safety.SetAside($"{crontab.Id}", copy, $"{crontab.InstalledFile} differed from its template");
         });
     }
 

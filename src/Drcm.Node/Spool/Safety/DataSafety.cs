@@ -53,8 +53,8 @@ internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
             if (_lines is { } known) return known;
             lock (_lock)
             {
-                return _lines ??=
-                    [.. BestEffort.Read(() => File.ReadAllLines(_record), []).Select(KeptItem.Parse).OfType<KeptItem>()];
+                var lines = BestEffort.Read(() => File.ReadAllLines(_record), []);
+                return _lines ??= [.. lines.Select(KeptItem.Parse).OfType<KeptItem>()];
             }
         }
     }

@@ -1,7 +1,9 @@
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Crontabs;
 using Drcm.Node.Resources.Probes;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Configuration.Model;
 using Xunit;
 
@@ -82,6 +84,33 @@ public sealed class CrontabPlaceTests : IDisposable
         Assert.Equal(WorkStep.Done, place.Stop(crontab));
 
         Assert.Equal(changed, File.ReadAllText(Assert.Single(Directory.GetFiles(_host.Location, ".*"))));
+    }
+
+    [Fact]
+    public void Stop_AJobWasChangedBeforeTheDaemonRestarted_TheFileIsSetAside()
+    {
+        var crontab = _host.Crontab(Template);
+        Assert.Equal(WorkStep.Done, _host.Place().Start(crontab, CronHost.Token));
+        var changed = File.ReadAllText(crontab.InstalledFile).Replace("echo a", "echo b", StringComparison.Ordinal);
+        File.WriteAllText(crontab.InstalledFile, changed);
+        var safety = new DataSafety(_host.RunDir);
+        var restarted = new CrontabPlace(_host.RunDir, isGuarded: true, TimeProvider.System) { Safety = safety };
+
+        Assert.Equal(WorkStep.Done, restarted.Stop(crontab));
+
+        Assert.Equal(changed, File.ReadAllText(Assert.Single(safety.All).Path));
+    }
+
+    [Fact]
+    public void StartAndStop_OnlyTheTemplateIsEdited_NothingIsSetAside()
+    {
+        var place = _host.Place();
+        Assert.Equal(WorkStep.Done, place.Start(_host.Crontab(Template), CronHost.Token));
+        Assert.Equal(WorkStep.Done, place.Start(_host.Crontab("@daily root edited\n"), CronHost.Token));
+
+        Assert.Equal(WorkStep.Done, place.Stop(_host.Crontab("@daily root again\n")));
+
+        Assert.Empty(Directory.GetFiles(_host.Location));
     }
 
     [Fact]
