@@ -35,7 +35,8 @@ internal sealed class NodeView(
     ReportGenerator reports,
     SetAsideKeeper aside) : INodeView
 {
-    /// <summary>Members try to connect several times a second. One that was not refused for this long was accepted, or is gone.</summary>
+    /// <summary>Members try to connect several times a second. One that was not refused for this long was
+    /// accepted, or is gone.</summary>
     private static readonly TimeSpan RefusedWindow = TimeSpan.FromSeconds(15);
 
     public RemovedHosts Removed { get; } = new(identity.Definition, TimeProvider.System);
@@ -48,36 +49,46 @@ internal sealed class NodeView(
         var definition = seen.State.Definition ?? identity.Definition;
         var means = agents.Means(definition);
         var facts = protection();
-        var status = StatusReport.Of(identity, seen, log.Leadership, loop.LeaderChanges, Counters(seen), means.All(m => m.EndsHost));
+        var status = StatusReport.Of(
+            identity, seen, log.Leadership, loop.LeaderChanges, Counters(seen), means.All(m => m.EndsHost));
         var (flapping, conflictAt) = history.LastHour(status.At);
+        var tries = seen.Fencing.IsEmpty ? ReportedFencing(seen.State, status.At) : seen.Fencing;
+        var rotation = seen.State.KeyRotation;
         return Removed.AddTo(status with
         {
             IsRemoved = seen.IsRemoved,
-            Nodes = [.. status.Nodes.Select(n => n with { Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs) })],
-            Refused = [.. log.RefusedPeers.Within(RefusedWindow).Select(r => StatusReport.Refused(identity, r.Address, r.Reason, r.Ago))],
+            Nodes = [.. status.Nodes.Select(n => n with
+            {
+                Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs),
+            })],
+            Refused = [.. log.RefusedPeers.Within(RefusedWindow)
+                .Select(r => StatusReport.Refused(identity, r.Address, r.Reason, r.Ago))],
             MissingAddresses = [.. udp.Missing.Select(a => a.ToString())],
             LogTrouble = log.Trouble,
             LogWaiting = log.Waiting,
             Trouble = seen.Trouble,
-            Unstopped = [.. seen.Unstopped.Select(u => new UnstoppedLine(u.Resource.ToString(), u.Detail, u.HasNewRow))],
+            Unstopped = [.. seen.Unstopped
+                .Select(u => new UnstoppedLine(u.Resource.ToString(), u.Detail, u.HasNewRow))],
             Protection = facts.Lines(definition, identity.Id),
             Without = RefusalLine.Of(facts.Refused, definition, identity.Id),
-            Fencing = FenceLine.Of(definition, means, seen.Fencing.IsEmpty ? ReportedFencing(seen.State, status.At) : seen.Fencing, status.At),
+            Fencing = FenceLine.Of(definition, means, tries, status.At),
             Flapping = flapping,
             SetAside = SetAsideLine.Of(seen.State, identity.Id, aside.Own),
             Cluster = status.Cluster.Pair is { } pair
                 ? status.Cluster with { Pair = pair with { ConflictAt = conflictAt } }
                 : status.Cluster,
             HistoryBeginsAfter = history.BeginsAfter.Value,
-            Key = new KeyLine(ring.Fingerprint, seen.State.KeyRotation?.Fingerprint, StatusReport.Word(seen.State.KeyRotation?.Step ?? KeyStep.Done)),
+            Key = new KeyLine(ring.Fingerprint, rotation?.Fingerprint, StatusReport.Word(rotation?.Step ?? KeyStep.Done)),
         });
     }
 
     public Task<StateFile> StateAsync(CancellationToken cancellationToken) => forecasts.StateAsync(cancellationToken);
 
-    public IAsyncEnumerable<string> ReportAsync(ImmutableArray<string> words, CancellationToken cancellationToken) => reports.ReadAsync([.. words], cancellationToken);
+    public IAsyncEnumerable<string> ReportAsync(ImmutableArray<string> words, CancellationToken cancellationToken) =>
+        reports.ReadAsync([.. words], cancellationToken);
 
-    /// <summary>Reads events from memory if they are still there, otherwise by replaying the log from its newest snapshot.</summary>
+    /// <summary>Reads events from memory if they are still there, otherwise by replaying the log from its newest
+    /// snapshot.</summary>
     public async IAsyncEnumerable<EventLine> EventsAsync(
         long afterIndex, bool follow, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -112,19 +123,25 @@ internal sealed class NodeView(
             (state, var applied) = AppliedEntry.Take(state, entry);
             if (index > after)
             {
-                if (applied is null) yield return EventLines.Gap(after, index < upTo ? index : upTo, new Term(entry.Term), state);
+                if (applied is null)
+                    yield return EventLines.Gap(after, index < upTo ? index : upTo, new Term(entry.Term), state);
                 else foreach (var line in applied.Lines) yield return line;
             }
             if (index >= upTo) yield break;
         }
     }
 
-    private ImmutableSortedDictionary<NodeId, FenceTries> ReportedFencing(ClusterState state, DateTimeOffset now) => FenceLine.Reported(
-        state, history.After(LogIndex.None).Entries.SelectMany(e => e.Events.Where(a => a.IsEffective).Select(a => (e.Batch.At, a.Event.Event))), now);
+    private ImmutableSortedDictionary<NodeId, FenceTries> ReportedFencing(ClusterState state, DateTimeOffset now) =>
+        FenceLine.Reported(
+            state,
+            history.After(LogIndex.None).Entries
+                .SelectMany(e => e.Events.Where(a => a.IsEffective).Select(a => (e.Batch.At, a.Event.Event))),
+            now);
 
     private ImmutableArray<CounterLine> Counters(NodeSnapshot seen) =>
     [
-        .. loop.Counts.Rejected().Select(r => new CounterLine("datagrams_rejected", StatusReport.Word(r.Reason), r.Count)),
+        .. loop.Counts.Rejected()
+            .Select(r => new CounterLine("datagrams_rejected", StatusReport.Word(r.Reason), r.Count)),
         new("datagrams_dropped", "queue_full", loop.Counts.Dropped),
         new("datagrams_unsent", "", udp.Unsent),
         new("keep_alives_replayed", "", seen.Counters.Replayed),

@@ -63,7 +63,8 @@ internal static class PostgresAssembly
         IsCopied = name => loop.State.Databases.TryGetValue(name, out var database) && database.Last.Node != identity.Id
             && !Maintenance.Covers(loop.State, new ResourceId(ResourceKind.Postgres, name), identity.Id),
         MayGiveUp = name => loop.State is { Level: >= FeatureLevel.Fourth } state
-            && (!state.Databases.TryGetValue(name, out var database) || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
+            && (!state.Databases.TryGetValue(name, out var database)
+                || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
         IsDown = node => loop.State.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up,
         HeardCopies = name => HeardCopiesAsync(loop, name),
         Deleted = (name, folder) => Tell(commands, identity.Id, ControlProtocol.PostgresDeleted, name, folder),

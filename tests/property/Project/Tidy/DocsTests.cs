@@ -21,7 +21,10 @@ public sealed partial class DocsTests
 
     /// <summary>Settings and columns of PostgreSQL.</summary>
     private static readonly string[] OfPostgres =
-        ["primary_conninfo", "restart_after_crash", "sync_priority", "synchronous_standby_names", "wait_event", "wal_log_hints"];
+    [
+        "primary_conninfo", "restart_after_crash", "ssl_passphrase_command", "sync_priority",
+        "synchronous_standby_names", "wait_event", "wal_log_hints",
+    ];
 
     /// <summary>Words that look like keys of cm.cfg: a placeholder, a column, and settings of the kernel and of PostgreSQL.</summary>
     private static readonly string[] NoKeys = ["key", "resource_script", "arp_ignore", "recovery_init_sync_method", .. OfPostgres];
