@@ -9,7 +9,7 @@ using Npgsql.Replication;
 namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>A session on a PostgreSQL server. One statement at a time.</summary>
-internal sealed class DatabaseSession : IAsyncDisposable
+internal sealed class DatabaseSession : ISqlSession
 {
     public const string Name = "drcm";
 

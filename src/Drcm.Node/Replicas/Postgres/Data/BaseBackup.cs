@@ -89,7 +89,7 @@ internal sealed partial class BaseBackup(CopySite site)
     /// <returns>The tablespaces of the primary.</returns>
     private async Task<Tablespace[]> CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await DatabaseSession.OpenAsync(primary, _files.Owner, cancellationToken);
+        await using var session = await SenderSession.OpenIfFullAsync(primary, _files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
         if (facts[1] == "t") throw new DatabaseException("the primary is not ready yet");
         var spaces = await Tablespace.OfAsync(session, cancellationToken);

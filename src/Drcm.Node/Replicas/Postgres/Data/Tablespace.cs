@@ -23,7 +23,7 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
 
     /// <exception cref="DatabaseException">The server does not answer. Or it lacks a tablespace, which a base backup
     /// would leave out without an error.</exception>
-    public static async Task<Tablespace[]> OfAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    public static async Task<Tablespace[]> OfAsync(ISqlSession session, CancellationToken cancellationToken) =>
     [
         .. (await session.AskAsync(Question, cancellationToken)).Select(row => row[2] is { } bytes
             ? new Tablespace(row[0]!, row[1]!, long.Parse(bytes, CultureInfo.InvariantCulture))

@@ -23,7 +23,7 @@ internal sealed class ClosedReceipt(CopySite site, OwnServer own, WorkState stat
     /// <returns>The position at which the standby waits for WAL; null: it receives some.</returns>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     /// <exception cref="IOException">The own WAL cannot be read.</exception>
-    public async Task<long?> NeededAsync(DatabaseSession session, CancellationToken cancellationToken)
+    public async Task<long?> NeededAsync(ISqlSession session, CancellationToken cancellationToken)
     {
         // The primary still shows the connection from before a power cut.
         if (!Postmaster.Named(site.Files, "walreceiver").Any()

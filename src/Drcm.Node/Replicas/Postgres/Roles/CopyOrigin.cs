@@ -90,7 +90,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
 
     private async Task CompareAsync(CopyOrder order, PrimaryAddress primary, WalEnd end, CancellationToken cancellationToken)
     {
-        await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
+        await using var session = await SenderSession.OpenIfFullAsync(primary, site.Files, cancellationToken);
         var facts = (await session.AskAsync(OfPrimary, cancellationToken))[0];
         var (own, other) = (TimelineFile.ForksOf(site.Files, end.Timeline), TimelineFile.Parse(facts[1] ?? ""));
         var isOfSame = facts[0] == $"{unchecked((long)Control.System)}";

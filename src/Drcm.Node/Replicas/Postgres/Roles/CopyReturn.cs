@@ -42,7 +42,7 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Maintenan
     {
         if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is not { From: var fork }
             || !CopyRewind.IsChosen(site.Files)
-            || !await CopyRewind.HasPlacesAsync(site.Files, primary, cancellationToken))
+            || !await CopyRewind.IsPossibleAsync(site.Files, primary, cancellationToken))
             return false;
         hold.RefuseChange();
         var rewind = new CopyRewind(site.Files, site.Folders);

@@ -9,6 +9,11 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// standby and not by a crash.</summary>
 internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
 {
+    /// <summary>Clients whose commits lack a standby do not leave.</summary>
+    private const string Stuck = """
+        select 1 from pg_stat_activity where wait_event = 'SyncRep' and query_start < now() - interval '5 s' limit 1
+        """;
+
     /// <summary>Reading all changed blocks of a large database over the network.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromHours(24);
 
@@ -31,12 +36,14 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
         var why => throw new DatabaseException(why),
     };
 
-    /// <summary>Whether there is a place for each tablespace that was created while the copy was away.</summary>
+    /// <summary>Whether there is a place for each tablespace that was created while the copy was away, and
+    /// <c>pg_rewind</c> will get its session. A base backup needs none.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
-    public static async Task<bool> HasPlacesAsync(
+    public static async Task<bool> IsPossibleAsync(
         DatabaseFiles files, PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await DatabaseSession.OpenAsync(primary, files.Owner, cancellationToken);
+        await using var session = await SenderSession.OpenIfFullAsync(primary, files, cancellationToken);
+        if (session is SenderSession && await session.OneAsync(Stuck, cancellationToken) is not null) return false;
         return (await Tablespace.OfAsync(session, cancellationToken)).All(space => space.AllowsRewind(files));
     }
 

@@ -22,7 +22,7 @@ internal sealed class OtherDatabase(CopySite site, WorkState state)
     public static async Task<ulong> SystemOfAsync(
         DatabaseFiles files, PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await DatabaseSession.OpenAsync(primary, files.Owner, cancellationToken);
+        await using var session = await SenderSession.OpenIfFullAsync(primary, files, cancellationToken);
         var system = await session.OneAsync("select system_identifier from pg_control_system()", cancellationToken);
         return unchecked((ulong)long.Parse(system!, CultureInfo.InvariantCulture));
     }

@@ -128,7 +128,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     /// <summary>For a copy with WAL that the primary lacks. A rewind keeps nothing but that WAL.</summary>
     private async Task ReturnAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
     {
-        // The comparison is left out while the primary has too many clients.
+        // The comparison is left out while the primary has too many clients and WAL senders.
         if (!IsGivenUp(order) && !own.Origin.IsCompared)
             throw new DatabaseException("the primary has too many clients to be compared with this copy");
         var former = Judge(order, own.Origin.IsCompared);
@@ -181,7 +181,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     /// <summary>Until there is a primary to copy from, the data count as whole: an operator may need them.</summary>
     private async Task ReachPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
+        await using var session = await SenderSession.OpenIfFullAsync(primary, site.Files, cancellationToken);
     }
 
     private void BeginReturn() => state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };

@@ -126,12 +126,13 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     }
 
     private async Task AskForSlotAsync(
-        PrimaryAddress primary, Func<DatabaseSession, string, CancellationToken, Task> ask, CancellationToken cancellationToken)
+        PrimaryAddress primary, Func<ISqlSession, string, CancellationToken, Task> ask,
+        CancellationToken cancellationToken)
     {
         if (Slot.Length == 0) return;
         try
         {
-            await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
+            await using var session = await SenderSession.OpenIfFullAsync(primary, site.Files, cancellationToken);
             await ask(session, Slot, cancellationToken);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
@@ -143,11 +144,12 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     /// <param name="needed">Gives the position at which the standby waits; null: it does not.</param>
     /// <returns>Whether the primary has removed the WAL at that position.</returns>
     private async Task<bool> IsGoneAsync(
-        PrimaryAddress primary, Func<DatabaseSession, Task<long?>> needed, Action<string> tell, CancellationToken cancellationToken)
+        PrimaryAddress primary, Func<ISqlSession, Task<long?>> needed, Action<string> tell,
+        CancellationToken cancellationToken)
     {
         try
         {
-            await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, cancellationToken);
+            await using var session = await SenderSession.OpenIfFullAsync(primary, site.Files, cancellationToken);
             if (await needed(session) is not { } position) return false;
             if (Slot.Length > 0) await CopySlots.PrepareAsync(session, Slot, cancellationToken);
             if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position)) is not null) return true;

@@ -37,7 +37,7 @@ internal sealed class CopySlots
     /// <summary>Before a standby connects: ends its former connection, and makes its slot.</summary>
     /// <param name="session">On the primary, as the role of the nodes.</param>
     /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
-    public static async Task PrepareAsync(DatabaseSession session, string slot, CancellationToken cancellationToken)
+    public static async Task PrepareAsync(ISqlSession session, string slot, CancellationToken cancellationToken)
     {
         _ = await session.AskAsync(Free, cancellationToken, slot);
         await KeepAsync(session, slot, cancellationToken);
@@ -45,7 +45,7 @@ internal sealed class CopySlots
 
     /// <summary>Makes the slot again if it is gone, and leaves its connection alone.</summary>
     /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
-    public static async Task KeepAsync(DatabaseSession session, string slot, CancellationToken cancellationToken)
+    public static async Task KeepAsync(ISqlSession session, string slot, CancellationToken cancellationToken)
     {
         foreach (var statement in (string[])[RemoveLost, Create]) _ = await session.AskAsync(statement, cancellationToken, slot);
     }

@@ -20,7 +20,8 @@ internal static class SharedWal
     /// <summary>Whether the primary has the same bytes in the last segment of the copy, up to its end. False also if one of them lacks that segment.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     /// <exception cref="IOException">The own WAL cannot be read.</exception>
-    public static async Task<bool> HasAsync(DatabaseSession primary, DatabaseFiles files, WalEnd end, CancellationToken cancellationToken)
+    public static async Task<bool> HasAsync(
+        ISqlSession primary, DatabaseFiles files, WalEnd end, CancellationToken cancellationToken)
     {
         var segments = new WalSegments(files);
         var last = end with { Position = end.Position - 1 };

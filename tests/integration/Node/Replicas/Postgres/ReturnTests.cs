@@ -4,6 +4,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
@@ -52,6 +53,40 @@ public sealed class ReturnTests
         Assert.All(own, file => Assert.Equal(old.Files.Data, File.ReadAllText($"{old.Files.Data}/{file}")));
         Assert.Equal(UnixFileMode.UserRead, File.GetUnixFileMode($"{old.Files.Data}/server.key"));
         Assert.Equal(old.Beside("wal"), new FileInfo(old.Files.Wal).LinkTarget);
+    }
+
+    /// <summary>No client leaves before the copy is back, and <c>pg_rewind</c> would need a session.</summary>
+    [Fact]
+    public async Task Follow_WaitingCommitsHaveAllSessions_ReturnsWithANewCopy()
+    {
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await old.MakeStandbyAsync();
+        var end = await ForkAsync(old, next);
+        await next.AskAsync("checkpoint");
+        await using var watcher = await next.OpenAsync();
+        next.Settings.Write("", SyncList.Closed);
+        next.Server.Reload();
+        await next.UntilAsync("select current_setting('synchronous_standby_names') <> ''", "t");
+        // The checkpointer tells the sessions that there is a list.
+        await watcher.AskAsync("checkpoint", None);
+        const string Sessions = "select count(*) from pg_stat_activity where backend_type = 'client backend'";
+        await Wait.UntilAsync(async () => await watcher.OneAsync(Sessions, None) == "1", None);
+        var clients = new List<DatabaseSession>();
+        var refused = await Assert.ThrowsAsync<DatabaseException>(async () =>
+        {
+            while (true) clients.Add(await next.OpenAsync());
+        });
+        Assert.True(refused.IsFull, refused.Message);
+        var commit = clients[0].AskAsync("insert into t values (4)", None);
+
+        Assert.Equal(1, await FollowAsync(old, next, MemoryOf(old), end));
+
+        await watcher.AskAsync("select pg_cancel_backend($1::int)", None, $"{clients[0].ProcessId}");
+        await commit;
+        foreach (var client in clients) await client.DisposeAsync();
+        // The new copy takes that transaction as running until a checkpoint says otherwise.
+        await watcher.AskAsync("checkpoint", None);
+        await old.UntilAsync(Rows, "1 3 4");
     }
 
     /// <summary>A rewind would give the later tablespace the folder that it has on the primary.</summary>

@@ -1,0 +1,14 @@
+namespace Drcm.Node.Replicas.Postgres.Access;
+
+/// <summary>Runs SQL statements that do not depend on each other.</summary>
+internal interface ISqlSession : IAsyncDisposable
+{
+    /// <returns>The columns of each row as text.</returns>
+    /// <param name="values">For <c>$1</c> and so on: texts, and no secrets.</param>
+    /// <exception cref="DatabaseException">The server refused the statement, or does not answer.</exception>
+    Task<List<string?[]>> AskAsync(string statement, CancellationToken cancellationToken, params string[] values);
+
+    /// <returns>The first column of the first row; null: it is NULL, or there is none.</returns>
+    /// <exception cref="DatabaseException">The server refused the statement, or does not answer.</exception>
+    Task<string?> OneAsync(string statement, CancellationToken cancellationToken, params string[] values);
+}

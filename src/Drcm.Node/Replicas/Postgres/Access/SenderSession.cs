@@ -1,0 +1,83 @@
+namespace Drcm.Node.Replicas.Postgres.Access;
+
+/// <summary>A session on a primary that has too many clients. Their commits may wait for the very standby that asks, so
+/// none would ever leave. A connection with <c>replication=database</c> runs SQL, and counts against
+/// <c>max_wal_senders</c> instead. It allows only the simple protocol, which Npgsql lacks, so each statement is a call
+/// of <c>psql</c>.</summary>
+internal sealed class SenderSession : ISqlSession
+{
+    /// <summary>Separates the rows from warnings, which come first.</summary>
+    private const string Start = "\u0002";
+
+    private const string Null = "\u001d", RowEnd = "\u001e", FieldEnd = "\u001f";
+
+    /// <summary>Adding up the files of a large database.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+
+    private readonly PrimaryAddress _primary;
+    private readonly DatabaseFiles _files;
+    private readonly DatabaseException _refusal;
+
+    private SenderSession(PrimaryAddress primary, DatabaseFiles files, DatabaseException refusal) =>
+        (_primary, _files, _refusal) = (primary, files, refusal);
+
+    /// <summary>Opens an ordinary session if the primary has room for one.</summary>
+    /// <exception cref="DatabaseException">The primary refuses for another reason, or does not answer.</exception>
+    public static async Task<ISqlSession> OpenIfFullAsync(
+        PrimaryAddress primary, DatabaseFiles files, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await DatabaseSession.OpenAsync(primary, files.Owner, cancellationToken);
+        }
+        catch (DatabaseException e) when (e.IsFull)
+        {
+            return new SenderSession(primary, files, e);
+        }
+    }
+
+    /// <remarks>Each failure <see cref="DatabaseException.IsFull"/>.</remarks>
+    public async Task<List<string?[]>> AskAsync(
+        string statement, CancellationToken cancellationToken, params string[] values)
+    {
+        string[] words =
+        [
+            "-XAtqw", "-v", "ON_ERROR_STOP=1", "-F", FieldEnd, "-R", RowEnd, "-P", $"null={Null}",
+            "-d", $"{_primary.PublicInfo(DatabaseSession.Name)} dbname=postgres replication=database",
+            "-c", $"prepare asked{Listed(values.Select(_ => "text"))} as {statement}",
+            "-c", $"\\echo -n {Start}",
+            "-c", $"execute asked{Listed(values.Select(Literal))}",
+        ];
+        try
+        {
+            var output = await new DatabasePrograms(_files).RunAsync(
+                "psql", words, Patience, cancellationToken,
+                environment: [.. _primary.Environment, "PGCLIENTENCODING=UTF8"]);
+            return output.Split(Start, 2) is [_, var rows]
+                ? Parse(rows)
+                : throw new DatabaseException("the answer of psql is too long");
+        }
+        catch (DatabaseException e)
+        {
+            throw new DatabaseException($"{_refusal.Message}; {e.Message}", _refusal.InnerException);
+        }
+    }
+
+    public async Task<string?> OneAsync(
+        string statement, CancellationToken cancellationToken, params string[] values) =>
+        await AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    /// <summary>The last row ends with a line break.</summary>
+    private static List<string?[]> Parse(string rows) => rows.Length == 0 ? [] :
+    [
+        .. rows[..^1].Split(RowEnd).Select(row => row.Split(FieldEnd).Select(f => f == Null ? null : f).ToArray()),
+    ];
+
+    private static string Listed(IEnumerable<string> items) =>
+        string.Join(", ", items) is { Length: > 0 } list ? $"({list})" : "";
+
+    private static string Literal(string value) =>
+        $"E'{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";
+}
