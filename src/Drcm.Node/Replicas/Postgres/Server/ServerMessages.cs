@@ -29,11 +29,17 @@ internal static partial class ServerMessages
 
     /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote it from their first text on.</summary>
     public static IEnumerable<string> WithoutData(string[] lines) =>
-        lines.Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l)).Select(l => SecretValue().Replace(SqlText().Replace(l, "***"), " ***"));
+        lines.Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l))
+            .Select(l => SecretValue().Replace(SqlText().Replace(WithoutArguments(l), "***"), " ***"));
 
     /// <returns>The text after the word, in the first line that has it.</returns>
     private static string? After(Regex word, string[] lines) =>
-        lines.Select(l => word.Match(l)).FirstOrDefault(m => m.Success)?.Result("$'").Trim();
+        lines.Select(l => word.Match(l)).FirstOrDefault(m => m.Success)?.Result("$'").Trim() is { } text
+            ? WithoutArguments(text)
+            : null;
+
+    /// <summary>If <c>ssl_passphrase_command</c> fails, PostgreSQL quotes it without the name of the setting.</summary>
+    private static string WithoutArguments(string text) => Arguments().Replace(text, "***");
 
     [GeneratedRegex($"({Ends}):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Fatal();
@@ -55,6 +61,13 @@ internal static partial class ServerMessages
     /// <summary>What follows the quoted name of a setting that may have a secret. A reload logs each new value.</summary>
     [GeneratedRegex(@"(?<=[""«»“]\s?[\w.]*(pass|secret|token|key|conninfo|\w\.\w)[\w.]*\s?[""«»”])\s.*[""«»“”].*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex SecretValue();
+
+    /// <summary>What follows the program in a quoted command. Korean has the word for it after the quote.</summary>
+    [GeneratedRegex(
+        """(?<=(\b(commande?|Befehl|orden|kommandot?|comando|команд\w|ბრძანებ\w+)|コマンド|命令)\s?\(?["«»]\s?\S+\s+)"""
+        + """[^\s»].*?(?=\s?["«»][^"«»]*$)|(?<="\S+\s+)\S.*(?=" 명령)""",
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Arguments();
 
     /// <summary>From a quote of SQL on. In French and Italian, an apostrophe follows one of these letters.</summary>
     [GeneratedRegex(@"((?<!\b[cdlns])'|\$\w*\$).*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]

@@ -23,6 +23,26 @@ public sealed class ServerMessagesTests
     [InlineData("LOG:  parameter \"work_mem\" changed to \"8MB\"", "LOG:  parameter \"work_mem\" changed to \"8MB\"")]
     public void WithoutData_ReloadLogsAValue_HidesItIfItMayBeSecret(string line, string shown) => Assert.Equal([shown], ServerMessages.WithoutData([line]));
 
+    [Theory]
+    [InlineData("command \"ecko hush\" failed", "command \"ecko ***\" failed")]
+    [InlineData("could not execute command \"a \"hu sh\" b\": no room", "could not execute command \"a ***\": no room")]
+    [InlineData("Befehl »ecko hush« fehlgeschlagen", "Befehl »ecko ***« fehlgeschlagen")]
+    [InlineData("la commande « ecko hush » a échoué", "la commande « ecko *** » a échoué")]
+    [InlineData("la commande « /bin/ask » a échoué", "la commande « /bin/ask » a échoué")]
+    [InlineData("ошибка команды \"ecko hush\"", "ошибка команды \"ecko ***\"")]
+    [InlineData("コマンド\"ecko hush\"の実行に失敗しました", "コマンド\"ecko ***\"の実行に失敗しました")]
+    [InlineData("\"ecko hush\" 명령 실패", "\"ecko ***\" 명령 실패")]
+    [InlineData("command \"/bin/ask\" failed", "command \"/bin/ask\" failed")]
+    [InlineData("could not load private key file \"/a b\"", "could not load private key file \"/a b\"")]
+    public void Messages_PassphraseCommandHasFailed_QuoteOnlyItsProgram(string logged, string shown)
+    {
+        string[] reload = [$"LOG:  {logged}", "LOG:  SSL configuration was not reloaded"];
+
+        Assert.Equal(shown, ServerMessages.Reason([$"FATAL:  {logged}"]));
+        Assert.Equal($"TLS: {shown}", ServerMessages.WhyNoTls(reload));
+        Assert.Equal([$"FATAL:  {shown}"], ServerMessages.WithoutData([$"FATAL:  {logged}"]));
+    }
+
     [Fact]
     public void WithoutData_StatementsAndErrorsOfClients_QuoteNoText() => Assert.Equal(
         ["LOG:  statement: alter role app password ***", "LOG:  statement: select ***", "LOG:  l'archivage a échoué", "FATAL:  no disk"],
