@@ -1,4 +1,3 @@
-using Drcm.Cli.Replicas.Postgres;
 using Drcm.Cli.Shell.Acting;
 using Drcm.Cli.Shell.Forecasts;
 using Drcm.Cli.Shell.Output;
@@ -66,7 +65,7 @@ internal static class ApplyCommand
         };
         if (!asJson) ShowLines(choices, path, text);
         if (isDryRun && await files.CopyAsync(client, request, choices, cancellationToken) is { } code) return code;
-        var others = await OtherDatabases.WarningsAsync(client, definition, file, cancellationToken);
+        var others = await OtherDataWarnings.OfAsync(client, definition, file, cancellationToken);
         if (isDryRun)
         {
             var forecast = await client.ForecastAsync(request, cancellationToken);

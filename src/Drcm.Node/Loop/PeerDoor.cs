@@ -18,8 +18,8 @@ internal sealed class PeerDoor(NodeId self, ClusterDefinition stored, LogIndex s
     /// <summary>What a node reports about the resources and alerts that it still has.</summary>
     private static readonly ImmutableArray<string> HandoverWords =
     [
-        ControlProtocol.SyncReport, ControlProtocol.DiskReport, ControlProtocol.PostgresDeleted,
-        ControlProtocol.PostgresSetAside, ControlProtocol.AlertsDelivered,
+        ControlProtocol.SyncReport, ControlProtocol.DiskReport, ControlProtocol.DataReport,
+        .. ControlProtocol.CopyReports, ControlProtocol.AlertsDelivered,
     ];
 
     /// <summary>Why a node that is not in the configuration may not ask.</summary>

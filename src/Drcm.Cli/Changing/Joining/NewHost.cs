@@ -6,7 +6,6 @@ using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Views.Protocol.Joining;
-using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Changing.Joining;
 
@@ -187,7 +186,7 @@ internal sealed partial class NewHost(string config, bool isSure)
 
     private void WriteAgreement(string spool, DatabaseDefinition row)
     {
-        var path = Path.Combine(spool, PostgresJoin.FileOf(row.Id));
+        var path = Path.Combine(spool, JoinAgreement.FileOf(row.Id));
         // The undo of the spool removes the folder.
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         _placed.AtUndo(() => File.Delete(path));

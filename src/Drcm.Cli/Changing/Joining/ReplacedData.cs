@@ -25,7 +25,7 @@ internal static class ReplacedData
         foreach (var row in definition.Replications.Where(r => MayRun(r.Follows) && !host.Names(r.Directory).IsEmpty))
         {
             var files = row.Mode == ReplicationMode.Mirror ? "all files" : "files of the same name";
-            yield return $"{files} in {row.Directory}, by those of the node with {row.Follows}; not kept";
+            yield return $"{files} in {row.Directory}, by those of the node with {row.Follows}; set aside";
         }
         // Every node removes the crontabs that it does not own.
         foreach (var crontab in definition.Resources.OfType<CrontabDefinition>())

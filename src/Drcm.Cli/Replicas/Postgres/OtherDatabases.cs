@@ -7,15 +7,6 @@ namespace Drcm.Cli.Replicas.Postgres;
 /// <summary>Other databases that are in the place of a copy. Their node replaces them only after a yes.</summary>
 internal static class OtherDatabases
 {
-    /// <summary>A sentence for each node that the file adds to a database, and that will not copy it.</summary>
-    public static async Task<ImmutableArray<string>> WarningsAsync(
-        ControlClient client, ClusterDefinition definition, string file, CancellationToken cancellationToken)
-    {
-        if (!definition.Resources.OfType<PostgresDefinition>().Any()) return [];
-        var request = ControlClient.Request(ControlProtocol.PostgresOtherData) with { File = file };
-        return (await FindAsync(client, request, cancellationToken))?.Warnings ?? [];
-    }
-
     /// <summary>Before <c>drcm postgres reinit</c>: asks if the node has another database.</summary>
     /// <param name="isSure">Nothing is asked.</param>
     /// <exception cref="ControlException">The user did not confirm, or the node has not received the yes.</exception>

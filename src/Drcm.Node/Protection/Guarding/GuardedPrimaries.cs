@@ -51,6 +51,6 @@ internal sealed unsafe class GuardedPrimaries(GuardMemory memory, string runDir,
         if (!_table.Stop(place) || _said[place] == server) return;
         _said[place] = server;
         log.Begin("the lease is over, and drcmd reports no confirmation of replicas: stopped the primary of "u8)
-            .Add("PostgreSQL, process "u8).Add(server).End();
+            .Add("a database, process "u8).Add(server).End();
     }
 }

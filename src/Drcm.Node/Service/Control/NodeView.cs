@@ -78,7 +78,8 @@ internal sealed class NodeView(
                 ? status.Cluster with { Pair = pair with { ConflictAt = conflictAt } }
                 : status.Cluster,
             HistoryBeginsAfter = history.BeginsAfter.Value,
-            Key = new KeyLine(ring.Fingerprint, rotation?.Fingerprint, StatusReport.Word(rotation?.Step ?? KeyStep.Done)),
+            Key = new KeyLine(
+                ring.Fingerprint, rotation?.Fingerprint, StatusReport.Word(rotation?.Step ?? KeyStep.Done)),
         });
     }
 

@@ -14,7 +14,7 @@ public static partial class SecretSettings
     private const string Places = """(\s*(/(etc|home|opt|root|run|srv|usr|var)/[\w./-]+|--?[a-z]+|"?%p"?)(?!\w))+""";
 
     /// <summary>What precedes the name in cm.cfg, in a diff of two such files, and in a list of changes.</summary>
-    private const string Begin = """(^[\s#+-]*([\w.-]+\s*,\s*"?)?|postgres:\S+: | -> )""";
+    private const string Begin = """(^[\s#+-]*([\w.-]+\s*,\s*"?)?|[a-z]:\S+: | -> )""";
 
     /// <exception cref="RegexMatchTimeoutException">The line is too difficult.</exception>
     public static IEnumerable<Range> In(string line) => !line.Contains('=') ? []

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
-using Drcm.StateMachine.Views.Protocol.Postgres;
+using Drcm.StateMachine.Views.Protocol.Joining;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
@@ -21,7 +21,7 @@ internal sealed class Agreement(string memory)
     private static readonly TimeSpan AgeMax = TimeSpan.FromDays(1);
 
     private readonly string _path = $"{memory}@agreed";
-    private readonly string _ofJoin = memory + PostgresJoin.Ending;
+    private readonly string _ofJoin = memory + JoinAgreement.Ending;
 
     /// <summary>Names the data in a directory. Clones have the same system identifier, and a cluster can get further
     /// databases, so the name also depends on the folder and on its databases.</summary>

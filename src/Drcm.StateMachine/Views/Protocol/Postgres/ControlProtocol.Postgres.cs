@@ -35,4 +35,10 @@ public static partial class ControlProtocol
     public const string PostgresSetAside = "postgres_set_aside";
 
     private const string ServerRestart = PostgresRestart;
+
+    /// <summary>Asks which nodes have another database in the place of a copy that a file adds.</summary>
+    public static string OtherData => PostgresOtherData;
+
+    /// <summary>The words with which a node reports about its own copy of a database.</summary>
+    public static ImmutableArray<string> CopyReports { get; } = [PostgresDeleted, PostgresSetAside];
 }

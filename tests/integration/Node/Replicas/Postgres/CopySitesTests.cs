@@ -7,7 +7,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Views.Protocol.Postgres;
+using Drcm.StateMachine.Views.Protocol.Joining;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
@@ -89,7 +89,7 @@ public sealed class CopySitesTests
         await using var database = await TestDatabase.MakePrimaryAsync();
         using var directory = new TemporaryDirectory();
         directory.Make("postgres");
-        directory.Write(PostgresJoin.FileOf(new ResourceId(ResourceKind.Postgres, "a/b")), $"{database.Files.Data}\n");
+        directory.Write(JoinAgreement.FileOf(new ResourceId(ResourceKind.Postgres, "a/b")), $"{database.Files.Data}\n");
 
         var site = await FindAsync(database, directory, key: 1);
 

@@ -7,7 +7,7 @@ using Drcm.StateMachine.Events.Databases;
 using Drcm.TestHosts;
 using Xunit;
 
-namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Init;
 
 /// <summary>A database begins with the PostgreSQL that a node has, and the others copy it over the network.</summary>
 [Calm]

@@ -3,7 +3,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Xunit;
 
-namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Init;
 
 /// <summary>An administrator starts a former standby as a primary, which keeps its timeline, and begins the database with it.</summary>
 [Calm]

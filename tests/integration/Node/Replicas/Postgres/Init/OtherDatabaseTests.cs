@@ -5,7 +5,7 @@ using Drcm.StateMachine.Events.Databases;
 using Drcm.TestHosts;
 using Xunit;
 
-namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
+namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Init;
 
 /// <summary>A node is to copy a database, and has another one in that place.</summary>
 [Calm]

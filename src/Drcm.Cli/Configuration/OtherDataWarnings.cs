@@ -1,0 +1,22 @@
+namespace Drcm.Cli.Configuration;
+
+/// <summary>The warnings of an apply about nodes that have another database in the place of their copy.</summary>
+internal static class OtherDataWarnings
+{
+    /// <summary>A sentence for each node that the file adds to a database, and that will not copy it.</summary>
+    public static async Task<ImmutableArray<string>> OfAsync(
+        ControlClient client, ClusterDefinition definition, string file, CancellationToken cancellationToken)
+    {
+        if (!definition.Resources.OfType<DatabaseDefinition>().Any()) return [];
+        try
+        {
+            var request = ControlClient.Request(ControlProtocol.OtherData) with { File = file };
+            return [.. await client.OneAsync(request, answer => answer.Warnings, cancellationToken)];
+        }
+        catch (ControlException e) when (e.Code == ExitCodes.Usage)
+        {
+            // The daemon is of a release that does not know the question.
+            return [];
+        }
+    }
+}
