@@ -90,6 +90,7 @@ internal static class EveryKey
         answers, {program}, check_interval=60
         [CM_REPLICATION]
         files, ip:web, {directory}/files, mirror, every=1, key={directory}/key, port={port}
+        more, ip:web, {directory}/more, copy, owners=name, exclude=*.tmp, via=beta:127.0.0.22
         [CM_ALERTS]
         mail, to=root@example.com, from=root@example.com, relay=127.0.0.1:{port}, tls=starttls, user=root, password_file={directory}/password
         webhook, url=http://127.0.0.1:{port}/hook, secret_file={directory}/secret

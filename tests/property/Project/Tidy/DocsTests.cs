@@ -49,9 +49,12 @@ public sealed partial class DocsTests
     [Fact]
     public void Keys_InTheDocs_Exist() => Assert.Empty(Pages.SelectMany(p => WrongKeys(File.ReadAllText(p)).Select(k => $"{Path.GetRelativePath(Root, p)}: {k}")));
 
+    /// <summary>The changelog grows with each release, and is read by section.</summary>
     [Fact]
     public void Pages_All_AreShortEnoughToRead() => Assert.DoesNotContain(
-        Pages.Select(p => Path.GetRelativePath(Root, p)), p => File.ReadLines(Path.Combine(Root, p)).Count() > (Path.GetDirectoryName(p) == "docs" ? AdministratorsLinesMax : LinesMax));
+        Pages.Select(p => Path.GetRelativePath(Root, p)).Where(p => p != "CHANGELOG.md"),
+        p => File.ReadLines(Path.Combine(Root, p)).Count()
+            > (Path.GetDirectoryName(p) == "docs" ? AdministratorsLinesMax : LinesMax));
 
     [Theory]
     [InlineData("[gone](docs/gone.md)")]
