@@ -10,8 +10,11 @@ BLOCK_BYTES=4096
 
 # Asks whether the directory $1 may be pushed, and sets aside and aside_room. 1 with the reason: it may not.
 begin_directory() {
-    local begun=$token token side active may_push why_not peer_lock own_lock
-    ask_cluster "$push_list" --directory "$1" --user "$BACKUP_USER" || why_not='the cluster cannot be asked'
+    local begun=$token token side active may_push why_not peer_lock own_lock new_list=--new-list
+    # Earlier releases read only this list, so their complete pushes show nothing about the other directories.
+    [ "${running_list:-}" != "$(list_of "$push_list")" ] || new_list=''
+    ask_cluster "$push_list" --directory "$1" --user "$BACKUP_USER" ${new_list:+"$new_list"} ||
+        why_not='the cluster cannot be asked'
     [ "${may_push:-}" = yes ] && [ "$token" = "$begun" ] && return 0
     sync_error "$1 is not pushed: ${why_not:-the resources have moved meanwhile}"
     return 1

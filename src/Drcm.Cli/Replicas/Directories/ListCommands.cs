@@ -27,14 +27,20 @@ internal static class ListCommands
             Description = "the script asks again with --directory, and keeps replaced files where the answer says",
         };
         var user = new Option<string>("--user") { Description = "account on the other node; default: root" };
+        var newList = new Option<bool>("--new-list")
+        {
+            Description = "the directory is from a list that earlier releases did not read",
+        };
         var command = new Command(name, description) { list, primary, backup, overwrite, directory };
-        foreach (var option in token is null ? [setsAside, user] : new Option[] { token }) command.Options.Add(option);
+        Option[] more = token is null ? [setsAside, user, newList] : [token];
+        foreach (var option in more) command.Options.Add(option);
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
             var request = new SyncRequest(
                 parsed.GetRequiredValue(list), Overwrite: parsed.GetValue(overwrite), Primary: parsed.GetRequiredValue(primary), Backup: parsed.GetRequiredValue(backup),
                 Token: token is null ? 0 : parsed.GetValue(token), SetsAside: parsed.GetValue(setsAside),
-                Directory: parsed.GetValue(directory) ?? "", User: parsed.GetValue(user) ?? "root");
+                Directory: parsed.GetValue(directory) ?? "", User: parsed.GetValue(user) ?? "root",
+                NewList: parsed.GetValue(newList));
             await foreach (var answer in client.SyncAsync(what, request, cancellationToken))
             {
                 if (answer.Grant is { } grant) Print(grant);

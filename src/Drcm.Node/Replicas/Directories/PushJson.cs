@@ -15,10 +15,11 @@ namespace Drcm.Node.Replicas.Directories;
 /// <param name="Versions">What the source descends from; the last one is its present version.</param>
 /// <param name="User">Account of the receiving rsync.</param>
 /// <param name="IsDirectoryDone">The push of the directory is complete. A list may have further ones.</param>
+/// <param name="IsNewList">The directory is from a list that scripts before feature level 5 did not read.</param>
 internal sealed record PeerQuestion(
     string Name, long Token, string Lineage, bool IsDone, string Primary, string Backup, bool IsOverwriting = false,
     bool SetsAside = false, string Directory = "", string Rules = "", string Versions = "", string User = "",
-    bool IsDirectoryDone = false);
+    bool IsDirectoryDone = false, bool IsNewList = false);
 
 /// <param name="WhyNot">The reason for a refusal, one sentence; empty: the push may begin, or its end was recorded.</param>
 /// <param name="Lock">Lock file that the receiving rsync has to hold.</param>

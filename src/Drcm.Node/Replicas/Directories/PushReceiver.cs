@@ -55,7 +55,8 @@ internal sealed class PushReceiver
         var leave = await AskAsync(node, question, cancellationToken);
         if (leave.WhyNot.Length > 0) return leave;
         // Such a node accepts an empty lineage only if it has none, and a single token if that is its newest.
-        if (!leave.IsJudged && (await AcceptsAsync("") || !await AcceptsAsync($"{question.Token}")))
+        if (!leave.IsJudged
+            && (question.IsNewList || await AcceptsAsync("") || !await AcceptsAsync($"{question.Token}")))
             leave = leave with { Aside = AsideRule.FolderOf(question.Directory, new LogIndex(question.Token)) };
         var now = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         return leave.Aside.Length == 0 ? leave : leave with { Aside = $"{leave.Aside}/{now}-{CopyRecords.NewName()}" };
@@ -118,7 +119,7 @@ internal sealed class PushReceiver
             return new PeerAnswer(_received.WhyNotWithoutKeeping(place.Name, from, question.IsOverwriting) ?? "", "");
         if (place.Directory.Length == 0) return new PeerAnswer("", "", IsJudged: true);
         return CopyVersion.ParseAll(question.Versions) is { IsEmpty: false } offered
-            ? _received.Begin(place, from, new LogIndex(question.Token), offered, question.User)
+            ? _received.Begin(place, from, new LogIndex(question.Token), offered, question.User, question.IsNewList)
             : No("a question that makes no sense");
     }
 

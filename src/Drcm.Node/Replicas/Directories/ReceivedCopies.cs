@@ -18,14 +18,15 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
 
     /// <summary>Records that a push begins.</summary>
     /// <param name="user">Account of the receiving rsync.</param>
+    /// <param name="isNewList">The pushes of earlier releases have left this directory out.</param>
     /// <returns>The answer without its lock.</returns>
     public PeerAnswer Begin(
-        CopyPlace place, NodeId from, LogIndex token, ImmutableArray<CopyVersion> offered, string user)
+        CopyPlace place, NodeId from, LogIndex token, ImmutableArray<CopyVersion> offered, string user, bool isNewList)
     {
         var (records, lineage) = (copies.Records, copies.Of(place.Name));
         var (record, facts) = (records.Of(place), records.FactsOf(place));
         // An earlier release has recorded a complete push of this owner, but not its version.
-        var verdict = record is null && !records.AreComplete(place.Name) && lineage.Newest == token
+        var verdict = record is null && !isNewList && !records.AreComplete(place.Name) && lineage.Newest == token
             ? CopyVerdict.Continued
             : AsideRule.Judge(record, lineage, facts, offered, at => DirectoryLook.IsQuietSince(place.Directory, at));
         if (record is null) Sweep(place, token);

@@ -59,7 +59,7 @@ internal sealed partial class Replicator
         if (request.Directory.Length > 0)
         {
             var versions = _copies.Records.Pushing(new CopyPlace(name, request.Directory), side.Token);
-            question = question with { Versions = versions, User = request.User };
+            question = question with { Versions = versions, User = request.User, IsNewList = request.NewList };
         }
         var leave = await (request.Directory.Length == 0
             ? _receiver!.AskAsync(other, question, cancellationToken)

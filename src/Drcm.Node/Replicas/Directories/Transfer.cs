@@ -61,7 +61,7 @@ internal sealed class Transfer(
         _ when RsyncOutput.HasNotKept(result.Output) => RsyncOutput.IsFull(result.Output)
             ? NoRoom("the files")
             : $"{row.User} cannot move the files that the push replaces to {Folder} on {to.Id}, so they stay; "
-                + "correct the permissions there",
+                + (leave.IsJudged ? "correct the permissions there" : $"upgrade {to.Id}, which then makes that folder"),
         _ => RsyncOutput.Explain(result.ExitCode, result.Output, $"{row.User}@{_target.Address}", row.Directory),
     });
 

@@ -119,6 +119,29 @@ public sealed class SetAsideStories
     }
 
     [Fact]
+    public async Task Script_ListThatEarlierScriptsDidNotRead_KeepsWhatItsFirstPushReplaces()
+    {
+        const string site = $"""
+            mkdir {Www} /var/extra; cd /etc/drcm/my_cluster_conf
+            echo RsyncMirror {Www} >testfs_sync_list.sh
+            echo RsyncMirror /var/extra >"$(hostname -s)_testfs_sync_list.sh"
+            """;
+        await using var cluster = await SyncCluster.StartAsync(
+            "", $"{site}\necho 22 >{Www}/index; echo 1 >/var/extra/a",
+            $"{site}\necho 1 >{Www}/index; echo only >/var/extra/b");
+        // The complete push of an earlier script.
+        await cluster.OnAsync(1, """
+            token=$(drcm sync begin testfs node1 node2 | sed -n 's/^token=//p')
+            drcm sync end testfs node1 node2 --token $token
+            """);
+
+        await cluster.OnAsync(1, SyncCluster.Script);
+
+        Assert.Equal("b=only", await cluster.AsideAsync(2, "/var/extra"));
+        Assert.Equal($"{Www} 22", await cluster.OnAsync(2, $"echo {Www}* $(cat {Www}/index)"));
+    }
+
+    [Fact]
     public async Task Script_EachDirectoryOfAList_IsKeptUnlessItIsAnOlderState()
     {
         const string site = $"""
