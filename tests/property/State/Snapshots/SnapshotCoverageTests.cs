@@ -81,6 +81,8 @@ public sealed class SnapshotCoverageTests
         ImmutableSortedDictionary<string, Unfitness> unfit => unfit.Add("check:haproxy", new Unfitness("haproxy.service is failed", DateTimeOffset.UnixEpoch)),
         ImmutableSortedDictionary<string, LogIndex> copies => copies.Add("sites", new LogIndex(7)).Add("www", new LogIndex(3)),
         ImmutableSortedDictionary<string, DatabaseState> databases => databases.Add("shop", StateSamples.Database),
+        ImmutableSortedDictionary<string, SetAsideData> kept =>
+            kept.Add("/a", new("www", "/a", 1, "a push", DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue)),
         ImmutableSortedDictionary<string, DiskState> disks => disks.Add("r0", StateSamples.Disk),
         ImmutableSortedDictionary<string, WishNote> parts => parts.Add("n1", StateSamples.Note),
         ImmutableSortedDictionary<NodeId, NodeState> nodes => nodes.Remove(new NodeId("n2")),

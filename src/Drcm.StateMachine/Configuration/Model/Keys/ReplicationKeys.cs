@@ -28,7 +28,7 @@ internal static class ReplicationKeys
         Key("via", KeyTypes.Text, new(_ => "", "the first keep_alive_ip"), r => r.Via,
             (r, value) => r with { Via = value },
             "NODE:ADDRESS, separated by blanks: the addresses at which these nodes receive pushes.",
-            "via=n1:10.9.0.1 n2:10.9.0.2", FeatureLevel.Fifth),
+            "via=cmnode2:10.9.0.2", FeatureLevel.Fifth),
     ];
 
     private static ConfigKey<ReplicationDefinition, T> Key<T>(
