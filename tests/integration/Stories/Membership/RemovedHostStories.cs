@@ -103,7 +103,7 @@ public sealed class RemovedHostStories : IDisposable
         _cluster.Start(4, "");
 
         await _cluster.UntilAsync(4, "it has stopped", s => s.IsRemoved && _cluster.RunnerOf("app4") == "n1", Test);
-        await DoneAsync(1, "config", "rollback", "--config", _cluster.ConfigOf(1));
+        await DoneAsync(1, "config", "rollback", "--config", ConfigWithSpool());
         await _cluster.UntilAsync(4, "it is back", s => !s.IsRemoved && _cluster.RunnerOf("app4") == "n4", Test);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3, 4], Test);
     }
@@ -120,7 +120,7 @@ public sealed class RemovedHostStories : IDisposable
         var versions = Path.Combine(_cluster.SpoolOf(1), "configurations");
         await _cluster.UntilAsync(1, "both are kept", _ => Directory.GetFiles(versions, "*.cfg").Length == 2, Test);
         var rollback =
-            $"{RunProgram.Drcm} config rollback --config {_cluster.ConfigOf(1)} --socket {_cluster.Socket(1)}";
+            $"{RunProgram.Drcm} config rollback --config {ConfigWithSpool()} --socket {_cluster.Socket(1)}";
         Task<ProgramResult> AnswerAsync(string word) =>
             RunProgram.ToEndAsync("/bin/sh", ["-c", $"echo {word} | {Terminal} -qec '{rollback}' /dev/null"], Test);
 
@@ -146,6 +146,16 @@ public sealed class RemovedHostStories : IDisposable
 
         Assert.False((await _cluster.UntilAtHomeAsync(4, [1, 2, 3, 4], Test)).IsRemoved);
         Assert.Empty((await _cluster.UntilAtHomeAsync(1, [1, 2, 3, 4], Test)).RemovedHosts);
+    }
+
+    /// <summary>A rollback finds the earlier files by <c>spool_dir</c>, which these daemons get as an option.</summary>
+    private string ConfigWithSpool()
+    {
+        var (own, section) = (_cluster.ConfigOf(1), "[CM_SERVER]\n");
+        var text = File.ReadAllText(own)
+            .Replace(section, $"{section}spool_dir = {_cluster.SpoolOf(1)}\n", StringComparison.Ordinal);
+        File.WriteAllText($"{own}.spool", text);
+        return $"{own}.spool";
     }
 
     private static void AssertNoted(ClusterStatus status, string words)

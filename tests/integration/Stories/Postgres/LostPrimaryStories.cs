@@ -4,7 +4,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories.Postgres;
 
 /// <summary>A primary that acknowledges rows alone outlives its daemon.</summary>
-[Calm]
+[Timed]
 public sealed class LostPrimaryStories
 {
     private const string Accept = "drcm postgres accept-loss shop node2 --yes";
@@ -15,7 +15,7 @@ public sealed class LostPrimaryStories
     [Fact]
     public async Task AcceptLoss_StandbyStreamsFromThePrimary_IsRefusedUntilItsHostIsOff()
     {
-        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, "remote=node2 node3");
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story, "remote=node2 node3");
         await ShopCluster.RunAsync(shop[1], "drcm postgres init shop --yes");
 
         await shop[1].KillAsync(Test);

@@ -1,11 +1,12 @@
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
 
 /// <summary>With <c>sync=always</c>, no commit is acknowledged without <c>sync_copies</c> standbys.</summary>
-[Calm]
+[Timed]
 public sealed class WaitingCommitStories
 {
     private const string Both = "sync=always, sync_copies=2";
@@ -16,8 +17,8 @@ public sealed class WaitingCommitStories
     [Fact]
     public async Task Init_StandbyIsOff_CommitsWaitUntilItHasItsCopy()
     {
-        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, Both);
-        await shop[3].PowerOffAsync(Test);
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story, Both);
+        await LoseThirdAsync(shop);
 
         var said = await ShopCluster.RunAsync(shop[1], "drcm postgres init shop --yes 2>&1");
 
@@ -28,16 +29,22 @@ public sealed class WaitingCommitStories
     [Fact]
     public async Task Apply_StandbyIsOff_CommitsWaitUntilItIsBack()
     {
-        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story);
         await shop.BeginAsync();
-        await shop[3].PowerOffAsync(Test);
-        var file = ShopCluster.Configuration(ClusterTiming.Calm, Both);
+        await LoseThirdAsync(shop);
+        var file = ShopCluster.Configuration(ClusterTiming.Story, Both);
 
         var answer = await shop[1].Control.CommandAsync(
             new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: file), Test);
 
         Assert.Contains(answer.Lines, line => line.StartsWith("COMMITS WILL WAIT", StringComparison.Ordinal));
         await CommitEndsOnlyWithAsync(shop, shop[3]);
+    }
+
+    private static async Task LoseThirdAsync(ShopCluster shop)
+    {
+        await shop[3].PowerOffAsync(Test);
+        await shop.UntilAsync("node3 is down", s => s.Nodes[2].Status == NodeStatus.Down);
     }
 
     private static async Task CommitEndsOnlyWithAsync(ShopCluster shop, HostDaemon missing)

@@ -26,7 +26,9 @@ internal sealed class LostPrimary(CopySite site)
             (_open, _hasAnswered) = (null, false);
             return false;
         }
+#pragma warning disable VSTHRD002 // The task is complete.
         if (_open is { IsCompletedSuccessfully: true } done) _hasAnswered = done.Result;
+#pragma warning restore VSTHRD002
         if (_open is null || (_open.IsCompleted && Stopwatch.GetElapsedTime(_askedAt) >= AskInterval))
             (_open, _askedAt) = (AnswersAsync(primary), Stopwatch.GetTimestamp());
         return _hasAnswered;
