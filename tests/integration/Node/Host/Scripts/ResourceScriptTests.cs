@@ -23,7 +23,7 @@ public sealed class ResourceScriptTests : IDisposable
         string[] scripts = [.. Directory.GetFiles(ResourceScripts.Directory), .. Directory.GetFiles(UtilityShell.Utilities)];
         Assert.True(scripts.Length >= 27);
         Assert.All(scripts, s => Assert.True(File.GetUnixFileMode(s).HasFlag(UnixFileMode.OtherExecute), s));
-        var check = await _runner.RunAsync(Sample.Shell("") with { Words = ["shellcheck", .. scripts] }, Test);
+        var check = await _runner.RunAsync(Sample.Shell("") with { Words = ["shellcheck", "-x", .. scripts] }, Test);
         Assert.SkipUnless(check.HasStarted, "needs shellcheck: install it");
         Assert.Equal("", check.Output);
     }
