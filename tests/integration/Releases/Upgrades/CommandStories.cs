@@ -40,7 +40,10 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
 
     /// <summary>They have no request of their own: they read files and variables first, or what every daemon answers to <c>status</c>.</summary>
     private static readonly string[] WithoutRequest =
-        ["config edit", "config rollback", "drbd fence-peer", "node remove", "postgres status"];
+    [
+        "aside list", "aside remove", "config edit", "config rollback", "drbd fence-peer", "node remove",
+        "postgres status",
+    ];
 
     private readonly LoopbackCluster _cluster = new();
     private readonly TemporaryDirectory _files = new();
