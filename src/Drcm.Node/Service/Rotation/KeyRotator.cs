@@ -48,14 +48,19 @@ internal sealed partial class KeyRotator
         _requests.Serve(PeerKind.Key, AnswerAsync);
     }
 
-    /// <summary>Starts a rotation, or reports the progress of the present one; on any node.</summary>
-    /// <exception cref="PeerUnreachableException">The leader does not answer.</exception>
+    /// <summary>Starts a rotation, or reports the progress of the present one; on any node. Like other commands, it
+    /// waits for a leader that answers. A repeated request only reports the progress.</summary>
+    /// <exception cref="PeerUnreachableException">The leader refuses this node.</exception>
     public async Task<KeyAnswer> AskLeaderAsync(string verb, CancellationToken cancellationToken)
     {
-        if (_loop.IsRemoved) return new KeyAnswer(false, PeerDoor.NoSay(_self.Value));
-        if (_log.Leadership.Leader is not { } leader) return new KeyAnswer(false, "no leader is known");
-        var request = new KeyRequest(verb).ToBytes();
-        return KeyAnswer.Read(await _requests.AskAsync(leader, PeerKind.Key, request, cancellationToken));
+        var end = MonotonicClock.Now + ControlProtocol.CommandPatience;
+        while (!_loop.IsRemoved)
+        {
+            var answer = await AskLeaderOnceAsync(new KeyRequest(verb), cancellationToken);
+            if (answer.Progress is not null || MonotonicClock.Now >= end) return answer;
+            await Task.Delay(Pace, cancellationToken);
+        }
+        return new KeyAnswer(false, PeerDoor.NoSay(_self.Value));
     }
 
     /// <summary>Runs until cancelled.</summary>
@@ -67,6 +72,19 @@ internal sealed partial class KeyRotator
             var isUnderWay = await AdvanceAsync(cancellationToken);
             await Task.WhenAny(begins, CommonPause.EndAsync(isUnderWay ? Pace : IdlePace, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    private async Task<KeyAnswer> AskLeaderOnceAsync(KeyRequest request, CancellationToken cancellationToken)
+    {
+        if (_log.Leadership.Leader is not { } leader) return new KeyAnswer(false, "no leader is known");
+        try
+        {
+            return KeyAnswer.Read(await _requests.AskAsync(leader, PeerKind.Key, request.ToBytes(), cancellationToken));
+        }
+        catch (PeerUnreachableException e) when (!e.IsRefused)
+        {
+            return new KeyAnswer(false, e.Message);
         }
     }
 
