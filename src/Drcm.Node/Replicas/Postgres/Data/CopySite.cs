@@ -46,6 +46,8 @@ internal sealed record CopySite(
     public SettingsMemory Settings =>
         LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@settings"));
 
+    public UnusedCluster Unused { get; } = new();
+
     public IdleReceiver Receiver { get; } = new();
 
     /// <summary>The lines that cm.cfg has for the server now.</summary>

@@ -6,20 +6,13 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 internal static class StoredData
 {
     /// <summary>PostgreSQL gives greater numbers to what users create.</summary>
-    private const long FirstUserNumber = 16384;
+    public const long FirstUserNumber = 16384;
 
     /// <summary>Whether the directory contains more than the empty databases of a new cluster.</summary>
     public static bool HasUserData(DatabaseFiles files) => BestEffort.Read(
         () => Directory.EnumerateFileSystemEntries(Path.Combine(files.Data, "pg_tblspc")).Any()
             || UsedDatabases(files).Any(),
         true);
-
-    /// <summary>The directory is empty, or a stopped cluster in which nothing was ever created, not even a role.
-    /// </summary>
-    public static bool IsUnused(DatabaseFiles files) =>
-        BestEffort.Read(() => !Directory.EnumerateFileSystemEntries(files.Data).Any(), false)
-        || (ControlFile.Of(files) is { System: not 0, IsStandby: false, NextObject: <= (uint)FirstUserNumber }
-            && !File.Exists(files.OwnSettings) && !File.Exists(files.BackupLabel) && !HasUserData(files));
 
     /// <summary>The numbers of the databases that users have created or filled.</summary>
     /// <exception cref="IOException">The directory cannot be read.</exception>

@@ -42,7 +42,7 @@ internal sealed class RestoredExchange(CopySite site)
         {
             if (!restored.IsThere) throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
             await new DatabaseServer(_files).StopAsync(cancellationToken);
-            isUnused = StoredData.IsUnused(_files) && new FileInfo(_files.Wal).LinkTarget is null;
+            isUnused = site.Unused.IsIn(_files) && new FileInfo(_files.Wal).LinkTarget is null;
             isUnused &= settings.Save().Length == 0;
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
             await SiblingFolders.SwapAsync(_files.Owner, _files.Data, restored.Path);

@@ -77,7 +77,7 @@ internal sealed class CopyReturn(CopySite site, DatabaseServer server, Maintenan
         await server.StopAtOnceAsync();
         new FormerServer(site).Forget();
         site.Memory.Replace();
-        await _backup.UseAsync(copied, StoredData.IsUnused(site.Files) ? FormerData.Unused : former);
+        await _backup.UseAsync(copied, site.Unused.IsIn(site.Files) ? FormerData.Unused : former);
         new RewindMark(site.Files).Remove();
         site.Agreement.Forget();
     }

@@ -15,8 +15,7 @@ internal sealed class ForeignServer(CopySite site, DatabaseServer server, Mainte
         hold.RefuseChange();
         new FormerServer(site).Note(running);
         if (running.Unit() is { } unit) await DistributionUnit.MaskAsync(site, unit, cancellationToken);
-        // The checkpoint also shows whether anybody has used the cluster.
-        await ShortenStopAsync(running, cancellationToken);
+        await PrepareStopAsync(running, cancellationToken);
         // An orderly stop would archive a segment of this empty cluster, under a name that the database has, too.
         if (running.IsPrimary && order.History is [.., var last] && last.Node != site.Self
             && !StoredData.HasUserData(site.Files))
@@ -24,18 +23,20 @@ internal sealed class ForeignServer(CopySite site, DatabaseServer server, Mainte
         await server.StopAsync(cancellationToken);
     }
 
-    /// <summary>The last checkpoint of a server takes the shorter the newer the one before it is. Clients are served meanwhile.</summary>
-    private async Task ShortenStopAsync(Postmaster running, CancellationToken cancellationToken)
+    /// <summary>Makes a checkpoint while clients are still served, which shortens the stop. Then asks whether anybody
+    /// has used the cluster.</summary>
+    private async Task PrepareStopAsync(Postmaster running, CancellationToken cancellationToken)
     {
         if (!running.IsPrimary) return;
         try
         {
             await using var session = await DatabaseSession.OpenAsync(running, site.Files.Owner, cancellationToken);
             _ = await session.AskAsync("checkpoint", cancellationToken);
+            await site.Unused.AskAsync(site.Files, running, cancellationToken);
         }
         catch (DatabaseException e)
         {
-            site.Notice($"{site.Database}: no checkpoint before the restart: {e.Message}");
+            site.Notice($"{site.Database}: the server did not answer before its restart: {e.Message}");
         }
     }
 }

@@ -48,6 +48,8 @@ public sealed class FirstCopyTests : IAsyncDisposable
         var second = await MakeAsync(Second);
         await File.AppendAllTextAsync(second.Files.Settings, $"archive_mode = on\narchive_command = 'touch {second.Beside("archived")}'\n", Test);
         await second.StartPlainAsync();
+        // Autovacuum does that in its first minutes. Long statistics take numbers as objects do.
+        await second.AskAsync("analyze");
 
         await FollowAsync();
 
@@ -57,13 +59,16 @@ public sealed class FirstCopyTests : IAsyncDisposable
         Assert.Empty(second.Kept());
     }
 
-    [Fact]
-    public async Task Follow_ClusterWithOnlyARole_IsSetAside()
+    [Theory]
+    [InlineData("create role mine")]
+    [InlineData("create view mine as select 1")]
+    [InlineData("select lo_from_bytea(7, 'mine'), lo_create(0)")]
+    public async Task Follow_ClusterWithAnObjectThatHasNoFile_IsSetAside(string statement)
     {
         await BeginAsync();
         var second = await MakeAsync(Second);
         await second.StartPlainAsync();
-        await second.AskAsync("create role mine");
+        await second.AskAsync(statement);
 
         await FollowAsync();
 
