@@ -29,6 +29,19 @@ choose_options() {
     rsync_options+=(${delay:+"$delay"} ${BACKUP_SYNC_KBPS:+--bwlimit="$BACKUP_SYNC_KBPS"})
 }
 
+# Prints a checksum of the site's options $1, and of the files with patterns that they name.
+# When it changes, a push may replace files that earlier pushes have left alone.
+checksum_of_options() {
+    local rest=$1 named='--(exclude|include)-from[=[:space:]]+([^[:space:]]+)(.*)'
+    {
+        echo "$1"
+        while [[ $rest =~ $named ]]; do
+            rest=${BASH_REMATCH[3]}
+            cat -- "${BASH_REMATCH[2]}" </dev/null 2>/dev/null || :
+        done
+    } | cksum | cut -d ' ' -f 1
+}
+
 # Prints why a push cannot have the option $1, or nothing.
 why_refused() {
     local option=$1

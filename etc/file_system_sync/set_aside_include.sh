@@ -13,7 +13,7 @@ begin_directory() {
     local begun=$token token side active may_push why_not peer_lock own_lock new_list=--new-list
     # Earlier releases read only this list, so their complete pushes show nothing about the other directories.
     [ "${running_list:-}" != "$(list_of "$push_list")" ] || new_list=''
-    ask_cluster "$push_list" --directory "$1" --user "$BACKUP_USER" ${new_list:+"$new_list"} ||
+    ask_cluster "$push_list" --directory "$1" --rules "$rules" --user "$BACKUP_USER" ${new_list:+"$new_list"} ||
         why_not='the cluster cannot be asked'
     [ "${may_push:-}" = yes ] && [ "$token" = "$begun" ] && return 0
     sync_error "$1 is not pushed: ${why_not:-the resources have moved meanwhile}"
@@ -24,7 +24,7 @@ begin_directory() {
 end_directory() {
     local answer folder
     if ! answer=$("$DRCM" sync end "$push_list" "$(primary_node)" "$(backup_node)" --token "$token" --directory "$1" \
-        ${sync_overwrite:+"$sync_overwrite"}); then
+        --rules "$rules" ${sync_overwrite:+"$sync_overwrite"}); then
         sync_error "$1 was copied, but $push_to could not record it, see above"
         return 0
     fi

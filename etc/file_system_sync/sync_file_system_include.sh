@@ -112,10 +112,11 @@ check_source() {
 # $1: directory, $2: the site's options as one word; then more options of rsync.
 # Where to, and what to run there, is in push_*; push_to empty: nowhere. push_list empty: not to a node.
 push_directory() {
-    local directory=${1%/} status=0 errors rsync_options rsync_command remote_options aside='' aside_room=''
+    local directory=${1%/} status=0 errors rsync_options rsync_command remote_options rules aside='' aside_room=''
     local ssh="${SSH:-ssh} -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10"
     read -ra rsync_command <<<"${RYSNC:-rsync}"
     choose_options "$2" || return 0
+    rules=$(checksum_of_options "$2")
     shift 2
     check_source "$directory" || return 0
     [ -n "$push_to" ] || return 0

@@ -22,6 +22,7 @@ internal static class ListCommands
             Description = "push over a copy with changes that this node lacks",
         };
         var directory = new Option<string>("--directory") { Description = "only this directory of the list" };
+        var rules = new Option<string>("--rules") { Description = "checksum of rsync's options for the directory" };
         var setsAside = new Option<bool>("--sets-aside")
         {
             Description = "the script asks again with --directory, and keeps replaced files where the answer says",
@@ -31,7 +32,7 @@ internal static class ListCommands
         {
             Description = "the directory is from a list that earlier releases did not read",
         };
-        var command = new Command(name, description) { list, primary, backup, overwrite, directory };
+        var command = new Command(name, description) { list, primary, backup, overwrite, directory, rules };
         Option[] more = token is null ? [setsAside, user, newList] : [token];
         foreach (var option in more) command.Options.Add(option);
         return command.Asking(async (parsed, client, cancellationToken) =>
@@ -40,7 +41,7 @@ internal static class ListCommands
                 parsed.GetRequiredValue(list), Overwrite: parsed.GetValue(overwrite), Primary: parsed.GetRequiredValue(primary), Backup: parsed.GetRequiredValue(backup),
                 Token: token is null ? 0 : parsed.GetValue(token), SetsAside: parsed.GetValue(setsAside),
                 Directory: parsed.GetValue(directory) ?? "", User: parsed.GetValue(user) ?? "root",
-                NewList: parsed.GetValue(newList));
+                NewList: parsed.GetValue(newList), Rules: parsed.GetValue(rules) ?? "");
             await foreach (var answer in client.SyncAsync(what, request, cancellationToken))
             {
                 if (answer.Grant is { } grant) Print(grant);

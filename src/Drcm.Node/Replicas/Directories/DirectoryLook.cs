@@ -1,7 +1,4 @@
-using System.IO.Enumeration;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
 using Drcm.StateMachine.Replicas.Directories;
@@ -9,11 +6,8 @@ using Drcm.StateMachine.Replicas.Directories;
 namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>Asks the kernel about a replicated directory.</summary>
-internal static unsafe partial class DirectoryLook
+internal static partial class DirectoryLook
 {
-    /// <summary>Time for reading a tree: half of the time in which the other node expects its answer.</summary>
-    private static readonly TimeSpan WalkMax = TimeSpan.FromSeconds(5);
-
     /// <param name="rules">Whatever decides which files a push replaces.</param>
     /// <exception cref="IOException">The directory is missing.</exception>
     /// <exception cref="UnauthorizedAccessException">The directory cannot be read.</exception>
@@ -27,6 +21,9 @@ internal static unsafe partial class DirectoryLook
             TimeProvider.System.GetUtcNow().UtcTicks, IsEmpty(directory));
     }
 
+    /// <summary>The rules from which a <see cref="DirectoryFacts.Place"/> was made.</summary>
+    public static string RulesOf(string place) => Uri.UnescapeDataString(place.Split(' ')[^1]);
+
     /// <summary>A new file system, which has only an empty <c>lost+found</c>, is empty too.</summary>
     public static bool IsEmpty(string directory) => Directory.EnumerateFileSystemEntries(directory).All(entry =>
         Path.GetFileName(entry) == "lost+found" && Directory.Exists(entry)
@@ -36,27 +33,8 @@ internal static unsafe partial class DirectoryLook
     public static bool IsMountPoint(string directory)
     {
         var real = FileFacts.RealPath(directory);
-        return Status(real) is { IsMountRoot: true }
+        return ChangeTimes.Status(Encoding.UTF8.GetBytes(real + '\0')) is { IsMountRoot: true }
             || FileFacts.Of(real)?.Device != FileFacts.Of($"{real}/..")?.Device;
-    }
-
-    /// <summary>Whether nothing in the tree has changed after a time. False also if that cannot be shown in time.
-    /// </summary>
-    public static bool IsQuietSince(string directory, long ticks)
-    {
-        var (real, end) = (FileFacts.RealPath(directory), MonotonicClock.Now + WalkMax);
-        var options = new EnumerationOptions
-        {
-            RecurseSubdirectories = true, AttributesToSkip = FileAttributes.None, IgnoreInaccessible = false,
-        };
-        return BestEffort.Read(() => Tree().Prepend(real).All(IsQuiet), false);
-
-        bool IsQuiet(string path) => Status(path)?.Changed <= ticks && MonotonicClock.Now < end;
-
-        FileSystemEnumerable<string> Tree() => new(real, (ref entry) => entry.ToFullPath(), options)
-        {
-            ShouldRecursePredicate = (ref entry) => !entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
-        };
     }
 
     /// <summary>What the file system of the directory can store.</summary>
@@ -77,22 +55,6 @@ internal static unsafe partial class DirectoryLook
         using var opened = Posix.Open(directory, Posix.CloseOnExec, 0);
         if (opened.IsInvalid || FlushFilesystem(opened) != 0)
             throw new IOException($"cannot flush {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
-    }
-
-    /// <returns>The time of the last change of content or inode, in ticks; null: there is no such file.</returns>
-    private static (long Changed, bool IsMountRoot)? Status(string path)
-    {
-        // statx(2)
-        const int currentDirectory = -100, noFollow = 0x100, bytes = 256, attributes = 8, changed = 96;
-        const uint wanted = 0x80, mountRoot = 0x2000;
-        var answer = stackalloc byte[bytes];
-        fixed (byte* name = Encoding.UTF8.GetBytes(path + '\0'))
-        {
-            if (RawPosix.Status(currentDirectory, name, noFollow, wanted, answer) != 0) return null;
-        }
-        var ticks = DateTime.UnixEpoch.Ticks + (Unsafe.ReadUnaligned<long>(answer + changed) * TimeSpan.TicksPerSecond)
-            + (Unsafe.ReadUnaligned<uint>(answer + changed + sizeof(long)) / TimeSpan.NanosecondsPerTick);
-        return (ticks, (Unsafe.ReadUnaligned<ulong>(answer + attributes) & mountRoot) != 0);
     }
 
     [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]

@@ -28,7 +28,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
         // An earlier release has recorded a complete push of this owner, but not its version.
         var verdict = record is null && !isNewList && !records.AreComplete(place.Name) && lineage.Newest == token
             ? CopyVerdict.Continued
-            : AsideRule.Judge(record, lineage, facts, offered, at => DirectoryLook.IsQuietSince(place.Directory, at));
+            : AsideRule.Judge(record, lineage, facts, offered, at => ChangeTimes.IsQuietSince(place.Directory, at));
         if (record is null) Sweep(place, token);
         var answer = new PeerAnswer("", "", IsJudged: true);
         if (verdict.SetsAside())

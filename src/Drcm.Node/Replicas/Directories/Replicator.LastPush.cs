@@ -67,8 +67,11 @@ internal sealed partial class Replicator
     /// <summary>Without these records, the next push to this node sets files aside.</summary>
     private void NoteStopped(CopyName list, LogIndex token)
     {
-        foreach (var (directory, _) in BestEffort.Read(() => _copies.Records.All(list).ToList(), []))
-            BestEffort.Do(() => _copies.Records.Stopping(new CopyPlace(list, directory), token));
+        foreach (var (directory, record) in BestEffort.Read(() => _copies.Records.All(list).ToList(), []))
+        {
+            var place = new CopyPlace(list, directory, DirectoryLook.RulesOf(record.Place));
+            BestEffort.Do(() => _copies.Records.Stopping(place, token));
+        }
     }
 
     private static List<ResourceId> Moving(ClusterState state, NodePair pair) =>

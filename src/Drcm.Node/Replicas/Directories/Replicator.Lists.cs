@@ -58,7 +58,7 @@ internal sealed partial class Replicator
         var question = Question(request, side.Token, primary, backup);
         if (request.Directory.Length > 0)
         {
-            var versions = _copies.Records.Pushing(new CopyPlace(name, request.Directory), side.Token);
+            var versions = _copies.Records.Pushing(new CopyPlace(name, request.Directory, request.Rules), side.Token);
             question = question with { Versions = versions, User = request.User, IsNewList = request.NewList };
         }
         var leave = await (request.Directory.Length == 0
@@ -103,7 +103,7 @@ internal sealed partial class Replicator
     private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup) => new(
         request.Name, token.Value, _copies.Of(new CopyName(request.Name, IsList: true)).ToString(), IsDone: false,
         primary.Value, backup.Value, request.Overwrite, request.SetsAside || request.Directory.Length > 0,
-        request.Directory);
+        request.Directory, request.Rules);
 
     private ControlAnswer? Pair(ClusterState state, SyncRequest request, out NodeId primary, out NodeId backup)
     {

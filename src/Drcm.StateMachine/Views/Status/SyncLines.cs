@@ -13,9 +13,11 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="Directory">sync_begin, sync_end: the directory of the list whose push begins or ends.</param>
 /// <param name="User">sync_begin with a directory: account on the other node.</param>
 /// <param name="NewList">sync_begin with a directory: scripts before feature level 5 did not read its list.</param>
+/// <param name="Rules">With a directory: a word that changes when a push would replace other files.</param>
 public sealed record SyncRequest(
     string Name = "", bool DryRun = false, bool Overwrite = false, string Primary = "", string Backup = "",
-    long Token = 0, bool SetsAside = false, string Directory = "", string User = "", bool NewList = false);
+    long Token = 0, bool SetsAside = false, string Directory = "", string User = "", bool NewList = false,
+    string Rules = "");
 
 /// <summary>Result of one push, as the owner reports it to the leader.</summary>
 public sealed record PushedReport(string Name, string Slot, long Token, string From, string To, bool IsComplete, string Detail);

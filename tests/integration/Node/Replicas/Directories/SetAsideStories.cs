@@ -55,6 +55,7 @@ public sealed class SetAsideStories
             $"""
             mkdir {Www}; cd {Www}; echo 1 >index; echo 1 >salaries; echo one >local; truncate -s 30M image
             setfacl -m u:nobody:rw,g::- salaries; setfattr -n user.dos -v 1 salaries
+            latin=$(printf '.gr\374n'); mkdir $latin; echo 1 >$latin/$latin
             """,
             $"mkdir {Www}");
         await cluster.OnAsync(1, $"{Push}; rm {Www}/index; echo 2 >{Www}/second");
@@ -139,6 +140,26 @@ public sealed class SetAsideStories
 
         Assert.Equal("b=only", await cluster.AsideAsync(2, "/var/extra"));
         Assert.Equal($"{Www} 22", await cluster.OnAsync(2, $"echo {Www}* $(cat {Www}/index)"));
+    }
+
+    [Fact]
+    public async Task Script_ListBeginsToDeleteOrExcludesLess_KeepsWhatThatReplaces()
+    {
+        const string list = "/etc/drcm/my_cluster_conf/testfs_sync_list.sh";
+        await using var cluster = await SyncCluster.StartAsync(
+            "", $"mkdir {Www}; echo 1 >{Www}/index; echo RsyncCopy {Www} >{list}",
+            $"mkdir {Www}; echo only >{Www}/extra; echo own >{Www}/local");
+        await cluster.OnAsync(1, SyncCluster.Script);
+
+        await cluster.OnAsync(1, $"""
+            echo local >/var/excluded
+            printf '%s\n' 'RYSNCargs="--delete --exclude-from=/var/excluded"' 'RsyncMirror {Www}' >{list}
+            {SyncCluster.Script}
+            """);
+        Assert.Equal("extra=only", await cluster.AsideAsync(2, Www));
+
+        await cluster.OnAsync(1, $": >/var/excluded; {SyncCluster.Script}");
+        Assert.Equal("extra=only local=own", await cluster.AsideAsync(2, Www));
     }
 
     [Fact]

@@ -66,8 +66,8 @@ public sealed class SyncScriptTests
         Assert.EndsWith(
             $"""
             sync begin www node1 10.88.0.12 --sets-aside --overwrite
-            sync begin www node1 10.88.0.12 --sets-aside --directory {Files} --user root --overwrite
-            sync end www node1 10.88.0.12 --token 7 --directory {Files} --overwrite
+            sync begin www node1 10.88.0.12 --sets-aside --directory {Files} --rules 3515105045 --user root --overwrite
+            sync end www node1 10.88.0.12 --token 7 --directory {Files} --rules 3515105045 --overwrite
             sync end www node1 10.88.0.12 --token 7 --overwrite
 
             """,
