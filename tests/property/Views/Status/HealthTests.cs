@@ -56,6 +56,17 @@ public sealed partial class HealthTests
     }
 
     [Fact]
+    public void Of_NodeWasDownDuringAnApply_IsNotBlamedForAnEdit()
+    {
+        var down = Node("n2") with { Status = NodeStatus.Down, ConfigMatches = false };
+
+        var health = Health.Of(Good with { Nodes = [Node("n1"), down] });
+
+        Assert.Contains(health.Findings, f => f.Code == "node-down");
+        Assert.DoesNotContain(health.Findings, f => f.Code == "file-differs");
+    }
+
+    [Fact]
     public void About_OneNodeIsDown_OnlyThatNodeHasAFindingWithItsRemedy()
     {
         var status = Good with { Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down }] };

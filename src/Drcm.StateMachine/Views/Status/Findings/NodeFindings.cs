@@ -94,8 +94,10 @@ internal static class NodeFindings
         }
         if (Active(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.Shutdown }) is { IsEmpty: false } leaving)
             yield return Several("node-leaving", leaving, "shutting down", "the next start of drcmd there ends that");
-        // A node that has left the cluster receives no more reports about the files of the others.
-        if (status.Nodes.Any(n => n.Name == self) && Active(n => n.ConfigMatches == false && !IsUnwritten(n)) is { IsEmpty: false } differing)
+        // A node that has left the cluster receives no more reports about the files of the others. One that is down
+        // has only missed the change.
+        var differing = Active(n => n is { ConfigMatches: false, Status: not NodeStatus.Down } && !IsUnwritten(n));
+        if (status.Nodes.Any(n => n.Name == self) && !differing.IsEmpty)
         {
             yield return new(Degraded, "file-differs", differing,
                 $"The cm.cfg of {Names(differing)} differs from the configuration in force",
