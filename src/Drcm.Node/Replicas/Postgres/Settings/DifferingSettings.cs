@@ -5,12 +5,12 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <summary>Compares the settings of two servers. A site may want them to differ, so that is no fault.</summary>
 internal static class DifferingSettings
 {
-    /// <summary>They differ by their nature, or because drcm keeps a standby from the archive.</summary>
+    /// <summary>They differ by their nature, or because drcm sets them by the role of the server.</summary>
     private static readonly ImmutableArray<string> OfOneServer =
     [
         "cluster_name", "listen_addresses", "transaction_read_only", "transaction_isolation",
         "transaction_deferrable", "ident_file", "external_pid_file", "archive_command", "archive_library",
-        .. OverridingSettings.Names,
+        "synchronized_standby_slots", .. OverridingSettings.Names,
     ];
 
     /// <summary>A text may have a password, and the status can be read without a login. A local session
