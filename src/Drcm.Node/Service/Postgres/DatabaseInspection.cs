@@ -43,7 +43,8 @@ internal sealed record DatabaseInspection(
             throw new DatabaseException($"PostgreSQL {row.Cluster} does not run on {self}; start it as before (after systemctl unmask, if drcm has run it), then repeat the command");
         await using var session = await OpenAsync(server, files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
-        var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken)).ToBuilder();
+        var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken))
+            .Select(problem => problem.Text).ToList();
         if ((await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoClients(clients) is { } deaf)
             problems.Add(deaf);
         if (row.Tls != ReplicationTls.Prefer && await session.OneAsync("show ssl", cancellationToken) == "off")
@@ -56,7 +57,7 @@ internal sealed record DatabaseInspection(
         if (server.Manager() is { } manager)
             problems.Add($"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, and start PostgreSQL without it");
         return new DatabaseInspection(
-            problems.ToImmutable(), timeline, [.. facts[5]!.Split(' ')], server.Unit() ?? "",
+            [.. problems], timeline, [.. facts[5]!.Split(' ')], server.Unit() ?? "",
             new PostgresNeeds(
                 self, row.Cluster, files.Version, server.Port, long.Parse(facts[1]!, CultureInfo.InvariantCulture), facts[3]!,
                 [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)])

@@ -66,7 +66,7 @@ internal static class InitWarnings
                 + $"{(tables.Count > TablesMax ? $" and {tables.Count - TablesMax} more" : "")}. To keep their rows, first run ALTER TABLE … SET LOGGED");
         }
         foreach (var question in (string[])[Overridden, Slots]) found.AddRange((await session.AskAsync(question, cancellationToken)).Select(row => row[0]!));
-        var clauses = await SettingFaults.OfCommitsAsync(session, cancellationToken);
+        var clauses = (await SettingFaults.OfCommitsAsync(session, cancellationToken)).Select(problem => problem.Text);
         found.AddRange(clauses.Concat(UnreadableFiles.Find(files)).Select(c => char.ToUpperInvariant(c[0]) + c[1..]));
         if (await session.OneAsync("show data_directory", cancellationToken) is { } path && path != files.Data)
         {

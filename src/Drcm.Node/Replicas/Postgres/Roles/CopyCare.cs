@@ -94,6 +94,12 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         }
         var nodes = site.Nodes();
         var unwritable = order is Follow ? _settings.WhyNotWritable() : null;
+        var address = nodes.IsEmpty ? null : site.Addresses(site.Self).Host;
+        ServerProblem[] problems =
+        [
+            .. await SettingFaults.FindAsync(session, address, nodes.Length, cancellationToken),
+            .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
+        ];
         string?[] found =
         [
             unwritable,
@@ -101,17 +107,14 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             Slots.Fault,
             new ServerFolders(site.Files).WhyNoLog(),
             await TlsFiles.FindAsync(session, cancellationToken),
-            .. await SettingFaults.FindAsync(session, nodes.IsEmpty ? null : site.Addresses(site.Self).Host, nodes.Length, cancellationToken),
-            .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
+            .. problems.Select(problem => problem.Text),
             .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
             .. order is Serve ? await FaultsOfPrimaryAsync(session, cancellationToken) : [],
         ];
-        string[] faults = [.. found.OfType<string>()];
-        IsHasty = faults.Any(f => f.Contains(SettingFaults.LosesRows, StringComparison.Ordinal));
-        IgnoresSettings = unwritable is not null || faults.Any(f =>
-            f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal)
-            || f.EndsWith(LockedLogin.Effect, StringComparison.Ordinal));
-        return faults;
+        IsHasty = problems.Any(p => p.Effect == ProblemEffect.AsynchronousCommits);
+        IgnoresSettings = unwritable is not null
+            || problems.Any(p => p.Effect is ProblemEffect.IgnoresReloads or ProblemEffect.RefusesLogins);
+        return [.. found.OfType<string>()];
     }
 
     /// <summary>Sets restored data aside that nobody has asked for.</summary>

@@ -62,7 +62,8 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
             if (Stopwatch.GetElapsedTime(reloaded) < ReloadPatience) continue;
             // With a broken line in any file, PostgreSQL ignores a reload.
             var faults = await SettingFaults.FindAsync(session, null, 0, cancellationToken);
-            if (faults.FirstOrDefault(f => f.EndsWith(SettingFaults.IgnoresAll, StringComparison.Ordinal)) is { } fault) throw new DatabaseException(fault);
+            if (faults.FirstOrDefault(f => f.Effect == ProblemEffect.IgnoresReloads) is { } fault)
+                throw new DatabaseException(fault.Text);
             await DatabaseSettings.ReloadAsync(session, cancellationToken);
             reloaded = Stopwatch.GetTimestamp();
         }

@@ -69,7 +69,7 @@ internal sealed class StandbySilence(DatabaseFiles files)
 
     private static async Task<string> WhyNotReloadedAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         await SettingFaults.FindAsync(session, null, 0, cancellationToken) is [var fault, ..]
-            ? fault
+            ? fault.Text
             : "PostgreSQL does not read its settings";
 
     private static async Task<Receiver> ReadReceiverAsync(DatabaseSession session, CancellationToken cancellationToken)

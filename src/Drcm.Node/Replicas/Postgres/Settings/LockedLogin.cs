@@ -7,10 +7,7 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// Once the primary is gone, nobody can undo it.</summary>
 internal static class LockedLogin
 {
-    /// <summary>Ends each remedy.</summary>
-    public const string Effect = "no standby can take over";
-
-    private const string Where = $"on the primary: until then, {Effect}";
+    private const string Where = "on the primary: until then, no standby can take over";
     private const string ForDatabase = $"run ALTER DATABASE postgres ALLOW_CONNECTIONS true {Where}";
 
     private const string Locks = """

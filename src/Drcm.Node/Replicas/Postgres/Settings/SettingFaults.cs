@@ -5,16 +5,15 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <summary>Settings by others that keep a server from its work under drcm, each as a sentence with its place and a remedy.</summary>
 internal static class SettingFaults
 {
-    /// <summary>Is in each sentence about commits that do not wait for a standby.</summary>
-    public const string LosesRows = "a takeover loses rows";
+    private const string LosesRows = "a takeover loses rows";
 
-    /// <summary>Ends the sentence about a fault with which a reload applies nothing.</summary>
-    public const string IgnoresAll = "PostgreSQL ignores all changes";
-
-    private const string Broken = $"""
-        select 'correct ' || coalesce(sourcefile || ':' || sourceline, 'the settings') || ' (' || error || '): until then, {IgnoresAll}'
+    private const string BrokenSettings = """
+        select 'correct ' || coalesce(sourcefile || ':' || sourceline, 'the settings') || ' (' || error
+          || '): until then, PostgreSQL ignores all changes'
         from pg_file_settings where error is not null and not exists (select from pg_file_settings where applied)
-        union all
+        """;
+
+    private const string BrokenAccess = $"""
         select 'correct ' || coalesce(
             to_jsonb(r) ->> 'file_name' || coalesce(':' || line_number, ''),
             case when current_setting('hba_file') like '%/drcm_hba.conf'
@@ -30,7 +29,8 @@ internal static class SettingFaults
           when {OverridingSettings.Condition} then 'run ALTER SYSTEM RESET ' || name || ': postgresql.auto.conf:' || sourceline || ' overrides drcm'
             || case name when 'synchronous_standby_names' then ', so {LosesRows}' else '' end
           when name in ('fsync', 'full_page_writes') then 'set ' || name || ' = on' || place || ', or a power cut destroys the data'
-          else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no standby connects' end
+          else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no standby connects' end,
+          name = 'synchronous_standby_names'
         from (select name, setting, case name when 'wal_level' then 'replica' else $1 end as needed, sourcefile, sourceline,
             case when sourcefile like '%/drcm_cluster.conf' then ' in cm.cfg'
               else coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line') end as place
@@ -97,19 +97,21 @@ internal static class SettingFaults
     /// <param name="address">Where the other nodes reach the server; null: they do not.</param>
     /// <param name="nodes">How many nodes have a copy.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<ImmutableArray<string>> FindAsync(
+    public static async Task<ImmutableArray<ServerProblem>> FindAsync(
         DatabaseSession session, string? address, int nodes, CancellationToken cancellationToken)
     {
         // A base backup uses two senders.
-        var found = await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}");
-        found.Add([await LockedLogin.FindAsync(session, cancellationToken)]);
-        found.AddRange(await session.AskAsync(Broken, cancellationToken));
-        found.AddRange(await session.AskAsync(Lowered, cancellationToken));
-        found.AddRange(await session.AskAsync(Overridden, cancellationToken));
-        found.AddRange(await session.AskAsync(Tablespaces, cancellationToken));
-        if (address is not null)
-            found.Add([(await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoStandbys(address)]);
-        return [.. found.Select(row => row[0]).OfType<string>()];
+        var found = (await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}")).ConvertAll(row =>
+            new ServerProblem(row[0]!, row[1] == "t" ? ProblemEffect.AsynchronousCommits : ProblemEffect.None));
+        if (await LockedLogin.FindAsync(session, cancellationToken) is { } locked)
+            found.Add(new(locked, ProblemEffect.RefusesLogins));
+        found.AddRange(await AskAsync(session, [BrokenSettings], ProblemEffect.IgnoresReloads, cancellationToken));
+        found.AddRange(await AskAsync(
+            session, [BrokenAccess, Lowered, Overridden, Tablespaces], ProblemEffect.None, cancellationToken));
+        if (address is not null
+            && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoStandbys(address) is { } deaf)
+            found.Add(new(deaf));
+        return [.. found];
     }
 
     /// <summary>Standbys look for their primary at the port that the daemon has found at its start.</summary>
@@ -125,9 +127,20 @@ internal static class SettingFaults
     /// <summary>Files, roles, databases and subscriptions whose commits do not wait for a standby. A site may want
     /// that, so <c>init</c> does not refuse them.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<IEnumerable<string>> OfCommitsAsync(
+    public static Task<List<ServerProblem>> OfCommitsAsync(
         DatabaseSession session, CancellationToken cancellationToken) =>
-        (await session.AskAsync(Hasty, cancellationToken))
-            .Concat(await session.AskAsync(HastyRoles, cancellationToken))
-            .Concat(await session.AskAsync(HastySubscriptions, cancellationToken)).Select(row => row[0]!);
+        AskAsync(
+            session, [Hasty, HastyRoles, HastySubscriptions], ProblemEffect.AsynchronousCommits, cancellationToken);
+
+    private static async Task<List<ServerProblem>> AskAsync(
+        DatabaseSession session, string[] queries, ProblemEffect effect, CancellationToken cancellationToken)
+    {
+        List<ServerProblem> found = [];
+        foreach (var query in queries)
+        {
+            var texts = (await session.AskAsync(query, cancellationToken)).Select(row => row[0]).OfType<string>();
+            found.AddRange(texts.Select(text => new ServerProblem(text, effect)));
+        }
+        return found;
+    }
 }

@@ -25,7 +25,9 @@ public sealed class SettingFaultsTests
         await database.UntilAsync("show synchronous_standby_names", "mine");
 
         Assert.Equal(
-            "run ALTER SYSTEM RESET synchronous_standby_names: postgresql.auto.conf:3 overrides drcm, so a takeover loses rows",
+            new ServerProblem(
+                "run ALTER SYSTEM RESET synchronous_standby_names: postgresql.auto.conf:3 overrides drcm, "
+                + "so a takeover loses rows", ProblemEffect.AsynchronousCommits),
             Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)));
     }
 
@@ -45,7 +47,25 @@ public sealed class SettingFaultsTests
 
         var faults = await SettingFaults.FindAsync(session, Own, 3, None);
 
-        Assert.Contains(faults, f => f.Contains(place, StringComparison.Ordinal) && f.Contains(remedy, StringComparison.Ordinal));
+        Assert.Contains(faults, f => f.Text.Contains(place, StringComparison.Ordinal)
+            && f.Text.Contains(remedy, StringComparison.Ordinal)
+            && f.Effect == (isBroken ? ProblemEffect.IgnoresReloads : ProblemEffect.None));
+    }
+
+    [Fact]
+    public async Task FindAsync_NameOfAFileSoundsLikeAnEffect_HasNone()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var included = database.Beside("a takeover loses rows");
+        await File.WriteAllTextAsync(included, "fsync = off\n");
+        await File.AppendAllTextAsync(database.Files.Settings, $"include '{included}'\n");
+        await database.StartPlainAsync();
+        await using var session = await database.OpenAsync();
+
+        var faults = await SettingFaults.FindAsync(session, null, 3, None);
+
+        Assert.Equal(
+            ProblemEffect.None, Assert.Single(faults, f => f.Text.Contains(included, StringComparison.Ordinal)).Effect);
     }
 
     [Fact]
@@ -58,7 +78,7 @@ public sealed class SettingFaultsTests
 
         Assert.Matches(
             @"^set synchronous_commit = on in .*postgresql\.conf:\d+, or a takeover loses rows$",
-            Assert.Single(await SettingFaults.OfCommitsAsync(session, None)));
+            Assert.Single(await SettingFaults.OfCommitsAsync(session, None)).Text);
         Assert.Empty(await SettingFaults.FindAsync(session, null, 3, None));
     }
 
@@ -72,7 +92,7 @@ public sealed class SettingFaultsTests
         await database.AskAsync("alter subscription \"Feed\" enable");
         await using var session = await database.OpenAsync();
 
-        var fault = Assert.Single(await SettingFaults.OfCommitsAsync(session, None));
+        var fault = Assert.Single(await SettingFaults.OfCommitsAsync(session, None)).Text;
 
         Assert.StartsWith("a takeover loses rows of a subscription; in database postgres", fault);
         await database.AskAsync(fault.Split(", run ")[1]);
@@ -161,7 +181,7 @@ public sealed class SettingFaultsTests
         await File.AppendAllTextAsync(database.Files.Settings, "max_connections = 200\nmax_connections = 40\n");
         await using var session = await database.OpenAsync();
 
-        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None));
+        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)).Text;
 
         Assert.StartsWith("set max_connections to at least 100 in ", fault, StringComparison.Ordinal);
     }
@@ -176,7 +196,7 @@ public sealed class SettingFaultsTests
         await database.AskAsync($"create tablespace fast location '{place}'");
         await using var session = await database.OpenAsync();
 
-        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None));
+        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)).Text;
 
         Assert.StartsWith($"move the tables in {place} to another", fault, StringComparison.Ordinal);
     }
@@ -192,7 +212,8 @@ public sealed class SettingFaultsTests
         var refusal = Record.Exception(() => database.Settings.WriteIncluded())?.Message;
 
         Assert.Contains(
-            database.Files.Access, refusal ?? Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)));
+            database.Files.Access,
+            refusal ?? Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)).Text);
     }
 
     [Fact]
@@ -203,7 +224,7 @@ public sealed class SettingFaultsTests
         database.Settings.WriteIncluded();
         await using var session = await database.OpenAsync();
 
-        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None));
+        var fault = Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)).Text;
 
         Assert.Contains("hba.conf:", fault, StringComparison.Ordinal);
         Assert.StartsWith("correct ", fault, StringComparison.Ordinal);

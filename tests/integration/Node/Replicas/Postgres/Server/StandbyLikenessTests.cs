@@ -85,7 +85,7 @@ public sealed class StandbyLikenessTests
 
         var faults = await SettingFaults.FindAsync(session, null, 0, Test);
 
-        Assert.Contains(faults, f => f.Contains($"pg_hba.conf:{line}: until then", StringComparison.Ordinal));
+        Assert.Contains(faults, f => f.Text.Contains($"pg_hba.conf:{line}: until then", StringComparison.Ordinal));
     }
 
     private static async Task AllowAsync(TestDatabase database, string lines)
