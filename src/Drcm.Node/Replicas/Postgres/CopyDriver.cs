@@ -255,9 +255,11 @@ internal sealed class CopyDriver : ICopyDriver
             ? (long)delay.TotalMilliseconds / DelayStepMs * DelayStepMs
             : null;
 
-    /// <summary>A WAL receiver that hangs keeps the last end that it has seen, so the primary's own report counts, too.</summary>
+    /// <summary>A WAL receiver that hangs keeps the last end that it has seen, so the primary's own report counts, too.
+    /// So does one whose primary is lost, for a minute.</summary>
     private long? PrimaryEndOf(CopyProgress progress, ServerFacts standby) =>
         standby.PrimaryEnd is not { } seen || (progress.Followed is not null && !standby.IsStreaming) ? null
+        : _lostPrimary.IsSilent ? null
         : _primary?.End is { } heard && heard.Timeline == standby.End.Timeline ? Math.Max(seen, heard.Position)
         : seen;
 

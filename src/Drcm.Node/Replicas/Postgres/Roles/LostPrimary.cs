@@ -16,6 +16,9 @@ internal sealed class LostPrimary(CopySite site)
     private long _askedAt;
     private bool _hasAnswered;
 
+    /// <summary>At the last call, the log had the primary's node as down, and the primary had not answered.</summary>
+    public bool IsSilent => _open is not null && !_hasAnswered;
+
     /// <summary>Returns at once.</summary>
     /// <returns>See <see cref="CopyReport.ReachesLostPrimary"/>.</returns>
     public bool IsReached(CopyOrder? order, CopyProgress progress, ServerFacts? look)
