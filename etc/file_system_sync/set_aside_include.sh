@@ -32,16 +32,20 @@ end_directory() {
     [ -z "$folder" ] || echo "INFO - the files that the push has replaced are in $folder on $push_to"
 }
 
-# 1 with the reason: the files that a push of $1 would replace do not fit into aside_room. Then the options of the push.
-# They are the files that a copy in the opposite direction would transfer.
-check_room() {
-    local directory=$1 word options=() only=--existing counted files bytes
-    shift
-    for word; do
-        case $word in --delete*) only='' ;; -u | --update | -q | --quiet) ;; *) options+=("$word") ;; esac
+# Prints what a copy of the directory $1 in the opposite direction would do, with more options of rsync.
+try_backwards() {
+    local word options=()
+    for word in "${rsync_options[@]}"; do
+        case $word in --delete* | -u | --update | -q | --quiet) ;; *) options+=("$word") ;; esac
     done
-    counted=$("${rsync_command[@]}" --dry-run "${options[@]}" ${only:+"$only"} --stats --no-h \
-        "${remote_options[@]}" -- "$BACKUP_USER@$push_to:$directory/" "$directory/" 2>&1) || :
+    "${rsync_command[@]}" --dry-run "${options[@]}" "${@:2}" "${remote_options[@]}" \
+        -- "$BACKUP_USER@$push_to:$1/" "$1/"
+}
+
+# 1 with the reason: the files that a push of $1 would set aside do not fit into aside_room.
+check_room() {
+    local directory=$1 counted files bytes
+    counted=$(try_backwards "$directory" --stats --no-h 2>&1) || :
     files=$(sed -n 's/^Number of regular files transferred: \([0-9]*\).*/\1/p' <<<"$counted")
     bytes=$(sed -n 's/^Total transferred file size: \([0-9]*\).*/\1/p' <<<"$counted")
     if [ -z "$files" ] || [ -z "$bytes" ]; then
@@ -52,6 +56,24 @@ check_room() {
     [ "$bytes" -gt "$aside_room" ] || return 0
     sync_error "$push_to has no room in ${aside%/*} to keep the $bytes bytes that the push would replace;" \
         "make room there, or move those files out of $directory on $push_to"
+    return 1
+}
+
+# Gives the files that a push has left in the directory $1 on the other node a second name in the folder $aside.
+# They exist only there, and a later push may bring other files with the same names. 1 with the reason: not done.
+keep_leftovers() {
+    local names keep=(rsync --archive --ignore-existing --from0 --files-from=-) host=${push_to//[][]/}
+    # A push that writes into a file would change it under both names.
+    [[ " ${rsync_options[*]} " != *' --delay-updates '* ]] || keep+=("--link-dest=$1/")
+    # A folder that cannot be read is not written to either.
+    if names=$(try_backwards "$1" --update --out-format='keep %n') || [ $? = "$RSYNC_PARTIAL" ]; then
+        # rsync prints an unusual byte as \#ooo.
+        names=$(LC_ALL=C sed -nE '/\/$/d; s/\\/&&/g; s/\\\\#([0-7]{3})/\\0\1/g; s/^keep //p' <<<"$names")
+        [ -n "$names" ] || return 0
+        xargs -d '\n' printf '%b\0' <<<"$names" |
+            $ssh "$BACKUP_USER@$host" "umask 077 && ${keep[*]@Q} '$1/' ${aside@Q}/" && return 0
+    fi
+    sync_error "files that only $push_to has in $1 could not be kept in ${aside%/*}, see above"
     return 1
 }
 

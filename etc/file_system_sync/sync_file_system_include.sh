@@ -126,7 +126,7 @@ push_directory() {
     remote_options=(--rsh "$ssh -o ServerAliveInterval=10 -o ServerAliveCountMax=3"
         --rsync-path "$check && ${aside:+umask 077 && }$push_by")
     rsync_options=(--filter="P $ASIDE_PATTERN" --exclude="$ASIDE_PATTERN" "${rsync_options[@]}")
-    [ -z "$aside_room" ] || check_room "$directory" "${rsync_options[@]}" || return 0
+    [ -z "$aside_room" ] || check_room "$directory" || return 0
     { errors=$("${rsync_command[@]}" "${rsync_options[@]}" ${push_base:+--relative} "$@" \
         ${aside:+--backup --backup-dir="$aside"} "${remote_options[@]}" \
         -- "$directory/" "$BACKUP_USER@$push_to:${push_base:-$directory}/" 2>&1 >&3) || status=$?; } 3>&1
@@ -143,6 +143,7 @@ access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$e
     [ -z "$errors" ] || echo "$errors" >&2
     case $status:$errors in
         0:* | "$RSYNC_VANISHED":*)
+            [ -z "$aside" ] || keep_leftovers "$directory" || return 0
             echo "INFO - $directory replicated to $push_to"
             [ -z "${push_list:-}" ] || end_directory "$directory"
             ;;

@@ -108,6 +108,7 @@ internal static class ClusterBreaks
         ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(1),
         ["only-the-first-push-keeps"] = (DirectoryRules.All with { KeepsUntilComplete = false }).CaughtFrom(10),
         ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
+        ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(10),
         ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },
         ["own-copy-is-the-newest"] = new(OldDiskRules.OwnCopyIsTheNewest) { Story = "disk-of-the-primary-fails" },
         ["look-is-used-again"] = new(OldDiskRules.LookIsUsedAgain) { Story = "disk-is-busy" },

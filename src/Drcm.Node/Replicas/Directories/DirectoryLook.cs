@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
+using Drcm.Node.Resources.Mounts;
 using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
@@ -17,7 +18,7 @@ internal static partial class DirectoryLook
             ?? throw new IOException($"the directory {directory} does not exist; create or mount it");
         return new DirectoryFacts(
             Place: $"{facts.Inode} {facts.Birth} {Uri.EscapeDataString(rules)}",
-            Mount: $"{bootId} {facts.Device} {(IsMountPoint(directory) ? facts.Birth : -1)}",
+            Mount: $"{bootId} {facts.Device} {(IsMountPoint(directory) ? facts.Birth : -1)}{Below(directory)}",
             TimeProvider.System.GetUtcNow().UtcTicks, IsEmpty(directory));
     }
 
@@ -55,6 +56,16 @@ internal static partial class DirectoryLook
         using var opened = Posix.Open(directory, Posix.CloseOnExec, 0);
         if (opened.IsInvalid || FlushFilesystem(opened) != 0)
             throw new IOException($"cannot flush {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+    }
+
+    /// <summary>The file systems that are mounted below a directory. One that goes away takes its files along, although
+    /// nobody has deleted them.</summary>
+    private static string Below(string directory)
+    {
+        var top = FileFacts.RealPath(directory) + '/';
+        var mounts = MountEntry.All().Where(mount => mount.Point.StartsWith(top, StringComparison.Ordinal));
+        return string.Concat(
+            mounts.Select(m => $" {Uri.EscapeDataString(m.Point)}={m.Device}").Order(StringComparer.Ordinal));
     }
 
     [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]

@@ -25,7 +25,7 @@ internal sealed record PeerQuestion(
 /// <param name="Lock">Lock file that the receiving rsync has to hold.</param>
 /// <param name="IsJudged">The node has decided whether files are set aside. False before feature level 5.</param>
 /// <param name="Aside">Folder that keeps what the push replaces; empty: nothing has to be kept, or was.</param>
-/// <param name="Room">Bytes that fit into that folder; null: files are only renamed, which needs no room.</param>
+/// <param name="Room">Bytes that fit into that folder; null: the push need not measure what it keeps.</param>
 internal sealed record PeerAnswer(
     string WhyNot, string Lock, bool IsJudged = false, string Aside = "", long? Room = null);
 

@@ -11,7 +11,7 @@ namespace Drcm.Node.Replicas.Directories;
 /// <see cref="UnauthorizedAccessException"/> if a disk fails; the push is refused then.</summary>
 internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety safety)
 {
-    /// <summary>Stays free beside a mount point. That file system often has the spool and the logs.</summary>
+    /// <summary>Stays free on the file system that keeps the files. It often has the spool and the logs.</summary>
     private const long ReserveBytes = 64 << 20;
 
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -34,13 +34,15 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
         if (verdict.SetsAside())
         {
             var folder = MakeFolder(FolderOf(place, token), user);
-            if (!safety.All.Any(item => item.Path == folder))
-                safety.SetAside(place.Name.Name, folder, Reason(verdict, place, from));
-            var isCopied = DirectoryLook.IsMountPoint(place.Directory);
+            var reason = safety.All.FirstOrDefault(item => item.Path == folder)?.Reason;
+            safety.SetAside(place.Name.Name, folder, reason ?? Reason(verdict, place, from));
+            // Files are copied out of a mount point. And each push that fails keeps one more version of them.
+            var needsRoom = DirectoryLook.IsMountPoint(place.Directory)
+                || Directory.EnumerateFileSystemEntries(folder).Any();
             answer = answer with
             {
                 Aside = folder,
-                Room = isCopied ? Math.Max(0, new DriveInfo(folder).AvailableFreeSpace - ReserveBytes) : null,
+                Room = needsRoom ? Math.Max(0, new DriveInfo(folder).AvailableFreeSpace - ReserveBytes) : null,
             };
         }
         records.Change(place, known => known.Receiving(token, offered, facts, verdict));

@@ -35,6 +35,7 @@ internal sealed class Transfer(
         }
         if (!RsyncOutput.IsComplete(result.ExitCode) || result.TimedOut || RsyncOutput.HasNotKept(result.Output))
             return Failure(result);
+        if (await WithoutLeftoversAsync() is { } failed) return failed;
         var warning = RsyncOutput.Warning(refused, to.Id);
         var detail = isDryRun ? $"would push {first.Text}" : first.Text;
         return new(PushOutcome.Complete, warning.Length == 0 ? detail : $"{detail}; warning: {warning}", warning);
@@ -48,6 +49,14 @@ internal sealed class Transfer(
         return RsyncOutput.Read(result.Output).DiskBytes is var needed && needed > room
             ? new(PushOutcome.Failed, NoRoom($"the {Words.Size(needed)}"))
             : null;
+    }
+
+    /// <returns>Null: the files that only the other node has are set aside, or need not be.</returns>
+    private async Task<Ending?> WithoutLeftoversAsync()
+    {
+        if (row.Mode == ReplicationMode.Mirror || _target.Aside.Length == 0) return null;
+        var result = await StartAsync(RsyncWords.KeepingLeftovers(row, _target));
+        return result.Succeeded ? null : Failure(result);
     }
 
     private Task<ScriptResult> StartAsync(ImmutableArray<string> words) =>

@@ -1,3 +1,5 @@
+using static Drcm.StateMachine.Configuration.Syntax.ShellWords;
+
 namespace Drcm.StateMachine.Replicas.Directories;
 
 /// <summary>What a file has beside its content, owner, mode and time. Not every file system can store it.</summary>
@@ -28,6 +30,16 @@ public static class RsyncWords
     private const string Ssh =
         "ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -o ServerAliveCountMax=3";
 
+    /// <summary>Its arguments are ssh, the host, the command there, and the rsync that lists names. The command gets
+    /// them as bytes: rsync prints an unusual one as <c>\#ooo</c>. A folder that cannot be read (23) is not written to.
+    /// </summary>
+    private const string Relay = """
+        ssh=$1 host=$2 command=$3; shift 3
+        names=$("$@") || [ $? = 23 ] || exit
+        names=$(printf '%s\n' "$names" | sed -nE '/\/$/d; s/\\/&&/g; s/\\\\#([0-7]{3})/\\0\1/g; s/^keep //p')
+        [ -z "$names" ] || printf '%s\n' "$names" | xargs -d '\n' printf '%b\0' | $ssh "$host" "$command"
+        """;
+
     /// <summary>Seconds without any data after which rsync gives up.</summary>
     private const int SilenceSeconds = 60;
 
@@ -39,7 +51,7 @@ public static class RsyncWords
         return
         [
             // New data is stored beside the files, and renamed into place when all of it has arrived.
-            "rsync", "--hard-links", "--sparse", "--delay-updates",
+            "rsync", "--hard-links", "--sparse", "--delay-updates", "--force",
             .. If(extras.HasFlag(FileExtras.Acls), "--acls"),
             .. If(extras.HasFlag(FileExtras.Attributes), "--xattrs"),
             .. If(!row.HasOwnersByName, "--numeric-ids"),
@@ -52,17 +64,23 @@ public static class RsyncWords
         ];
     }
 
-    /// <summary>Counts the files on the other node that a push would delete or overwrite. These are the files that a
-    /// copy in the opposite direction would transfer. Nothing is changed.</summary>
+    /// <summary>Counts the files on the other node that a push would set aside. These are the files that a copy in the
+    /// opposite direction would transfer. Nothing is changed.</summary>
     public static ImmutableArray<string> Measuring(ReplicationDefinition row, RsyncTarget target)
     {
         ArgumentNullException.ThrowIfNull(row);
         ArgumentNullException.ThrowIfNull(target);
-        return
-        [
-            "rsync", "--dry-run", "--force", .. If(row.Mode == ReplicationMode.Copy, "--existing"),
-            .. Common(row, target), Remote(row, target), Local(row),
-        ];
+        return ["rsync", "--dry-run", "--force", .. Common(row, target), Remote(row, target), Local(row)];
+    }
+
+    /// <summary>Gives the files that only the other node has a second name in its folder for what is set aside. A push
+    /// that deletes nothing leaves them in place, and a later one may bring other files with the same names.</summary>
+    public static ImmutableArray<string> KeepingLeftovers(ReplicationDefinition row, RsyncTarget target)
+    {
+        var listing = Measuring(row, target).InsertRange(1, "--update", "--out-format=keep %n");
+        var link = "umask 077 && rsync --archive --ignore-existing --from0 --files-from=- "
+            + $"--link-dest={Quoted(Local(row))} {Quoted(Local(row))} {Quoted(target.Aside + '/')}";
+        return ["sh", "-c", Relay, "sh", Shell(row), $"{row.User}@{target.Address}", link, .. listing];
     }
 
     private static ImmutableArray<string> Common(ReplicationDefinition row, RsyncTarget target) =>

@@ -89,7 +89,8 @@ public sealed class RsyncTests
 
         Assert.DoesNotContain("--numeric-ids", words);
         Assert.Equal(
-            ["--filter=- /a/", "--filter=- *.tmp"], words.Where(w => w.StartsWith("--f", StringComparison.Ordinal)));
+            ["--filter=- /a/", "--filter=- *.tmp"],
+            words.Where(w => w.StartsWith("--filter", StringComparison.Ordinal)));
         Assert.Equal("root@[fd00::9]:/srv/", words[^1]);
         Assert.Equal(definition.Nodes[0].KeepAliveAddresses[0], row.AddressOf(definition.Nodes[0]));
         Assert.Equal(row, CmConfigReader.Read(CanonicalText.Render(definition)).Definition!.Replications[0]);

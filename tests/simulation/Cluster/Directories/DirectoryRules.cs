@@ -17,6 +17,9 @@ internal sealed record DirectoryRules
     /// <summary>Off: only the first push keeps files, even if it is interrupted.</summary>
     public bool KeepsUntilComplete { get; init; } = true;
 
+    /// <summary>Off: a <c>copy</c> does not keep the files that only the receiver has.</summary>
+    public bool KeepsLeftovers { get; init; } = true;
+
     /// <summary>Off: any push of a run counts as its newest one.</summary>
     public bool CountsPushes { get; init; } = true;
 

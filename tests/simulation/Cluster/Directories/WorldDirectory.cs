@@ -72,7 +72,7 @@ internal sealed class WorldDirectory
     {
         var before = folder.Files[name];
         if (before == write) return;
-        if (keeps && before != 0) (folder.Aside, Kept) = (folder.Aside.Add(before), Kept + 1);
+        if (keeps) SetAside(folder, name);
         if (!_superseded.Contains(before) && !_nodes.Values.Any(n => Keeps(n.Folder)))
             _world.Fail($"a push of {from} destroys write {before} on {folder.Host.Id}, and nothing is set aside");
         folder.Put(name, write);
@@ -80,6 +80,11 @@ internal sealed class WorldDirectory
         // A write during the last pushes may reach only some nodes. The former owner still has to set it aside.
         bool Keeps(WorldFolder other) => other.Aside.Contains(before)
             || (other != folder && other.Record?.Stage >= CopyStage.Stopped && other.Files[name] == before);
+    }
+
+    public void SetAside(WorldFolder folder, int name)
+    {
+        if (folder.Files[name] != 0) (folder.Aside, Kept) = (folder.Aside.Add(folder.Files[name]), Kept + 1);
     }
 
     public void Advance()

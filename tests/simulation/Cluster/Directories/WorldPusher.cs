@@ -103,6 +103,7 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
         {
             if (own.Files[name] != 0 || Row.Mode == ReplicationMode.Mirror)
                 directory.Replace(to, name, own.Files[name], keeps, Host.Id);
+            else if (keeps && Rules.KeepsLeftovers) directory.SetAside(to, name);
             _push = (to, keeps, name + 1);
             return;
         }

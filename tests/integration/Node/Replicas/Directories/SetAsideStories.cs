@@ -115,8 +115,40 @@ public sealed class SetAsideStories
 
         await cluster.OnAsync(1, Push);
 
-        Assert.Equal("index=only", await cluster.AsideAsync(2, Www));
+        Assert.Equal("index=only other=stays", await cluster.AsideAsync(2, Www));
         Assert.Equal("1 stays", await cluster.OnAsync(2, $"cat {Www}/* | xargs"));
+    }
+
+    [Theory]
+    [InlineData($"www, ip:front, {Www}, copy", Push)]
+    [InlineData("", SyncCluster.Script)]
+    public async Task Copy_LaterPushHasTheNamesOfFilesThatOnlyTheReceiverHad_TheyAreKept(string row, string push)
+    {
+        const string names = """folder/a "$(printf 'gr\374n\nb')" 'c\#101 \c'""";
+        await using var cluster = await SyncCluster.StartAsync(
+            row,
+            $"mkdir {Www}; echo 1 >{Www}/index; echo RsyncCopy {Www} >/etc/drcm/my_cluster_conf/testfs_sync_list.sh",
+            $"mkdir -p {Www}/folder; cd {Www}; echo only | tee {names}");
+        await cluster.OnAsync(1, push);
+        Assert.Equal("only only only", await cluster.OnAsync(2, $"cd {Www}; cat {names} | xargs"));
+
+        await cluster.OnAsync(1, $"cd {Www}; mkdir folder; echo later | tee {names}; {push}");
+
+        Assert.Equal("later later later", await cluster.OnAsync(2, $"cd {Www}; cat {names} | xargs"));
+        Assert.Equal("only only only", await cluster.OnAsync(2, $"cd {Www}.drcm-aside-*/*; cat {names} | xargs"));
+    }
+
+    [Fact]
+    public async Task Push_DiskBelowTheDirectoryHasGoneAway_KeepsItsFiles()
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror",
+            $"mkdir -p {Www}/uploads; mount -t tmpfs disk {Www}/uploads; echo only >{Www}/uploads/a", $"mkdir {Www}");
+        await cluster.OnAsync(1, Push);
+
+        await cluster.OnAsync(1, $"umount {Www}/uploads; {Push}");
+
+        Assert.Equal("uploads/a=only", await cluster.AsideAsync(2, Www));
     }
 
     [Fact]
@@ -148,8 +180,9 @@ public sealed class SetAsideStories
         const string list = "/etc/drcm/my_cluster_conf/testfs_sync_list.sh";
         await using var cluster = await SyncCluster.StartAsync(
             "", $"mkdir {Www}; echo 1 >{Www}/index; echo RsyncCopy {Www} >{list}",
-            $"mkdir {Www}; echo only >{Www}/extra; echo own >{Www}/local");
+            $"mkdir {Www}");
         await cluster.OnAsync(1, SyncCluster.Script);
+        await cluster.OnAsync(2, $"echo only >{Www}/extra; echo own >{Www}/local");
 
         await cluster.OnAsync(1, $"""
             echo local >/var/excluded
