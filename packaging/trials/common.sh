@@ -57,5 +57,6 @@ terms='def node($name): .nodes[] | select(.name == $name);
     def advises($command): any(.. | strings; contains($command));'
 
 # holds CONDITION COMMAND...: whether the condition of jq is true of what the command prints with --json, whatever its
-# exit code is. Trials wait and decide by this, because sentences change from release to release.
-holds() { [[ $("${@:2}" --json 2>/dev/null | jq "$terms any(($1); .)") == true ]]; }
+# exit code is. Of several events, one is enough. Trials wait and decide by this, because sentences change from release
+# to release.
+holds() { [[ $("${@:2}" --json 2>/dev/null | jq --null-input "$terms any(inputs | ($1); .)") == true ]]; }
