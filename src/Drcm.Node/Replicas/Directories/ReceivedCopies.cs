@@ -91,7 +91,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
         AsideRule.FolderOf(FileFacts.RealPath(place.Directory), token);
 
     private string Reason(CopyVerdict verdict, CopyPlace place, NodeId from) =>
-        $"files in {place.Directory} that a push from {from} has deleted or overwritten; " + verdict switch
+        $"files in {place.Directory} that {from} lacks, or that its push has overwritten; " + verdict switch
         {
             CopyVerdict.Unsent => $"{from} may never have received the newest changes on {self}",
             CopyVerdict.Touched => $"files may have changed on {self} after the last complete push",
@@ -138,7 +138,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
                 continue;
             }
             var known = safety.All.FirstOrDefault(item => item.Path == folder);
-            var reason = known?.Reason ?? $"files in {place.Directory} that a push has deleted or overwritten";
+            var reason = known?.Reason ?? $"files in {place.Directory} that a push has set aside";
             if (known is null || folder == newest) safety.SetAside(place.Name.Name, folder, reason);
         }
     }
