@@ -4,7 +4,6 @@ using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 using Drcm.StateMachine.Configuration.Model;
-using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Drbd;
@@ -42,7 +41,8 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         DrbdFile[] files = [.. DrbdFile.ReadAll(known.Output)];
         host = host with { Minors = [.. files.SelectMany(f => f.Minors)], Ports = [.. files.SelectMany(f => f.Ports)], Version = await VersionAsync(cancellationToken) };
         var problem = host.Version == 0 ? "the kernel module drbd is missing; install it"
-            : files.Any(f => f.Name == setup.Name) || File.Exists(setup.File) ? $"it has a resource {setup.Name} already, which drcm can use as it is; {Undoing(setup, disk)}"
+            : files.Any(f => f.Name == setup.Name) || File.Exists(setup.File)
+                ? $"it has a resource {setup.Name} already, which drcm can use as it is; {Undoing(setup)}"
             : isFirst && !HasMaker(setup.Type) ? $"mkfs.{setup.Type} is missing; install it, or choose another --type"
             : await EmptyDisk.WhyNotAsync(disk, programs, cancellationToken);
         return host with { Problem = problem ?? "" };
@@ -82,7 +82,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
             return null;
         var problem = await DoAsync(["drbdadm", "down", setup.Name], cancellationToken)
             ?? await DoAsync(["wipefs", "--all", "--types", "drbd", DiskOf(setup)], cancellationToken);
-        if (problem is not null) return $"{problem}; {Undoing(setup, DiskOf(setup))}";
+        if (problem is not null) return $"{problem}; {Undoing(setup)}";
         return BestEffort.Do(() => File.Delete(setup.File)) ? null : $"{setup.File} could not be removed";
     }
 
@@ -125,9 +125,10 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     internal static ImmutableArray<string> MetadataCommand(string name, int version) =>
         version >= 9 ? ["drbdadm", "create-md", "--max-peers=2", name] : ["drbdadm", "create-md", name];
 
-    private static string Undoing(DrbdSetup setup, string disk) =>
-        $"to delete it with all its data and begin again, run there: drbdadm down {setup.Name}; "
-        + $"wipefs --all {ShellWords.Quoted(disk)}; rm {setup.File}";
+    /// <summary>Names no disk: the resource may be on another one than the operator has typed.</summary>
+    private static string Undoing(DrbdSetup setup) =>
+        $"to remove it and begin again, run there: drbdadm down {setup.Name} && drbdadm wipe-md {setup.Name} "
+        + $"&& rm {setup.File}";
 
     private static bool HasMaker(string type) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(d => File.Exists(Path.Combine(d, $"mkfs.{type}")));

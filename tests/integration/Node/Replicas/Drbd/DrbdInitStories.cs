@@ -61,5 +61,11 @@ public sealed class DrbdInitStories : IDisposable
         await ShopCluster.RunAsync(cluster.Daemons[0], "echo 1 >/run/mkfs");
         Assert.Contains("r0 is there, so do the rest by hand", await init, StringComparison.Ordinal);
         Assert.Equal("r0.res", await ShopCluster.RunAsync(cluster.Daemons[1], "ls /etc/drbd.d"));
+
+        // The disk that is typed need not be that of the resource, so the advice erases none.
+        var refused = await ShopCluster.RunAsync(
+            cluster.Daemons[0], "! drcm drbd init r0 --disk /dev/another --nodes node1,node2 --yes");
+        Assert.Contains("wipe-md", refused, StringComparison.Ordinal);
+        Assert.DoesNotContain("wipefs", refused, StringComparison.Ordinal);
     }
 }
