@@ -33,6 +33,15 @@ public sealed class OutputTests
         Assert.Equal("drcm: the output cannot be written: No space left on device", result.Errors.Split(" : ")[0].TrimEnd());
     }
 
+    /// <summary>The kernel starts DRBD's handler in this way. Without a resource, that is a usage error.</summary>
+    [Fact]
+    public async Task Start_StandardStreamsAreClosed_HasItsOwnExitCode()
+    {
+        var result = await ShellAsync($"TERM=linux {RunProgram.Drcm} drbd fence-peer <&- >&- 2>&-");
+
+        Assert.Equal(2, result.Exit);
+    }
+
     [Fact]
     public async Task Number_WithAComma_IsNamed()
     {

@@ -44,7 +44,7 @@ internal static class FencePeerCommand
         }
     }
 
-    /// <summary>The kernel starts the handler without an output.</summary>
+    /// <summary>An output that fails must not end the handler.</summary>
     private static void Tell(string why)
     {
         try
