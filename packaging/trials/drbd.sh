@@ -53,6 +53,14 @@ until_logged() { until_true "$patience" "h$1 logs $2" on "$1" grep -qF " $2: " /
 is_apart() { on "$1" drbdsetup events2 --now r0 | grep -E 'connection:(Connecting|StandAlone)'; }
 has_booted_since() { local now; now=$(on "$1" cat /proc/sys/kernel/random/boot_id) && [[ $now != "$2" ]]; }
 
+# Before the cable between the hosts is cut. Cut off from the leader as well, h1 could not write alone, and h2 would
+# take over: that is the step cut-off.
+without_h2_as_leader() {
+    if holds '.cluster.leader == "h2"' ask status; then on 2 /usr/lib/drcm/renew; fi
+    until_other_leader
+    until_true "$patience" "health with another leader" healthy
+}
+
 # After its third death within an hour, a host gets nothing back before an operator says so.
 power_on() {
     "$hosts" start "$1" >&2
@@ -128,6 +136,9 @@ install_on() {
     "$hosts" push "$1" "$work/blocks" /usr/local/bin/blocks
     "$hosts" push "$1" "$work/report-detach" /usr/local/bin/report-detach
     printf '[Service]\nExecStart=/usr/local/bin/blocks\n' | on "$1" sh -c 'cat >/etc/systemd/system/blocks.service'
+    # On a busy machine, an emulated daemon that has just started may stand still for longer than systemd allows.
+    printf '[Service]\nWatchdogSec=%s\nTimeoutStartSec=%s\n' "$patience" "$patience" |
+        on "$1" install -Dm644 /dev/stdin /etc/systemd/system/drcm.service.d/slow.conf
     # drbdadm gives drbdsetup five seconds, which an emulated host may exceed.
     on "$1" sed -i 's/^global {/& cmd-timeout-short 120;/' /etc/drbd.d/global_common.conf
     if [[ -n $modules ]]; then
@@ -265,10 +276,7 @@ step_power_cut() {
 
 step_cable() {
     local before
-    # Cut off from the leader as well, h1 could not write alone, and h2 would take over: that is the next step.
-    if holds '.cluster.leader == "h2"' ask status; then on 2 /usr/lib/drcm/renew; fi
-    until_other_leader
-    until_true "$patience" "health with another leader" healthy
+    without_h2_as_leader
     "$hosts" cut 1
     until_status 'copy("h2").why_not'
     until_writes 1
@@ -313,6 +321,7 @@ step_read_only() {
 
 # An administrator overrides the handler.
 step_split_brain() {
+    without_h2_as_leader
     "$hosts" cut 2
     until_status 'copy("h2").why_not'
     on 2 sh -ec 'cp /etc/drbd.d/r0.res /root; sed -i "/fencing/s/resource-and-stonith/dont-care/" /etc/drbd.d/r0.res
