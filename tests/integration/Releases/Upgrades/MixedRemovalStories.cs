@@ -27,7 +27,8 @@ public sealed class MixedRemovalStories(EarlierReleases releases) : IDisposable
         Assert.Equal(0, (await _cluster.ApplyAsync(1, _cluster.Text([1, 2, 3, 4]), Test)).Exit);
         await _cluster.UntilAtHomeAsync(4, [1, 2, 3, 4], Test);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3, 4], Test);
-        var rotated = await _cluster.RunAsync(4, ["auth", "rotate"], Test);
+        // A new voter knows no leader for a moment, and an older daemon does not wait for one.
+        var rotated = await _cluster.RunAsync(isOlder ? 1 : 4, ["auth", "rotate"], Test);
         Assert.True(rotated.Exit == 0, rotated.Errors);
         _cluster.ExpectEnd(4);
 
