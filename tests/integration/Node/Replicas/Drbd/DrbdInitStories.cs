@@ -63,6 +63,7 @@ public sealed class DrbdInitStories : IDisposable
         Assert.Equal("r0.res", await ShopCluster.RunAsync(cluster.Daemons[1], "ls /etc/drbd.d"));
 
         // The disk that is typed need not be that of the resource, so the advice erases none.
+        _drbd["config.xml"] = await File.ReadAllTextAsync(Path.Combine(DrbdHosts.TestData, "config.xml"), Test);
         var refused = await ShopCluster.RunAsync(
             cluster.Daemons[0], "! drcm drbd init r0 --disk /dev/another --nodes node1,node2 --yes");
         Assert.Contains("wipe-md", refused, StringComparison.Ordinal);
