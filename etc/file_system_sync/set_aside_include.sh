@@ -59,16 +59,16 @@ check_room() {
     return 1
 }
 
-# Gives the files that a push has left in the directory $1 on the other node a second name in the folder $aside.
-# They exist only there, and a later push may bring other files with the same names. 1 with the reason: not done.
+# Gives each file in $1 on the other node that still differs after a push a second name in the folder $aside.
+# They may exist only there, and a later push may bring other files with the same names. 1 with the reason: not done.
 keep_leftovers() {
     local names keep=(rsync --archive --ignore-existing --from0 --files-from=-) host=${push_to//[][]/}
     # A push that writes into a file would change it under both names.
     [[ " ${rsync_options[*]} " != *' --delay-updates '* ]] || keep+=("--link-dest=$1/")
     # A folder that cannot be read is not written to either.
-    if names=$(try_backwards "$1" --update --out-format='keep %n') || [ $? = "$RSYNC_PARTIAL" ]; then
-        # rsync prints an unusual byte as \#ooo.
-        names=$(LC_ALL=C sed -nE '/\/$/d; s/\\/&&/g; s/\\\\#([0-7]{3})/\\0\1/g; s/^keep //p' <<<"$names")
+    if names=$(try_backwards "$1" --out-format='keep %n') || [ $? = "$RSYNC_PARTIAL" ]; then
+        # rsync prints an unusual byte as \#ooo, and skips a name that begins like a comment.
+        names=$(LC_ALL=C sed -nE '/\/$/d; s/\\/&&/g; s/\\\\#([0-7]{3})/\\0\1/g; s|^keep |./|p' <<<"$names")
         [ -n "$names" ] || return 0
         xargs -d '\n' printf '%b\0' <<<"$names" |
             $ssh "$BACKUP_USER@$host" "umask 077 && ${keep[*]@Q} '$1/' ${aside@Q}/" && return 0

@@ -150,7 +150,10 @@ access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$e
         *"$SAYS_NO_TARGET"*) sync_error "${push_needs:-$directory} is not there on $push_to; make it, or mount it" ;;
         *"$SAYS_BUSY"*) sync_error "another push to $push_to is under way; the next run will do" ;;
         # When ssh ends before rsync has sent anything, rsync does not always pass its 255 on.
-        255:* | *"Permission denied ("* | *"Host key verification failed"*) sync_error "ssh to $BACKUP_USER@$push_to failed, see above; it needs a key without a passphrase in authorized_keys, and the host key in known_hosts" ;;
+        255:* | *"Permission denied ("[a-z]* | *"Host key verification failed"*)
+            sync_error "ssh to $BACKUP_USER@$push_to failed, see above; it needs a key without a passphrase in" \
+                "authorized_keys, and the host key in known_hosts"
+            ;;
         137:* | 143:*) sync_error "the push of $directory was ended: this node may push no longer" ;;
         *) sync_error "rsync of $directory to $push_to ended with $status" ;;
     esac

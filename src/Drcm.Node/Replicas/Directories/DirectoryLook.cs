@@ -16,9 +16,13 @@ internal static partial class DirectoryLook
     {
         var facts = FileFacts.Of(directory)
             ?? throw new IOException($"the directory {directory} does not exist; create or mount it");
+        // A mount shows or hides files that no push has brought or deleted. Its device may change at a boot.
+        var below = MountsBelow(directory);
+        var points = string.Concat(below.Select(mount => $" {Uri.EscapeDataString(mount.Point)}"));
+        var devices = string.Concat(below.Select(mount => $" {mount.Device}"));
         return new DirectoryFacts(
-            Place: $"{facts.Inode} {facts.Birth} {Uri.EscapeDataString(rules)}",
-            Mount: $"{bootId} {facts.Device} {(IsMountPoint(directory) ? facts.Birth : -1)}{Below(directory)}",
+            Place: $"{facts.Inode} {facts.Birth}{points} {Uri.EscapeDataString(rules)}",
+            Mount: $"{bootId} {facts.Device} {(IsMountPoint(directory) ? facts.Birth : -1)}{points}{devices}",
             TimeProvider.System.GetUtcNow().UtcTicks, IsEmpty(directory));
     }
 
@@ -58,14 +62,11 @@ internal static partial class DirectoryLook
             throw new IOException($"cannot flush {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    /// <summary>The file systems that are mounted below a directory. One that goes away takes its files along, although
-    /// nobody has deleted them.</summary>
-    private static string Below(string directory)
+    private static MountEntry[] MountsBelow(string directory)
     {
         var top = FileFacts.RealPath(directory) + '/';
         var mounts = MountEntry.All().Where(mount => mount.Point.StartsWith(top, StringComparison.Ordinal));
-        return string.Concat(
-            mounts.Select(m => $" {Uri.EscapeDataString(m.Point)}={m.Device}").Order(StringComparer.Ordinal));
+        return [.. mounts.OrderBy(mount => mount.Point, StringComparer.Ordinal)];
     }
 
     [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]

@@ -20,7 +20,7 @@ public enum CopyStage
 }
 
 /// <summary>What a node sees of its directory now.</summary>
-/// <param name="Place">Changes if the path leads to another directory, or if a push would replace other files.</param>
+/// <param name="Place">Changes with the directory, the mount points in it, and the files that a push replaces.</param>
 /// <param name="Mount">Changes with each boot, and with each mount on or below the path: files may be gone.</param>
 /// <param name="Now">Wall clock time in ticks, to compare with the times of files.</param>
 public sealed record DirectoryFacts(string Place, string Mount, long Now, bool IsEmpty);

@@ -73,7 +73,9 @@ public sealed record RsyncOutput(long Files, long Deleted, long Bytes)
         if (output.Contains(RsyncWords.Busy, StringComparison.Ordinal)) return "another push of the same directory is running there; the next push makes up for it";
         if (output.Contains("Host key verification failed", StringComparison.Ordinal))
             return $"the host key of {to} is not known; add the output of ssh-keyscan to /root/.ssh/known_hosts, after you have compared the key";
-        if (output.Contains("Permission denied (", StringComparison.Ordinal) || output.Contains("Too many authentication failures", StringComparison.Ordinal))
+        // ssh lists its methods in the brackets, rsync the number of the error.
+        var ofSsh = output.Replace("Permission denied (13)", "", StringComparison.Ordinal);
+        if (Has(ofSsh, "Permission denied (", "Too many authentication failures"))
             return $"{to} accepts no ssh key of root; add the public key to authorized_keys there";
         if (output.Contains("Connection refused", StringComparison.Ordinal)) return $"no sshd answers for {to}; start it, or correct port";
         if (output.Contains("timed out", StringComparison.OrdinalIgnoreCase) || output.Contains("No route to host", StringComparison.Ordinal) || exitCode == 30)

@@ -31,12 +31,12 @@ public static class RsyncWords
         "ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -o ServerAliveCountMax=3";
 
     /// <summary>Its arguments are ssh, the host, the command there, and the rsync that lists names. The command gets
-    /// them as bytes: rsync prints an unusual one as <c>\#ooo</c>. A folder that cannot be read (23) is not written to.
-    /// </summary>
+    /// them as bytes: rsync prints an unusual one as <c>\#ooo</c>, and skips a name that begins like a comment. A
+    /// folder that cannot be read (23) is not written to.</summary>
     private const string Relay = """
         ssh=$1 host=$2 command=$3; shift 3
         names=$("$@") || [ $? = 23 ] || exit
-        names=$(printf '%s\n' "$names" | sed -nE '/\/$/d; s/\\/&&/g; s/\\\\#([0-7]{3})/\\0\1/g; s/^keep //p')
+        names=$(printf '%s\n' "$names" | sed -nE '/\/$/d; s/\\/&&/g; s/\\\\#([0-7]{3})/\\0\1/g; s|^keep |./|p')
         [ -z "$names" ] || printf '%s\n' "$names" | xargs -d '\n' printf '%b\0' | $ssh "$host" "$command"
         """;
 
@@ -51,7 +51,7 @@ public static class RsyncWords
         return
         [
             // New data is stored beside the files, and renamed into place when all of it has arrived.
-            "rsync", "--hard-links", "--sparse", "--delay-updates", "--force",
+            "rsync", "--hard-links", "--sparse", "--delay-updates",
             .. If(extras.HasFlag(FileExtras.Acls), "--acls"),
             .. If(extras.HasFlag(FileExtras.Attributes), "--xattrs"),
             .. If(!row.HasOwnersByName, "--numeric-ids"),
@@ -73,11 +73,12 @@ public static class RsyncWords
         return ["rsync", "--dry-run", "--force", .. Common(row, target), Remote(row, target), Local(row)];
     }
 
-    /// <summary>Gives the files that only the other node has a second name in its folder for what is set aside. A push
-    /// that deletes nothing leaves them in place, and a later one may bring other files with the same names.</summary>
+    /// <summary>Gives each file of the other node that still differs after a push a second name in the folder for what
+    /// is set aside. A later push may bring other files with those names, also ones that were written meanwhile.
+    /// </summary>
     public static ImmutableArray<string> KeepingLeftovers(ReplicationDefinition row, RsyncTarget target)
     {
-        var listing = Measuring(row, target).InsertRange(1, "--update", "--out-format=keep %n");
+        var listing = Measuring(row, target).Insert(1, "--out-format=keep %n");
         var link = "umask 077 && rsync --archive --ignore-existing --from0 --files-from=- "
             + $"--link-dest={Quoted(Local(row))} {Quoted(Local(row))} {Quoted(target.Aside + '/')}";
         return ["sh", "-c", Relay, "sh", Shell(row), $"{row.User}@{target.Address}", link, .. listing];

@@ -112,6 +112,7 @@ public sealed class RsyncTests
     [InlineData(12, "drcm: busy\nrsync error: error in rsync protocol data stream (code 12)\n", "another push of the same directory is running there")]
     [InlineData(127, "bash: line 1: flock: command not found\n", "rsync or flock is missing")]
     [InlineData(11, "rsync: write failed on \"x\": No space left on device (28)\n", "the disk of root@n2 is full")]
+    [InlineData(23, "rsync: [receiver] mkstemp failed: Permission denied (13)\n", "files under /srv")]
     [InlineData(23, "rsync: [sender] change_dir: strange\nrsync error: some files (code 23)\n", "rsync ended with 23: rsync error: some files (code 23)")]
     public void Explain_Failure_CauseAndRemedy(int code, string output, string said) =>
         Assert.StartsWith(said, RsyncOutput.Explain(code, output, "root@n2", "/srv"), StringComparison.Ordinal);

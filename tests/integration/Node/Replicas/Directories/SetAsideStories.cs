@@ -124,7 +124,7 @@ public sealed class SetAsideStories
     [InlineData("", SyncCluster.Script)]
     public async Task Copy_LaterPushHasTheNamesOfFilesThatOnlyTheReceiverHad_TheyAreKept(string row, string push)
     {
-        const string names = """folder/a "$(printf 'gr\374n\nb')" 'c\#101 \c'""";
+        const string names = """folder/a "$(printf 'gr\374n\nb')" '#c\#101 \c'""";
         await using var cluster = await SyncCluster.StartAsync(
             row,
             $"mkdir {Www}; echo 1 >{Www}/index; echo RsyncCopy {Www} >/etc/drcm/my_cluster_conf/testfs_sync_list.sh",
@@ -139,7 +139,23 @@ public sealed class SetAsideStories
     }
 
     [Fact]
-    public async Task Push_DiskBelowTheDirectoryHasGoneAway_KeepsItsFiles()
+    public async Task Copy_OwnerWritesANameOfTheReceiverDuringThePush_TheReceiversFileIsKept()
+    {
+        const string site = $"""
+            mkdir {Www}; echo 1 >{Www}/index
+            printf '%s\n' '#!/bin/sh' 'rsync "$@" && echo newer >>{Www}/late' >/var/rsync; chmod +x /var/rsync
+            printf '%s\n' RYSNC=/var/rsync 'RsyncCopy {Www}' >/etc/drcm/my_cluster_conf/testfs_sync_list.sh
+            """;
+        await using var cluster = await SyncCluster.StartAsync(
+            "", site, $"mkdir {Www}; echo only >{Www}/late; touch -d yesterday {Www}/late");
+
+        await cluster.OnAsync(1, SyncCluster.Script);
+
+        Assert.Equal("late=only", await cluster.AsideAsync(2, Www));
+    }
+
+    [Fact]
+    public async Task Push_DiskBelowTheDirectoryComesOrGoes_KeepsItsFiles()
     {
         await using var cluster = await SyncCluster.StartAsync(
             $"www, ip:front, {Www}, mirror",
@@ -149,6 +165,11 @@ public sealed class SetAsideStories
         await cluster.OnAsync(1, $"umount {Www}/uploads; {Push}");
 
         Assert.Equal("uploads/a=only", await cluster.AsideAsync(2, Www));
+
+        await cluster.OnAsync(2, $"mount -t tmpfs late {Www}/uploads; echo unsent >{Www}/uploads/b");
+        await cluster.OnAsync(1, Push);
+
+        Assert.Equal("uploads/a=only uploads/b=unsent", await cluster.AsideAsync(2, Www));
     }
 
     [Fact]
