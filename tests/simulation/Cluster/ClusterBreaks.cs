@@ -106,7 +106,10 @@ internal static class ClusterBreaks
         ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(9),
         ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
         ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(1),
-        ["only-the-first-push-keeps"] = (DirectoryRules.All with { KeepsUntilComplete = false }).CaughtFrom(74),
+        ["only-the-first-push-keeps"] = new(WorldRules.All with { Directories = new() { KeepsUntilComplete = false } })
+        {
+            Story = "first-push-is-interrupted",
+        },
         ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
         ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(10),
         ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },

@@ -17,9 +17,11 @@ internal sealed class WorldFolder(World world, WorldHost host)
     private TimeSpan _changedAt;
     private string _spool = host.Identity;
     private bool _wasOn = true;
-    private int _boot;
 
     public WorldHost Host => host;
+
+    /// <summary>The number of power cuts so far.</summary>
+    public int Boot { get; private set; }
 
     /// <summary>The number of the write that each name holds; 0: there is no such file.</summary>
     public ImmutableArray<int> Files { get; private set; } = [.. new int[Names]];
@@ -31,7 +33,7 @@ internal sealed class WorldFolder(World world, WorldHost host)
     public CopyRecord? Record { get; set; }
 
     public DirectoryFacts Facts => new(
-        "www", $"boot {(world.Rules.Directories.KnowsBoots ? _boot : 0)}", world.Now.Ticks, Files.All(w => w == 0));
+        "www", $"boot {(world.Rules.Directories.KnowsBoots ? Boot : 0)}", world.Now.Ticks, Files.All(w => w == 0));
 
     public bool IsQuietSince(long ticks) => _changedAt.Ticks <= ticks;
 
@@ -41,7 +43,7 @@ internal sealed class WorldFolder(World world, WorldHost host)
 
     public void Advance()
     {
-        if (_wasOn && !host.IsOn) ((Files, Aside), _boot) = (_flushed, _boot + 1);
+        if (_wasOn && !host.IsOn) ((Files, Aside), Boot) = (_flushed, Boot + 1);
         _wasOn = host.IsOn;
         if (_spool != host.Identity) (_spool, Lineage, Record) = (host.Identity, CopyLineage.None, null);
         if (world.Now >= _flushAt) Flush();

@@ -15,7 +15,7 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     private const int OverwriteShare = 40;
 
     private readonly Queue<NodeId> _targets = [];
-    private (WorldFolder To, bool Keeps, int Next)? _push;
+    private (WorldFolder To, int Boot, bool Keeps, int Next)? _push;
     private (long Life, LogIndex Token) _round;
     private (long Life, LogIndex Token) _stopped;
     private TimeSpan _dueAt;
@@ -60,7 +60,7 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
             _targets.Clear();
         }
         if (Token is not { } now) return;
-        if (_push is { } push) Continue(push.To, push.Keeps, push.Next, now);
+        if (_push is { } push) Continue(push.To, push.Boot, push.Keeps, push.Next, now);
         else if (_targets.TryDequeue(out var next)) Begin(directory.Of(next), now);
         else if (world.Now >= _dueAt && Host.Projection!.Slots[DirectoryCluster.Slot].Phase == SlotPhase.Started)
             BeginRound(now);
@@ -91,20 +91,21 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
         var noted = Rules.KeepsUntilComplete ? verdict : CopyVerdict.Empty;
         to.Record = (to.Record ?? new()).Receiving(token, offered, to.Facts, noted);
         directory.EndPushesTo(to);
-        _push = (to, verdict.SetsAside(), 0);
+        _push = (to, to.Boot, verdict.SetsAside(), 0);
         if (verdict != CopyVerdict.Continued) world.Say($"{Host.Id} pushes to {to.Host.Id}: {verdict}");
     }
 
-    private void Continue(WorldFolder to, bool keeps, int name, LogIndex token)
+    private void Continue(WorldFolder to, int boot, bool keeps, int name, LogIndex token)
     {
         _push = null;
-        if (!Reaches(to.Host)) return;
+        // No rsync outlives a reboot, however short.
+        if (!Reaches(to.Host) || to.Boot != boot) return;
         if (name < WorldFolder.Names)
         {
             if (own.Files[name] != 0 || Row.Mode == ReplicationMode.Mirror)
                 directory.Replace(to, name, own.Files[name], keeps, Host.Id);
             else if (keeps && Rules.KeepsLeftovers) directory.SetAside(to, name);
-            _push = (to, keeps, name + 1);
+            _push = (to, boot, keeps, name + 1);
             return;
         }
         if (!Accepts(to, token) || to.Record?.Received(token, to.Facts) is not { } received) return;
