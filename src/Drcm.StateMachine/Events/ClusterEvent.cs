@@ -44,7 +44,12 @@ public sealed record NodeUp(NodeId Node, Incarnation Incarnation) : ClusterEvent
 public sealed record SuspicionClosed(NodeId Node) : ClusterEvent(EventTable.SuspicionClosed);
 
 /// <summary>A majority of voters has expired the node in <paramref name="Round"/> (O3); all its assignments end.</summary>
-public sealed record NodeDown(NodeId Node, LogIndex Round, ImmutableArray<NodeId> ExpiredBy) : ClusterEvent(EventTable.NodeDown);
+public sealed record NodeDown(NodeId Node, LogIndex Round, ImmutableArray<NodeId> ExpiredBy)
+    : ClusterEvent(EventTable.NodeDown)
+{
+    /// <summary>How long ago the majority had expired the node, if the event had to wait for a quorum.</summary>
+    public TimeSpan Delay { get; init; }
+}
 
 /// <summary>The node hands its slots over and takes none.</summary>
 public sealed record NodeStandby(NodeId Node, StandbyKind Kind) : ClusterEvent(EventTable.NodeStandby)
@@ -83,6 +88,9 @@ public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation In
 {
     /// <summary>For a crontab: the first minute whose jobs its owner has not run, by the owner's clock. Null: the time of this event says that.</summary>
     public DateTimeOffset? RunsLeftFrom { get; init; }
+
+    /// <summary>How long ago the owner's lease had ended, if the slot was stopped for that.</summary>
+    public TimeSpan Delay { get; init; }
 }
 
 /// <summary>A start or a monitor failed. Never frees a slot.</summary>
@@ -200,7 +208,11 @@ public sealed record LinkRestored(NodeId Node, string Link) : ClusterEvent(Event
 /// <summary>A node cannot serve something at present. Where resources run changes only by other events.</summary>
 /// <param name="What">For example <c>check:haproxy</c>.</param>
 /// <param name="Why">A clause.</param>
-public sealed record NodeUnfit(NodeId Node, string What, string Why) : ClusterEvent(EventTable.NodeUnfit);
+public sealed record NodeUnfit(NodeId Node, string What, string Why) : ClusterEvent(EventTable.NodeUnfit)
+{
+    /// <summary>It is about a database whose server does not start on that node. From feature level 5 on.</summary>
+    public bool FailsToStart { get; init; }
+}
 
 /// <summary>A node can serve it again.</summary>
 public sealed record NodeFit(NodeId Node, string What) : ClusterEvent(EventTable.NodeFit);

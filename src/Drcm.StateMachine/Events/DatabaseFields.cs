@@ -63,6 +63,8 @@ internal static class DatabaseFields
         Settings = f.HasValue(r?.Settings is not null) ? f.Part(r?.Settings, Settings) : null,
         LacksTablespace = f.HasMore(r?.LacksTablespace == true) && f.Flag(r?.LacksTablespace),
         ReachesLostPrimary = f.HasMore(r?.ReachesLostPrimary == true) && f.Flag(r?.ReachesLostPrimary),
+        FailsToStart = f.HasMore(r?.FailsToStart == true) && f.Flag(r?.FailsToStart),
+        RefusesReplicas = f.HasMore(r?.RefusesReplicas == true) && f.Flag(r?.RefusesReplicas),
     };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>

@@ -31,7 +31,11 @@ internal static class EventTable
     public static readonly EventType SuspicionClosed = Add<SuspicionClosed>("suspicion.closed", (ref f, e) => new(f.Node(e?.Node)), (e, _) => new(e.Node));
 
     public static readonly EventType NodeDown = Add<NodeDown>(
-        "node.down", (ref f, e) => new(f.Node(e?.Node), f.Index(e?.Round), f.Nodes(e?.ExpiredBy)),
+        "node.down",
+        (ref f, e) => new(f.Node(e?.Node), f.Index(e?.Round), f.Nodes(e?.ExpiredBy))
+        {
+            Delay = f.HasMore(e?.Delay > TimeSpan.Zero) ? f.Span(e?.Delay) : default,
+        },
         (e, _) => new(e.Node, Detail: $"expired by {string.Join(", ", e.ExpiredBy)} in round {e.Round}"));
 
     public static readonly EventType NodeStandby = Add<NodeStandby>(
@@ -53,7 +57,12 @@ internal static class EventTable
         "resource.started", (ref f, e) => new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation)), (e, _) => new(null, e.Slot, e.Token.Value));
 
     public static readonly EventType ResourceStopped = Add<ResourceStopped>(
-        "resource.stopped", (ref f, e) => new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation)) { RunsLeftFrom = LastTime(ref f, e?.RunsLeftFrom) },
+        "resource.stopped",
+        (ref f, e) => new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation))
+        {
+            RunsLeftFrom = f.HasValue(e?.RunsLeftFrom is not null) ? f.Time(e?.RunsLeftFrom) : null,
+            Delay = f.HasMore(e?.Delay > TimeSpan.Zero) ? f.Span(e?.Delay) : default,
+        },
         (e, _) => new(null, e.Slot, e.Token.Value));
 
     public static readonly EventType ResourceFailed = Add<ResourceFailed>(
@@ -239,7 +248,12 @@ internal static class EventTable
         "maintenance.part_left", (ref f, e) => new(f.Name(e?.Name)), (e, _) => EventAbout.Part(e.Name), FeatureLevel.Third);
 
     public static readonly EventType NodeUnfit = Add<NodeUnfit>(
-        "node.unfit", (ref f, e) => new(f.Node(e?.Node), f.Name(e?.What), f.Text(e?.Why)), (e, _) => new(e.Node, Detail: e.What), FeatureLevel.Third);
+        "node.unfit",
+        (ref f, e) => new(f.Node(e?.Node), f.Name(e?.What), f.Text(e?.Why))
+        {
+            FailsToStart = f.HasMore(e?.FailsToStart == true) && f.Flag(e?.FailsToStart),
+        },
+        (e, _) => new(e.Node, Detail: e.What), FeatureLevel.Third);
 
     public static readonly EventType NodeFit = Add<NodeFit>(
         "node.fit", (ref f, e) => new(f.Node(e?.Node), f.Name(e?.What)), (e, _) => new(e.Node, Detail: e.What), FeatureLevel.Third);

@@ -95,7 +95,10 @@ internal static class StateFields
         DoubtAt = f.HasMore(d?.DoubtAt > LogIndex.None) ? f.Index(d?.DoubtAt) : LogIndex.None,
     };
 
-    private static Unfitness Unfitness(ref StoredFields f, Unfitness? u) => new(f.Text(u?.Why), f.Time(u?.Since));
+    private static Unfitness Unfitness(ref StoredFields f, Unfitness? u) => new(f.Text(u?.Why), f.Time(u?.Since))
+    {
+        FailsToStart = f.HasMore(u?.FailsToStart == true) && f.Flag(u?.FailsToStart),
+    };
 
     private static LostLink Link(ref StoredFields f, LostLink? l) => new(f.Member(l?.Fault), f.Time(l?.Since));
 

@@ -47,6 +47,7 @@ internal sealed class CopyDriver : ICopyDriver
     private readonly ReplayDelay _delay = new();
     private volatile CopyOrder? _done;
     private volatile bool _hasFailedToBegin;
+    private volatile bool _isFailureOfStart;
     private bool _isToRepeat;
     private TlsDemand? _tls;
     private long? _firstFailure;
@@ -217,6 +218,8 @@ internal sealed class CopyDriver : ICopyDriver
             Stalled = isPrimary ? _watch.Stalled : [],
             Late = isPrimary ? _watch.Late : [],
             IgnoresSettings = _care.IgnoresSettings,
+            FailsToStart = _isFailureOfStart && _state.Failure is not null,
+            RefusesReplicas = _care.RefusesReplicas,
             Settings = _care.Settings,
             IsHasty = isPrimary && _care.IsHasty,
             SiteSlots = isPrimary ? _care.Slots.Left : "",
@@ -308,6 +311,7 @@ internal sealed class CopyDriver : ICopyDriver
             }
             catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
             {
+                _isFailureOfStart = e is DatabaseException { IsOfStart: true };
                 if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException) Fail(e.Message);
                 isCostly = _state.IsFailureCostly = e is DatabaseException { IsCostly: true };
             }

@@ -38,9 +38,8 @@ internal sealed class DatabasePrediction : ReplicaPrediction
 
         // Other faults, such as those of settings, leave the server running.
         CopyReport Known(DatabaseState database) =>
-            state.Nodes.GetValueOrDefault(report.Node)?.Unfit.GetValueOrDefault(database.FullName)?.Why
-                .StartsWith(DatabaseRemarks.DoesNotStart, StringComparison.Ordinal) == true
-                ? CopyOn(report.Node, database) with { Role = CopyRole.Down }
+            state.Nodes.GetValueOrDefault(report.Node)?.Unfit.GetValueOrDefault(database.FullName)?.FailsToStart == true
+                ? CopyOn(report.Node, database) with { Role = CopyRole.Down, FailsToStart = true }
                 : CopyOn(report.Node, database);
     }
 
@@ -61,7 +60,8 @@ internal sealed class DatabasePrediction : ReplicaPrediction
     public override IEnumerable<TimeSpan> Deadlines(ClusterState state, LeaderView view) =>
         from database in state.Databases.Values
         where database.AwaitsPrimary
-        select PlannedTarget.AnswerTime - view.TakeoverFor.GetValueOrDefault(database.TakeoverAt);
+        from timeout in (TimeSpan[])[PlannedTarget.AnswerTime, PlannedTarget.Timeout(database)]
+        select timeout - view.TakeoverFor.GetValueOrDefault(database.TakeoverAt);
 
     /// <summary>The log names the copies that may take over. Each node has one copy.</summary>
     private static CopyReport CopyOn(NodeId node, DatabaseState database)

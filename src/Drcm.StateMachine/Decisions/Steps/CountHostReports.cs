@@ -81,7 +81,12 @@ internal static class CountHostReports
                 // Earlier releases report each new figure in a reason.
                 var isNew = known is not null && why.Length > 0 && known != why && HasChangingReason(what) && plan.State.Level >= FeatureLevel.Fourth;
                 if (isNew) plan.Emit(new NodeFit(node.Id, what), $"{node.Id} has another reason for {what}");
-                if (isNew || (why.Length > 0 && known is null)) plan.Emit(new NodeUnfit(node.Id, what, why), $"{UnfitNode.TitleOf(node.Id.Value, what)}: {why}");
+                if (!isNew && (why.Length == 0 || known is not null)) continue;
+                var failsToStart = plan.State.Level >= FeatureLevel.Fifth
+                    && report.Databases.Any(d => d.FailsToStart && what == $"{ResourceKinds.Database(d.Database)}");
+                plan.Emit(
+                    new NodeUnfit(node.Id, what, why) { FailsToStart = failsToStart },
+                    $"{UnfitNode.TitleOf(node.Id.Value, what)}: {why}");
             }
             foreach (var what in node.Unfit.Keys)
             {

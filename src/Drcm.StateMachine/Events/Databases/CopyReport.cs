@@ -72,6 +72,12 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
     /// <summary>The server reads none of its settings, because a file has an error, or it would refuse drcm a new session. A standby could not fall silent.</summary>
     public bool IgnoresSettings { get; init; }
 
+    /// <summary>The newest start of the server has failed.</summary>
+    public bool FailsToStart { get; init; }
+
+    /// <summary>No replica could connect to this server, because of its TLS or its listen addresses.</summary>
+    public bool RefusesReplicas { get; init; }
+
     /// <summary>A takeover would get no answer of this standby.</summary>
     internal bool CannotAnswer => IgnoresSettings || LacksTablespace;
 
@@ -115,6 +121,7 @@ public sealed record CopyReport(string Database, string Copy, CopyRole Role, Wal
         && (IsHasty, HasGivenUp, Archive, IsArchiveBehind) == (other.IsHasty, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
         && (SiteSlots, IgnoresSettings, Settings) == (other.SiteSlots, other.IgnoresSettings, other.Settings)
         && (LacksTablespace, ReachesLostPrimary) == (other.LacksTablespace, other.ReachesLostPrimary)
+        && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
         && IsLate == other.IsLate && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 

@@ -8,13 +8,17 @@ public sealed record Unfitness(string Why, DateTimeOffset Since)
 {
     public static ImmutableSortedDictionary<string, Unfitness> None { get; } = ImmutableSortedDictionary.Create<string, Unfitness>(StringComparer.Ordinal);
 
+    /// <inheritdoc cref="NodeUnfit.FailsToStart"/>
+    public bool FailsToStart { get; init; }
+
     internal static Outcome Begin(ClusterState state, EventContext context, NodeUnfit e)
     {
         if (!state.Nodes.TryGetValue(e.Node, out var node)) return $"{e.Node} is not a node of this cluster";
         if (e.What.Length == 0) return "this says of nothing that a node cannot serve it";
+        var known = new Unfitness(e.Why, context.At) { FailsToStart = e.FailsToStart };
         return node.Unfit.ContainsKey(e.What)
             ? $"it is known that {e.Node} cannot serve {e.What}"
-            : state.With(node with { Unfit = node.Unfit.Add(e.What, new Unfitness(e.Why, context.At)) });
+            : state.With(node with { Unfit = node.Unfit.Add(e.What, known) });
     }
 
     internal static Outcome End(ClusterState state, NodeFit e) => state.Nodes.TryGetValue(e.Node, out var node) && node.Unfit.ContainsKey(e.What)

@@ -93,6 +93,9 @@ internal static class Verbs
         ["unfed"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { ReachesLostPrimary = false })),
         ["wal"] = (run, words) => Copies(run, words[..3], copy => copy.Say(
             r => r with { End = r.End with { Position = Whole(words[3]) }, Replayed = Whole(words[^1]) })),
+        ["refusing"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { RefusesReplicas = true })),
+        ["accepting"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { RefusesReplicas = false })),
+        ["start-fails"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { FailsToStart = true })),
         ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHasty = true })),
         ["site-slots"] = (run, words) =>
             Copies(run, words[..3], copy => copy.Say(r => r with { SiteSlots = string.Join(' ', words.Skip(3)) })),

@@ -299,6 +299,8 @@ public sealed class MessageCodecTests
         IgnoresSettings = random.Chance(0.5),
         LacksTablespace = random.Chance(0.5),
         ReachesLostPrimary = random.Chance(0.5),
+        FailsToStart = random.Chance(0.5),
+        RefusesReplicas = random.Chance(0.5),
     };
 
     private static ImmutableArray<Expiry> AnyExpiries(SplitMix64 random) =>

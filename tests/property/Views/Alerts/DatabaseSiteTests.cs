@@ -344,6 +344,7 @@ public sealed class DatabaseSiteTests
         "unstartable postgres:shop@n1 on n1", "unstartable postgres:shop@n1 on n2", "command move ip:shop@n1 n2",
         "observe", "react", "observe", "react", "observe", "stall shop on n1 n2 n3",
         "bad promotion:shop on n2 Exception while writing to stream",
+        "start-fails shop on n1 n2 n3",
         .. Nodes.Select(node => $"bad postgres:shop on {node} PostgreSQL does not start"),
     ]);
 

@@ -8,6 +8,9 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
     /// <summary>Each attempt costs the primary a checkpoint and WAL for its archive.</summary>
     public bool IsCostly { get; init; }
 
+    /// <summary>The server did not start.</summary>
+    public bool IsOfStart { get; init; }
+
     /// <summary>The server has neither answered nor refused.</summary>
     public bool IsTimeout => InnerException is TimeoutException or { InnerException: TimeoutException };
 

@@ -4,6 +4,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -20,7 +21,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     private readonly UnappliedCommits _unapplied = new(site);
     private (long At, bool IsPrimary, CopySettings Own, CopySettings? OfPrimary, TlsDemand? Tls)? _compared;
     private string? _closed;
-    private int _reloads;
+    private (int Reloads, LogIndex? Entry) _basis;
     private bool _isMasked;
 
     public WalArchive Archive { get; } = new(site);
@@ -44,6 +45,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
 
     /// <summary>See <see cref="CopyReport.IgnoresSettings"/>.</summary>
     public bool IgnoresSettings { get; private set; }
+
+    /// <summary>See <see cref="CopyReport.RefusesReplicas"/>.</summary>
+    public bool RefusesReplicas { get; private set; }
 
     public SiteSlots Slots { get; } = new(site);
 
@@ -112,6 +116,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             .. order is Serve ? await FaultsOfPrimaryAsync(session, cancellationToken) : [],
         ];
         IsHasty = problems.Any(p => p.Effect == ProblemEffect.AsynchronousCommits);
+        RefusesReplicas = _likeness.IsTlsRefused || problems.Any(p => p.Effect == ProblemEffect.RefusesReplicas);
         IgnoresSettings = unwritable is not null
             || problems.Any(p => p.Effect is ProblemEffect.IgnoresReloads or ProblemEffect.RefusesLogins);
         return [.. found.OfType<string>()];
@@ -154,9 +159,10 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     private async Task CompareAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, null, null);
-        // A reload may have brought another certificate.
-        if (_reloads != Shared.Reloads && _compared is { } former) _compared = former with { At = 0 };
-        _reloads = Shared.Reloads;
+        // A reload may have brought another certificate, and a promotion another primary.
+        var basis = (Shared.Reloads, (order as Follow)?.Entry);
+        if (_basis != basis && _compared is { } former) _compared = former with { At = 0 };
+        _basis = basis;
         var (own, ofPrimary) = (Shared.Report, Primary?.Settings);
         // The two get new lines of cm.cfg one after the other.
         var other = ofPrimary ?? CopySettings.None;

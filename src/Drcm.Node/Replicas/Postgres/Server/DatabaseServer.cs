@@ -1,7 +1,6 @@
 using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Settings;
-using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
@@ -71,7 +70,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         var attempts = 0;
         while (await WhyNotStartedAsync([.. settings, .. raised], cancellationToken) is { } why)
         {
-            if (++attempts == AttemptsMax) throw new DatabaseException(why);
+            if (++attempts == AttemptsMax) throw new DatabaseException(why) { IsOfStart = true };
             var former = raised;
             try
             {
@@ -80,9 +79,9 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             }
             catch (DatabaseException e)
             {
-                throw new DatabaseException(why, e);
+                throw new DatabaseException(why, e) { IsOfStart = true };
             }
-            throw new DatabaseException(why);
+            throw new DatabaseException(why) { IsOfStart = true };
         }
         if (raised.Length > 0) notice?.Invoke($"PostgreSQL runs with {string.Join(", ", raised)}, because a standby needs the values that its primary had");
     }
@@ -179,7 +178,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         catch (DatabaseException e)
         {
             var reason = log.Reason() ?? (settings is null ? await WhyNotReadAsync(cancellationToken) : null);
-            return reason is not null ? $"{DatabaseRemarks.DoesNotStart}: {reason}"
+            return reason is not null ? $"PostgreSQL does not start: {reason}"
                 : new ServerFolders(files).WhyNoLog() ?? e.Message;
         }
     }

@@ -17,4 +17,7 @@ internal enum ProblemEffect
 
     /// <summary>The server refuses drcm a new session.</summary>
     RefusesLogins,
+
+    /// <summary>No replica could connect to the server.</summary>
+    RefusesReplicas,
 }

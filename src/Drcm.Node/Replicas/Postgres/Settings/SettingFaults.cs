@@ -110,7 +110,7 @@ internal static class SettingFaults
             session, [BrokenAccess, Lowered, Overridden, Tablespaces], ProblemEffect.None, cancellationToken));
         if (address is not null
             && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoStandbys(address) is { } deaf)
-            found.Add(new(deaf));
+            found.Add(new(deaf, ProblemEffect.RefusesReplicas));
         return [.. found];
     }
 

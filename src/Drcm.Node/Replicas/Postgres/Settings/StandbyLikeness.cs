@@ -34,6 +34,9 @@ internal sealed class StandbyLikeness(CopySite site)
     /// <summary>What the last comparison has found, see <see cref="DifferingSettings"/>.</summary>
     public string[] Differing { get; private set; } = [];
 
+    /// <summary>At the last check, the server did not meet <c>replication_tls</c>.</summary>
+    public bool IsTlsRefused { get; private set; }
+
     /// <summary>A clause with the remedy; null: nothing is known.</summary>
     /// <exception cref="DatabaseException">A server does not answer.</exception>
     public async Task<string?> WhyNotAlikeAsync(
@@ -71,9 +74,11 @@ internal sealed class StandbyLikeness(CopySite site)
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task<string?> WhyClosedAsync(Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
     {
+        var distrusted = await OwnTls.WhyRefusedAsync(site, own, cancellationToken);
+        IsTlsRefused = distrusted is not null;
+        if (IsTlsRefused) return distrusted;
         if ((await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(site.Clients()) is { } deaf)
             return deaf;
-        if (await OwnTls.WhyRefusedAsync(site, own, cancellationToken) is { } distrusted) return distrusted;
         if (await NeededLibraries.OfSessionsAsync(own, cancellationToken) is { } refused) return refused;
         foreach (var row in await own.AskAsync(Locales, cancellationToken))
         {

@@ -3,8 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then the node whose last
-/// failure is oldest, then the order of the nodes.</summary>
+/// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then a node that replicas
+/// can reach, then the one whose last failure is oldest, then the order of the nodes.</summary>
 internal static class ChoosePrimary
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
@@ -38,10 +38,10 @@ internal static class ChoosePrimary
         var answers = Answers(database, view);
         if (Best(database, view, answers) is not { } chosen) return null;
         if (Awaited(database, view, answers, chosen) is not [_, ..] awaited) return null;
-        var aim = ForTarget(database, view, answers, chosen) is []
-            ? $"to check that {database.Last.Node} has lost no WAL"
-            : $"so that {database.Move!.Node} can take over";
-        return $"{database.FullName} waits up to {Words.Seconds(PlannedTarget.AnswerTime)} for an answer from "
+        var (timeout, aim) = ForTarget(database, view, answers, chosen) is []
+            ? (PlannedTarget.AnswerTime, $"to check that {database.Last.Node} has lost no WAL")
+            : (PlannedTarget.Timeout(database), $"so that {database.Move!.Node} can take over");
+        return $"{database.FullName} waits up to {Words.Seconds(timeout)} for an answer from "
             + $"{Words.List(awaited)}, {aim}";
     }
 
@@ -68,19 +68,19 @@ internal static class ChoosePrimary
     private static HeardCopy? Best(DatabaseState database, DatabaseView view, HeardCopy[] answers) => answers
         .Where(a => IsCandidate(database, view, a))
         .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End)
-        .ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
+        .ThenBy(a => a.Report.RefusesReplicas).ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
         .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
 
     /// <summary>Nodes that get time to answer before the chosen copy is promoted.</summary>
     private static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen) =>
-        view.TakeoverFor >= PlannedTarget.AnswerTime ? []
-        : ForTarget(database, view, answers, chosen) is [_, ..] awaited ? awaited
+        ForTarget(database, view, answers, chosen) is [_, ..] awaited ? awaited
+        : view.TakeoverFor >= PlannedTarget.AnswerTime ? []
         : SetBack.Awaited(database, view, answers, chosen);
 
     /// <summary>Those whose answers may keep a planned move from being given up.</summary>
     private static NodeId[] ForTarget(
         DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen) =>
-        database.Move is { } move && move.Node != chosen.Node
+        database.Move is { } move && move.Node != chosen.Node && view.TakeoverFor < PlannedTarget.Timeout(database)
             ? PlannedTarget.Awaited(database, view, answers, move)
             : [];
 

@@ -10,6 +10,14 @@ internal static class PlannedTarget
     /// pause meanwhile, and a move that is given up has interrupted the clients for nothing.</summary>
     public static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(5);
 
+    /// <summary>The timeout after a start of the database. The last primary may still be writing its data, and then
+    /// has to start its server.</summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long this takeover waits for its target.</summary>
+    public static TimeSpan Timeout(DatabaseState database) =>
+        database.Move?.Node == database.Last.Node ? StartTimeout : AnswerTime;
+
     /// <summary>Nodes whose answers may still let the target take over: the target, or the standbys that rule 5 needs besides it.</summary>
     /// <param name="answers">Reports of this takeover, which do not allow its promotion.</param>
     public static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, PlannedMove move)
@@ -28,7 +36,8 @@ internal static class PlannedTarget
         if (WhyUnfit(view, move) is { } unfit) return $"it {unfit}";
         var awaited = Awaited(database, view, answers, move);
         if (awaited.Length == 0) return "it may lack the newest rows";
-        return $"{(awaited[0] == move.Node ? "it" : Words.List(awaited))} did not answer within {Words.Seconds(AnswerTime)}";
+        var silent = awaited[0] == move.Node ? "it" : Words.List(awaited);
+        return $"{silent} did not answer within {Words.Seconds(Timeout(database))}";
     }
 
     /// <summary>A clause about the target; null: it is well, or a new leader has no report from it yet.</summary>
@@ -38,7 +47,9 @@ internal static class PlannedTarget
         _ when !view.Up.Contains(move.Node) => "is down or no longer listed",
         _ when view.Parting.Contains(move.Node) => "is shutting down",
         _ when view.Copies.Any(c => c.Node == move.Node && c.IsSetBack) => "has lost WAL",
+        _ when view.WithoutCopy.Contains(move.Node) => "does not find its data",
         null => null,
+        { FailsToStart: true } => "cannot start its server",
         { IsHung: true } => "does not answer",
         { IsUnable: true } unable => unable.Inability,
         { Copied: not null } => "is replacing its copy",
