@@ -233,4 +233,7 @@ public sealed record Decision(ImmutableArray<ReasonedEvent> Events, ImmutableArr
 
     /// <summary>What the events of a command mean, for the operator who asked.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
+
+    /// <summary>The notes that name a risk.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
 }

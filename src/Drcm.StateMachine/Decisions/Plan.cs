@@ -18,6 +18,7 @@ internal sealed class Plan(ClusterState state)
     private readonly ImmutableArray<Refusal>.Builder _refusals = ImmutableArray.CreateBuilder<Refusal>();
     private readonly LogIndex _index = new(state.Version.Value + 1);
     private readonly ImmutableArray<string>.Builder _notes = ImmutableArray.CreateBuilder<string>();
+    private ImmutableArray<string> _warnings = [];
     private readonly SortedSet<SlotId> _aboutToStop = [];
     private readonly SortedSet<string> _moving = new(StringComparer.Ordinal);
     private int _refusalsLeftOut;
@@ -148,9 +149,19 @@ internal sealed class Plan(ClusterState state)
     /// <summary>Adds a sentence for the operator who gave the command: what the events mean.</summary>
     public void Note(string sentence) => _notes.Add(sentence);
 
+    /// <summary>Adds a note about a risk of the command.</summary>
+    public void Warn(string clause)
+    {
+        Note($"warning: {clause}");
+        _warnings = _warnings.Add(_notes[^1]);
+    }
+
     public Decision ToDecision()
     {
         if (_refusalsLeftOut > 0) _refusals.Add(new Refusal(RefusalCode.NotYet, $"and {_refusalsLeftOut} more"));
-        return new Decision(_events.ToImmutable(), _refusals.ToImmutable(), LogStep) { Notes = _notes.ToImmutable(), FenceStep = FenceStep };
+        return new Decision(_events.ToImmutable(), _refusals.ToImmutable(), LogStep)
+        {
+            Notes = _notes.ToImmutable(), Warnings = _warnings, FenceStep = FenceStep,
+        };
     }
 }

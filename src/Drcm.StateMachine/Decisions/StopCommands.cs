@@ -146,7 +146,7 @@ internal static class StopCommands
         foreach (var slot in stopped)
         {
             plan.Emit(new StartRequested(slot.Id), $"{who} wants {slot.Id} started: the cluster places it");
-            if (job is null && slot.StopNote?.Job is { } ended) plan.Note($"warning: that cancels '{ended.Title}'");
+            if (job is null && slot.StopNote?.Job is { } ended) plan.Warn($"that cancels '{ended.Title}'");
         }
         var other = slots.Select(s => Stops.By(plan.State, s)).FirstOrDefault(c => c is not null);
         if (stopped.Length == 0 && other is not null && job is null) plan.Refuse(WhyStopped(slots[0], other));

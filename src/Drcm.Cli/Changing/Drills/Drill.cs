@@ -63,7 +63,7 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
             var began = Stopwatch.GetTimestamp();
             var standby = options.Ending(options.OfNode(ControlProtocol.NodeStandby));
             var answer = await client.CommandAsync(standby, CancellationToken.None);
-            if (answer.Outcome == CommandOutcome.Refused) return [.. answer.Lines.Select(GapRefusal.BeforeDrill)];
+            if (answer.Outcome == CommandOutcome.Refused) return [.. answer.Lines];
             if (answer.Outcome != CommandOutcome.Committed)
                 throw new ControlException(string.Join("; ", answer.Lines), "", ExitCodes.Unavailable);
             _index = answer.Index;

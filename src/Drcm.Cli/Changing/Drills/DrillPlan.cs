@@ -40,9 +40,7 @@ internal sealed record DrillPlan(
     /// <summary>Why the drill is refused; empty: it is not.</summary>
     public ImmutableArray<string> Refusals(bool isForced) => isForced ? Obstacles : [.. Obstacles, .. Warnings];
 
-    private static string Obstacle(string refusal) => GapRefusal.Is(refusal)
-        ? $"The standby is refused: {GapRefusal.BeforeDrill(refusal)}"
-        : $"A drill needs a standby that ends: {refusal}.";
+    private static string Obstacle(string refusal) => $"The drill's standby is refused, also with --force: {refusal}.";
 
     private static ImmutableArray<ForecastOwnerLine> Stopped(ForecastAnswer forecast)
     {

@@ -97,7 +97,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
         else
         {
             var why = string.Join("; ", answer.Lines);
-            if (!_refusals.ContainsKey(moving.Slot)) say($"Waiting: {GapRefusal.OnWayBack(why)}");
+            if (!_refusals.ContainsKey(moving.Slot)) say($"The drill keeps trying to move back: {why}");
             _refusals[moving.Slot] = why;
         }
     }
@@ -189,6 +189,6 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     private string WhyNotBack(DrillView view, ForecastOwnerLine moving) =>
         new Goal(moving.Slot, moving.Before, 0).WhyMissed(view.Now(moving), view.Status)
         + (_refusals.TryGetValue(moving.Slot, out var why)
-            ? $". Its move was refused: {GapRefusal.AfterDrill(why)}."
+            ? $". Its move was refused: {why}."
             : ".");
 }

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Reconciliation;
 using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.History.AuditTool;
@@ -69,7 +70,7 @@ internal sealed record FailureRow(string Slot, long Token, long Index, DateTimeO
     public bool IsRepaired { get; init; }
 
     /// <summary>A start has failed, so the resource did not run before either.</summary>
-    public bool IsOfStart => Detail.StartsWith("start ", StringComparison.Ordinal);
+    public bool IsOfStart => FailureDetail.IsOfStart(Detail);
 }
 
 /// <summary>A run of a script on this node. Monitors are stored only if they failed.</summary>

@@ -91,7 +91,7 @@ internal sealed class IncidentTable
         var origin = lead.Cause == "operator"
             ? before.LastOrDefault(e => e.Event is "cluster.stop_requested" or "cluster.start_requested")
             : before.LastOrDefault(e => e.Event == "database.takeover_begun"
-                && incident.Exists(o => e.Reason.Contains(o.Slot.Split('@')[0], StringComparison.Ordinal)));
+                && incident.Exists(o => SlotId.TryParse(o.Slot, out var slot) && e.Resource == $"{slot.Resource}"));
         return origin is null or { Event: "cluster.start_requested" } ? null : origin.Reason.Split(": ")[0];
     }
 

@@ -37,12 +37,7 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
                 refusals.AddRange(forecast.Refused.DefaultIfEmpty(other));
                 continue;
             }
-            var warnings = forecast.Notes.Where(note => note.StartsWith("warning: ", StringComparison.Ordinal));
-            if (warnings.FirstOrDefault(IsAlone) is { } alone)
-            {
-                refusals.Add(alone["warning: ".Length..]);
-                continue;
-            }
+            var warnings = forecast.Warnings ?? (job.State.Level < FeatureLevel.Fifth ? forecast.Notes : []);
             var lines = warnings.Prepend($"The primary moves from {line.Primary} to {target}: writes pause.");
             return new JobStep(string.Join('\n', lines), () => RunMoveAsync(line.Primary!, target));
         }
@@ -79,10 +74,6 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
 
     /// <summary>Waits until there is a primary, and what belongs to it runs there.</summary>
     public Task UntilServingAsync() => job.UntilAsync(MovePatience, status => WhyNotServing(status, node: null));
-
-    /// <summary>The target would serve without a standby, and there would be no way back.</summary>
-    private static bool IsAlone(string warning) =>
-        warning.Contains(DatabaseRemarks.Unreachable, StringComparison.Ordinal);
 
     private bool IsStopped => job.State.Databases.GetValueOrDefault(job.Database.Nickname)?.IsStopped == true;
 

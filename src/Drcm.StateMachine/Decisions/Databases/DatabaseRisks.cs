@@ -12,15 +12,29 @@ internal static class DatabaseRisks
     /// <param name="target">Null: no node can take the unit yet.</param>
     public static MoveRisks Of(ClusterState state, Primaries primaries, Unit unit, NodeId? target)
     {
+        if (target is { } node && primaries.RefusingReplicas(unit, node) is { } alone)
+            return new MoveRisks(null, []) { Impossible = WithoutReplicas(state, alone, node) };
         var moving = primaries.ToMove(unit, target).ToArray();
         ImmutableArray<string> changes = [.. OtherSettings(state, moving, target), .. SlotsLeft(primaries, moving)];
         if (primaries.WithArchiveBehind(unit, target) is not { } behind) return new MoveRisks(null, changes);
         var gap = $"a move of {behind.FullName} may leave a gap in its WAL archive, because over half of "
             + $"wal_keep_size waits for the archive on {behind.Last.Node}";
-        var remedy = $"Make the archive work ({behind.Server}'s log on {behind.Last.Node} has its errors)";
+        var remedy = $"Make the archive work ({behind.Server}'s log on {behind.Last.Node} has its errors), "
+            + "and repeat the command. Or add --accept-gap to drcm resource move or drcm node standby, "
+            + "and take a new backup afterwards";
         return new MoveRisks(
-            new Refusal(RefusalCode.NotYet, $"{gap}. {remedy}, {DatabaseRemarks.AcceptGap}"),
+            new Refusal(RefusalCode.NotYet, $"{gap}. {remedy}"),
             [$"{gap}; take a new backup afterwards", .. changes]);
+    }
+
+    /// <summary>The refusal of a target that would be a primary without replicas, and so without a way back.</summary>
+    private static Refusal WithoutReplicas(ClusterState state, DatabaseState database, NodeId target)
+    {
+        var unfit = state.Nodes[target].Unfit;
+        string[] subjects = [DatabaseRemarks.Settings(database.Name), database.FullName];
+        var known = subjects.Where(unfit.ContainsKey).Select(what => unfit[what].Why);
+        var why = string.Join("; ", known.DefaultIfEmpty("correct its TLS or its listen addresses"));
+        return new(RefusalCode.CannotRun, $"{database.FullName} would have no replica after a move to {target}: {why}");
     }
 
     /// <summary>A clause for each database that clients would find changed on the target.</summary>

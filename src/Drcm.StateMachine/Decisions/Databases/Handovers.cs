@@ -87,6 +87,7 @@ internal static class Handovers
     {
         var (unit, owner, home) = (heir.Unit, retired.Owner!.Value, heir.Id.Home);
         if (owner == home || primaries.OfFormerHome(heir) is null || unit.Members.Any(m => Maintenance.Covers(plan.State, m.Id))) return false;
+        if (primaries.ComesLast(unit, home)) return false;
         if (!placement.IsReady(unit, home) || primaries.WithArchiveBehind(unit, home) is not null) return false;
         var names = Words.List(new Running(unit, unit.Members, owner).Names);
         if (!primaries.IsArchiveUnknown(unit, home))

@@ -70,6 +70,8 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         topology.Unit.Databases is [var first, _, ..] && topology.Resource is DatabaseDefinition { Id: var own }
         && own != first && Of(first) is { } leading && Of(own)?.PrimaryNode != leading.PrimaryNode;
 
+    public override bool ComesLast(Unit unit, NodeId node) => RefusingReplicas(unit, node) is not null;
+
     public override bool IsMoving(Unit unit) => unit.Databases.Any(d => Of(d)?.Move is not null);
 
     public override Cause? WhyStop(SlotTopology topology, SlotState slot)
@@ -88,6 +90,8 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
 
     public override FailbackVerdict? HoldsFailback(Running running)
     {
+        if (RefusingReplicas(running.Unit, running.Home) is { } alone)
+            return new(Cause: null, Awaited: $"the replicas of {alone.FullName} can connect to {running.Home}");
         if (WithArchiveBehind(running.Unit, running.Home) is { } behind)
             return new FailbackVerdict(Cause: null, Awaited: $"the WAL archive of {behind.FullName} has caught up");
         return IsArchiveUnknown(running.Unit, running.Home) ? new FailbackVerdict(Cause: null) : null;
@@ -119,6 +123,10 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
     /// <param name="target">Null: any other node.</param>
     public DatabaseState? WithArchiveBehind(Unit unit, NodeId? target) =>
         ToMove(unit, target).FirstOrDefault(d => ReportOf(d.Last.Node, d.Name) is { IsArchiveBehind: true });
+
+    /// <summary>A database of the unit whose replicas could not connect to the target; null: there is none.</summary>
+    public DatabaseState? RefusingReplicas(Unit unit, NodeId target) =>
+        ToMove(unit, target).FirstOrDefault(d => ReportOf(target, d.Name) is { RefusesReplicas: true });
 
     /// <summary>A primary of the unit has not reported on its WAL archive yet. That comes with the proof of its
     /// list.</summary>

@@ -20,6 +20,8 @@ internal sealed class JoinedRules(ReplicaRules[] kinds) : ReplicaRules
     public override bool IsAhead(NodeId node, SlotTopology topology, SlotState slot) =>
         Array.Exists(kinds, kind => kind.IsAhead(node, topology, slot));
 
+    public override bool ComesLast(Unit unit, NodeId node) => Array.Exists(kinds, kind => kind.ComesLast(unit, node));
+
     public override bool IsMoving(Unit unit) => Array.Exists(kinds, kind => kind.IsMoving(unit));
 
     public override Cause? WhyStop(SlotTopology topology, SlotState slot) =>

@@ -7,12 +7,16 @@ namespace Drcm.StateMachine.Decisions.Placing;
 /// <param name="Warnings">Clauses for the answer of a command that is carried out.</param>
 internal sealed record MoveRisks(Refusal? Unaccepted, ImmutableArray<string> Warnings)
 {
+    /// <summary>The answer whatever the operator accepts; null: the move is possible.</summary>
+    public Refusal? Impossible { get; init; }
+
     /// <summary>Null: the command may go ahead.</summary>
     public static Refusal? Refused(IEnumerable<MoveRisks> risks, MovingCommand command) =>
-        command.AcceptsGap ? null : risks.Select(risk => risk.Unaccepted).FirstOrDefault(r => r is not null);
+        risks.Select(risk => risk.Impossible ?? (command.AcceptsGap ? null : risk.Unaccepted))
+            .FirstOrDefault(refusal => refusal is not null);
 
     public static void Warn(IEnumerable<MoveRisks> risks, Plan plan)
     {
-        foreach (var clause in risks.SelectMany(risk => risk.Warnings)) plan.Note($"warning: {clause}");
+        foreach (var clause in risks.SelectMany(risk => risk.Warnings)) plan.Warn(clause);
     }
 }

@@ -134,7 +134,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         var (self, board) = (this, Board);
         var others = running.Slots[0].Candidates.Select(board.Id)
             .Where(c => c != running.Owner && self.IsReady(running.Unit, c));
-        return Apart.First(State, running.Slots[0].Id, others);
+        var preferred = others.Where(c => !board.Replicas.ComesLast(running.Unit, c));
+        return Apart.First(State, running.Slots[0].Id, preferred) ?? Apart.First(State, running.Slots[0].Id, others);
     }
 
     private bool IsFit(SlotTopology topology, SlotState slot, NodeId node) =>

@@ -35,6 +35,9 @@ internal class ReplicaRules
     /// <summary>The node is the writer that the slot follows, and does not have the slot yet.</summary>
     public virtual bool IsAhead(NodeId node, SlotTopology topology, SlotState slot) => false;
 
+    /// <summary>The node gets the unit only if no other one can take it.</summary>
+    public virtual bool ComesLast(Unit unit, NodeId node) => false;
+
     /// <summary>The writer of the unit is about to leave its node.</summary>
     public virtual bool IsMoving(Unit unit) => false;
 

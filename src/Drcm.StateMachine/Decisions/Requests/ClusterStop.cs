@@ -52,7 +52,7 @@ internal static class ClusterStop
         plan.EmitTold(new ClusterStartRequested(), "an operator starts the cluster: its resources start in order");
         if (before.StopNote is null) return;
         var down = before.Definition!.Nodes.Where(n => before.Nodes.GetValueOrDefault(n.Id)?.Status != NodeStatus.Up);
-        foreach (var node in down) plan.Note($"warning: {node.Id} is not up, so it gets no resources");
+        foreach (var node in down) plan.Warn($"{node.Id} is not up, so it gets no resources");
         foreach (var wish in Wishes.Of(plan.State).Where(w => w.Kind == WishKind.Stop))
             plan.Note($"{wish.Subject} stays stopped: drcm resource start {ShellWords.Quoted(wish.Subject)} starts it");
     }

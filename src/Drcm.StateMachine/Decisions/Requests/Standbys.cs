@@ -25,7 +25,7 @@ internal static class Standbys
                 $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
                 + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id)));
             MoveRisks.Warn(risks, plan);
-            foreach (var clause in WorseChecks(plan.State, view, node.Id)) plan.Note($"warning: {clause}");
+            foreach (var clause in WorseChecks(plan.State, view, node.Id)) plan.Warn(clause);
         }
     }
 

@@ -7,16 +7,6 @@ public static class DatabaseRemarks
 
     public const string ArchiveBehind = "over half of wal_keep_size waits for the archive, so a takeover may leave a gap in it; see PostgreSQL's log";
 
-    /// <summary>Begins the reason why a copy would be a primary without standbys.</summary>
-    public const string Unreachable = "no standby can connect to it";
-
-    /// <summary>Begins the reason why the server of a copy is down.</summary>
-    public const string DoesNotStart = "PostgreSQL does not start";
-
-    /// <summary>Ends the refusal of a move that may leave a gap. A drill has another remedy.</summary>
-    public const string AcceptGap = "and repeat the command. "
-        + "Or add --accept-gap to drcm resource move or drcm node standby, and take a new backup afterwards";
-
     private const string OfArchive = "archive";
     private const string OfSettings = "settings";
     private const string OfPromotion = "promotion";

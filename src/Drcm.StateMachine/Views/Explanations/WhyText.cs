@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.StateMachine.Views.Explanations;
@@ -15,8 +16,7 @@ public static class WhyText
         yield return $"{explanation.Now[0]}.";
         foreach (var sentence in explanation.Now.Skip(1)) yield return $"  {sentence}";
         // A finding that refers to this command says nothing new here.
-        var wrong = explanation.Findings
-            .Where(f => f.Severity > HealthLevel.Good && !f.Remedy.Contains("drcm why", StringComparison.Ordinal)).ToArray();
+        var wrong = explanation.Findings.Where(f => f is { Severity: > HealthLevel.Good, SeeWhy: false }).ToArray();
         if (wrong.Length > 0) yield return "What is wrong, and what to do:";
         foreach (var finding in wrong) yield return $"  {finding.Text}";
         if (!explanation.Wishes.IsEmpty) yield return "What operators want:";
@@ -38,9 +38,13 @@ public static class WhyText
         foreach (var line in explanation.Chain)
         {
             if (isVerbose) yield return $"  {line.Index,6}  {time(line.At)}{line.Event}: {line.Reason}";
-            // The event that follows such a one has the new reason.
-            else if (!line.Reason.Contains(" has another reason for ", StringComparison.Ordinal))
+            else if (!explanation.Chain.Any(next => Replaces(next, line)))
                 yield return $"  {time(line.At)}{line.Reason}";
         }
     }
+
+    /// <summary>Whether one entry ends a finding only to record it again with a new reason.</summary>
+    private static bool Replaces(EventLine next, EventLine line) =>
+        (line.Event, next.Event) is ("node.fit", "node.unfit")
+        && (line.Index, line.Node, line.Detail) == (next.Index, next.Node, next.Detail);
 }

@@ -100,6 +100,7 @@ public sealed class Forecast
             _movedAt - began)
         {
             EndsAt = _endedAt - began,
+            Warnings = decision?.Warnings ?? [],
         };
     }
 

@@ -50,4 +50,7 @@ public sealed record ForecastResult(
     /// <summary>When the first wish of an operator ends by itself; null: none does. Steps from then on follow from
     /// that.</summary>
     public TimeSpan? EndsAt { get; init; }
+
+    /// <inheritdoc cref="Decision.Warnings"/>
+    public ImmutableArray<string> Warnings { get; init; } = [];
 }

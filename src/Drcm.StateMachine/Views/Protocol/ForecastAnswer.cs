@@ -31,6 +31,10 @@ public sealed record ForecastAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Refusal { get; init; }
 
+    /// <summary>The notes that name a risk; null: there are none, or the leader is of an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+
     public static ForecastAnswer Of(ForecastResult result) => new(
         [.. result.Refusals.Select(r => r.Sentence)],
         result.Notes,
@@ -44,6 +48,7 @@ public sealed record ForecastAnswer(
         result.IsSettled,
         result.Lasted.TotalMilliseconds)
     {
+        Warnings = result.Warnings.IsEmpty ? null : result.Warnings,
         EndsMs = result.EndsAt?.TotalMilliseconds,
         Refusal = result.Refusals is [var first, ..] ? first.Code.Word() : null,
     };

@@ -17,6 +17,10 @@ public sealed record Finding(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? CausedBy { get; init; }
 
+    /// <summary>True if the remedy is to read <c>drcm why</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SeeWhy { get; init; }
+
     /// <summary>The nodes whose absence, or the slots whose failures, would explain it.</summary>
     internal IEnumerable<string> Because { get; init; } = [];
 

@@ -1,6 +1,5 @@
 using Drcm.Cli.Changing.Drills;
 using Drcm.StateMachine.Events;
-using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
@@ -42,7 +41,7 @@ public sealed class DrillPlanTests
     [InlineData("n1 runs no resource")]
     [InlineData("Maintenance is on")]
     [InlineData("No resource of n1 would move")]
-    [InlineData("A drill needs a standby that ends: older nodes")]
+    [InlineData("The drill's standby is refused, also with --force: older nodes")]
     [InlineData("The moves and --hold would take")]
     public async Task Plan_NothingCouldBeRehearsed_IsRefusedEvenIfForced(string why)
     {
@@ -63,18 +62,6 @@ public sealed class DrillPlanTests
         var plan = await PlanAsync(status, forecast);
 
         Assert.StartsWith(why, Assert.Single(plan.Refusals(isForced: true)), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Plan_MoveMayLeaveAGapInTheArchive_IsRefusedWithTheRemedyOfADrill()
-    {
-        const string why = "a move may leave a gap. Make the archive work, ";
-
-        var plan = await PlanAsync(Healthy, Moves with { Refused = [why + DatabaseRemarks.AcceptGap] });
-
-        Assert.Equal(
-            $"The standby is refused: {why}and repeat the drill. A drill accepts no gap, also with --force.",
-            Assert.Single(plan.Refusals(isForced: true)));
     }
 
     private static Task<DrillPlan> PlanAsync(ClusterStatus status, ForecastAnswer forecast)

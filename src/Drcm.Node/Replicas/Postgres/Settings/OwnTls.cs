@@ -1,6 +1,5 @@
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
-using Drcm.StateMachine.Events.Databases;
 using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
@@ -26,7 +25,7 @@ internal static class OwnTls
         catch (DatabaseException e) when (!e.IsTimeout)
         {
             // An error of the server comes after the handshake.
-            return e.InnerException is PostgresException ? null : $"{DatabaseRemarks.Unreachable}: {e.Message}";
+            return e.InnerException is PostgresException ? null : $"no standby can connect to it: {e.Message}";
         }
     }
 }

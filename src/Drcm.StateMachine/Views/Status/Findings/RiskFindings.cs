@@ -25,6 +25,7 @@ internal static class RiskFindings
             + Names([.. failed.Select(s => $"{s.Slot} ({Counted(s)})")]),
             $"correct what drcm why {first} shows, then run drcm resource clear {first}")
         {
+            SeeWhy = true,
             Incidents = failed.Select(s => new Incident(
                 IncidentKind.Failing, s.Slot, s.Since, $"{s.Resource} fails: {Counted(s)}", s.LastFailure)),
         };

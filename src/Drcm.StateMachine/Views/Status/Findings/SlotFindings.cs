@@ -56,6 +56,7 @@ internal static class SlotFindings
             yield return Several(Critical, "not-running", nowhere, "running nowhere",
                 $"drcm why {Quoted(nowhere[0])} shows what keeps {It(nowhere)} from starting") with
             {
+                SeeWhy = true,
                 Because = Lines(status, nowhere).SelectMany(s => s.Backups.Prepend(s.Home)),
                 Incidents = Lines(status, nowhere).Select(RunsNowhere),
             };
@@ -69,6 +70,7 @@ internal static class SlotFindings
                 Lead = string.Join("; ", Lines(status, failing).Take(ReasonsMax).Select(Fails))
                     + (Lines(status, failing).Skip(ReasonsMax).Count() is > 0 and var more ? $"; {more} more fail" : "")
                     + $". drcm why {Quoted(failing[0])} says more.",
+                SeeWhy = true,
                 Because = Lines(status, failing).Select(s => s.Slot),
                 Incidents = Lines(status, failing).Select(s => RunsNowhere(s) with
                 {
@@ -92,6 +94,7 @@ internal static class SlotFindings
             var remedy = $"drcm why {Quoted(away[0])} shows what brings {It(away)} home";
             yield return Several(Degraded, "away", away, "on a backup node", remedy) with
             {
+                SeeWhy = true,
                 Because = Lines(status, away).Select(s => s.Home),
             };
         }
