@@ -35,4 +35,8 @@ internal static class Sentences
     public static string NoResource(SlotId id) => $"{id} is not a resource of this cluster; 'drcm status' lists them";
 
     public static string GoesHome(SlotId slot) => $"{slot} goes to its home node {slot.Home}, which is up";
+
+    /// <summary>What a daemon has done that was too slow for its lease, with the remedy.</summary>
+    public static string Paused(TimeSpan pause) =>
+        $"had not run for {Words.Seconds(pause)}: free the processors of an overloaded host, or raise dead_node_count";
 }

@@ -21,6 +21,7 @@ public partial class NodeCore
     private readonly Reconciler _reconciler;
     private readonly PairCore _pair;
     private readonly HeldLease _held;
+    private readonly LeaseLossDetector _losses;
     private readonly GenerationChange _generations;
     private readonly RecoveryRules _recovery;
     private readonly FenceRuns _fencing;
@@ -53,6 +54,7 @@ public partial class NodeCore
         _reconciler = reconciler;
         _pair = pair;
         _held = new HeldLease(options, lease.View, effects, pair, reconciler, now);
+        _losses = new LeaseLossDetector(lease.View);
         _generations = new GenerationChange(options, effects, lease);
         _recovery = new RecoveryRules(options, lease, pair, _generations, now, () => IsLeading);
         _fencing = new FenceRuns(lease.View, effects, pair, now);
@@ -70,6 +72,10 @@ public partial class NodeCore
 
     /// <summary>How <see cref="State"/> violates the <see cref="Invariants"/>; null: it does not.</summary>
     public string? Violation => _watch.Violation;
+
+    /// <summary>The incarnation of this node in the log, if it is greater and of another spool; else null.</summary>
+    public Incarnation? RunOfAnotherSpool => State.Nodes.GetValueOrDefault(_options.Self) is { } self
+        && self.Incarnation > _options.Incarnation && self.Identity != _options.Identity ? self.Incarnation : null;
 
     /// <summary>When <see cref="Tick"/> is due if there is no other input before.</summary>
     public TimeSpan NextWake { get; private set; }
@@ -98,7 +104,11 @@ public partial class NodeCore
         else
         {
             _leader.Hear(message);
-            if (message is AnswerMessage answer) _held.Hear(answer);
+            if (message is AnswerMessage answer)
+            {
+                _held.Hear(answer);
+                _losses.Hear(now, answer);
+            }
             _originals.Forget(message.From);
             _pair.Hear(now, message);
             _lease.Receive(now, message, _leaseOutputs);
@@ -196,6 +206,7 @@ public partial class NodeCore
             now, State, _held.End, _pair.MayStart(now), _leaving.IsClosing, IsRemoved || isDiscarded, _host.IsGuarded)
         {
             Mounted = _host.Mounts.Mounted(State), MissingLinks = _host.Links.Missing, IsDiscarded = isDiscarded,
+            Loss = _losses.At(now, _held.End),
         };
         _reconciler.Step(input, _effects);
         _held.GiveOrder(now);

@@ -82,6 +82,9 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
     /// again.</summary>
     public bool IsEdited { get; init; }
 
+    /// <summary>For a monitor that has succeeded: the service had crashed, and systemd has restarted it.</summary>
+    public bool HasCrashed { get; init; }
+
     /// <summary>For a start or monitor that has succeeded: why the resource is degraded, or empty if its agent gives no reason.
     /// Null: it is not degraded.</summary>
     public string? Degraded { get; init; }

@@ -67,6 +67,9 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The resource had to stop when a lease ended, but another resource had to stop first.</summary>
     public bool IsToRelease { get; set; }
 
+    /// <summary>The lost lease for which the resource is being stopped; null: there is none.</summary>
+    public LeaseLoss? StoppedFor { get; set; }
+
     /// <summary>The log has promoted this node's copy of the database.</summary>
     public bool IsPromoted { get; set; }
 
@@ -251,6 +254,7 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
         Phase = LocalPhase.Absent;
         Started = null;
         Ended = null;
+        StoppedFor = null;
         IsToRelease = MayBeReleased = false;
         IsOutdated = false;
         IsForeign = false;

@@ -45,7 +45,7 @@ public partial class Reconciler
             case LocalPhase.Starting:
             case LocalPhase.Running:
                 if ((mustRelease || isToGiveWay) && Stays(resource, input, mustRelease)) Distrust(resource, input, mustRelease);
-                else if (mustRelease) Stop(resource, "the lease ended", ReleaseLimit(resource, input));
+                else if (mustRelease) Release(resource, input);
                 else if (isBarred) break;
                 else if (isToGiveWay) StopInOrder(resource, input, slot, effects);
                 else if (resource.IsStoppedFirst && IsNeeded(resource)) break;
@@ -195,6 +195,12 @@ public partial class Reconciler
     {
         resource.IsToRestart = true;
         Stop(resource, reason);
+    }
+
+    private void Release(LocalResource resource, ReconcilerInput input)
+    {
+        resource.StoppedFor = input.Loss;
+        Stop(resource, "the lease ended", ReleaseLimit(resource, input));
     }
 
     private void Stop(LocalResource resource, string reason, TimeSpan? limit = null)

@@ -51,7 +51,7 @@ public partial class Reconciler
             case ActionOutcome.TimedOut:
                 if (!result.HasBegun && !resource.WasHere) resource.BeGone();
                 resource.IsVain = result.IsFinal && !resource.WasHere;
-                Fail(resource, now, action, $"start {Ending(result)}", result, effects);
+                Fail(resource, now, action, FailureDetail.OfStart(Ending(result)), result, effects);
                 break;
         }
     }
@@ -95,6 +95,8 @@ public partial class Reconciler
     /// <param name="how">What shows that the resource is stopped, if that is not the stop itself; empty: the stop shows it.</param>
     private void BeStopped(LocalResource resource, LogIndex token, string how, IReconcilerEffects effects)
     {
+        var loss = resource.StoppedFor;
+        if (loss is not null) how = how.Length > 0 ? $"{loss.Why}; {how}" : loss.Why;
         resource.BeGone();
         resource.StopFailures = 0;
         if (!resource.IsToRestart)
@@ -106,6 +108,7 @@ public partial class Reconciler
         {
             if (resource.IsToRestart || record.Token > token) continue;
             record.IsFinished = true;
+            record.LeaseEndedAt = loss?.At;
             record.Detail = Words.Clip(how);
         }
         effects.Note($"stopped {resource.Id}{(how.Length > 0 ? $": {how}" : "")}");
@@ -116,6 +119,7 @@ public partial class Reconciler
     {
         if (result.Outcome == ActionOutcome.Succeeded)
         {
+            if (result.HasCrashed) Count(resource, action, "it crashed, and systemd restarted it", result, effects);
             resource.IsUnseen = resource.IsForgiven = false;
             resource.MonitorFailures = 0;
             resource.Ended = null;
@@ -180,6 +184,15 @@ public partial class Reconciler
     {
         resource.FailuresInRow++;
         resource.NextTry = now + (result.IsFinal ? BackoffMax : Backoff(resource.FailuresInRow));
+        if (result.Outcome == ActionOutcome.Conflicted)
+            Notices.Notice(now, resource.Id, AddressTrouble.Claimed, Words.Clip(result.Detail));
+        Count(resource, action, detail, result, effects);
+    }
+
+    /// <summary>Counts a failure against this node.</summary>
+    private void Count(
+        LocalResource resource, ActionRequest action, string detail, ActionResult result, IReconcilerEffects effects)
+    {
         foreach (var record in RecordsOf(resource.Id))
         {
             if (record.IsFinished || resource.IsMaintained || resource.IsForgiven) continue;
@@ -188,7 +201,6 @@ public partial class Reconciler
             record.Detail = Words.Clip(detail);
             record.IsConflict = result.Outcome == ActionOutcome.Conflicted;
         }
-        if (result.Outcome == ActionOutcome.Conflicted) Notices.Notice(now, resource.Id, AddressTrouble.Claimed, Words.Clip(result.Detail));
         effects.Note($"{resource.Id} failed for {action.Slot}: {detail}");
     }
 

@@ -18,6 +18,9 @@ public partial class Reconciler
 
         public int Failures { get; set; }
 
+        /// <inheritdoc cref="SlotReport.LeaseEndedAt"/>
+        public DateTimeOffset? LeaseEndedAt { get; set; }
+
         public string Detail { get; set; } = "";
 
         /// <summary>The newest failure was an address conflict.</summary>
@@ -76,6 +79,7 @@ public partial class Reconciler
             reports.Add(new SlotReport(slot.Id, slot.Token, phase, record.Failures, record.Detail)
             {
                 IsConflict = record.IsConflict,
+                LeaseEndedAt = record.LeaseEndedAt,
                 Degraded = phase == RunPhase.Started ? resource?.Degraded : null,
                 WaitsFor = phase == RunPhase.Starting && resource is not null ? Awaited(resource, wanted) : null,
                 Halt = resource is null ? null : HaltOf(resource, phase),

@@ -21,8 +21,16 @@ public readonly record struct ReconcilerInput(
     /// <summary>The cluster was recovered without this node, so no newer configuration will arrive.</summary>
     public bool IsDiscarded { get; init; }
 
+    /// <summary>Null: the node has its lease, or has never had one.</summary>
+    public LeaseLoss? Loss { get; init; }
+
     public bool HoldsLease => LeaseEnd is { } end && Now < end;
 }
+
+/// <summary>The end of a node's lease.</summary>
+/// <param name="At">By the wall clock of that node; null: unknown.</param>
+/// <param name="Why">A clause about the node.</param>
+public sealed record LeaseLoss(DateTimeOffset? At, string Why);
 
 /// <summary>A mount of an exclusive file system on this node, made by drcm or by others.</summary>
 /// <param name="Point">Mount point.</param>

@@ -130,7 +130,7 @@ internal sealed record TakeoverLine(DateTimeOffset At, long Index, string Slot, 
 /// <param name="From">Beginning of the outage; after a death, the earliest time at which the owner may have failed.</param>
 /// <param name="Until">Null: the outage has not ended.</param>
 /// <param name="Seconds">Length of the outage, silence included.</param>
-/// <param name="SilenceSeconds">The part of the outage before the death was declared.</param>
+/// <param name="SilenceSeconds">The part of the outage before its event was committed.</param>
 internal sealed record OutageLine(
     string Slot, DateTimeOffset From, DateTimeOffset? Until, double Seconds, double SilenceSeconds, string Cause, string? Owner, long Index, string Why)
 {

@@ -38,7 +38,11 @@ internal static class CountResourceReports
                 break;
             case RunPhase.Stopped:
                 plan.Emit(
-                    new ResourceStopped(slot.Id, slot.Token, node.Incarnation) { RunsLeftFrom = CountCrontabReports.RunsLeftFrom(plan.State, slot, all) },
+                    new ResourceStopped(slot.Id, slot.Token, node.Incarnation)
+                    {
+                        RunsLeftFrom = CountCrontabReports.RunsLeftFrom(plan.State, slot, all),
+                        Delay = EventDelays.OfStop(plan.State, report, all),
+                    },
                     $"{node.Id} stopped {slot.Id}{Because(report)}");
                 break;
             case RunPhase.Unknown when slot.Phase != SlotPhase.Unknown:

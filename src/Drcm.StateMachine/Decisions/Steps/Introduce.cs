@@ -37,6 +37,7 @@ internal static class Introduce
             : "";
 
     private static string KilledAtDeadline(NodeReport report) => report.FormerStoodStillFor > TimeSpan.Zero
-        ? $"; the daemon before it was killed at its deadline, because it had not run for {Words.Seconds(report.FormerStoodStillFor)}: free the processors of an overloaded host, or raise dead_node_count"
+        ? "; the daemon before it was killed at its deadline, because it "
+            + Sentences.Paused(report.FormerStoodStillFor)
         : "";
 }

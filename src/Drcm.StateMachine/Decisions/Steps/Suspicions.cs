@@ -22,10 +22,11 @@ internal static class Suspicions
                     || node.OriginalSince is not null || Originals.IsOne(view, node))) continue;
             var suspicion = Suspicion.Of(plan.State, view, node);
             if (suspicion.By.Length < plan.State.Majority) continue;
+            var delay = EventDelays.OfDeath(plan.State, view, node.Id, suspicion.By);
             plan.Emit(
-                new NodeDown(node.Id, node.Round, suspicion.By),
+                new NodeDown(node.Id, node.Round, suspicion.By) { Delay = delay },
                 $"node {node.Id} is down: {suspicion.By.Length} of {plan.State.Voters.Count} voters ({Words.List(suspicion.By)}) "
-                + $"lost contact with it for {Words.Seconds(topology.Definition.Timing.DeadAfter)}; "
+                + $"lost contact with it for {Words.Seconds(topology.Definition.Timing.DeadAfter + delay)}; "
                 + (node.IsStranded ? "that counts as a shutdown, because the majority was shut down before it; " : "")
                 + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterDeath(plan.State, node.Id))
                 + Kept(plan.State, node.Id));

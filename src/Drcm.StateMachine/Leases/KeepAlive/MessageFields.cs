@@ -99,6 +99,7 @@ internal static class MessageFields
         Halt = f.HasValue(s?.Halt is not null)
             ? f.Part(s?.Halt, static (ref f, h) => new Halt(f.Member(h?.Cause), f.Text(h?.Detail)))
             : null,
+        LeaseEndedAt = f.HasValue(s?.LeaseEndedAt is not null) ? f.Time(s?.LeaseEndedAt) : null,
     };
 
     private static ResourceId Resource(ref StoredFields f, ResourceId r) => new(f.Member<ResourceKind>(r.Kind), f.Name(r.Nickname));
@@ -115,7 +116,11 @@ internal static class MessageFields
         IsGuarded = f.HasMore(d?.IsGuarded == true) && f.Flag(d?.IsGuarded),
     };
 
-    private static Expiry Expiry(ref StoredFields f, Expiry e) => new(f.Node(e.Node), f.Index(e.Round), f.Flag(e.IsHeard));
+    private static Expiry Expiry(ref StoredFields f, Expiry e) =>
+        new(f.Node(e.Node), f.Index(e.Round), f.Flag(e.IsHeard))
+        {
+            Age = f.HasMore(e.Age > TimeSpan.Zero) ? f.Span(e.Age) : default,
+        };
 
     private static CrontabReport Crontab(ref StoredFields f, CrontabReport? c) => new(
         new SlotId(new ResourceId(ResourceKind.Cron, f.Name(c?.Slot.Resource.Nickname)), f.Node(c?.Slot.Home)), f.Index(c?.Token), f.Member(c?.News),

@@ -210,10 +210,23 @@ public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int
     /// <summary>Why the resource does not run, although its owner does not start it; null: it runs, or is about to.</summary>
     public Halt? Halt { get; init; }
 
+    /// <summary>When the lease ended for whose loss the slot was stopped, by <see cref="NodeReport.Clock"/>; null: it
+    /// was not stopped for that.</summary>
+    public DateTimeOffset? LeaseEndedAt { get; init; }
+
     /// <summary>It does not run, because it failed. Its owner tries to start it again.</summary>
     public bool IsFailing => this is { Phase: RunPhase.Starting, Failures: > 0, WaitsFor: null, Halt: null };
 }
 
 /// <summary>A voter's promise: it acknowledges nothing to <paramref name="Node"/> in <paramref name="Round"/> (O2).</summary>
 /// <param name="IsHeard">The voter receives the node's keep-alives again: the suspicion may be closed.</param>
-public readonly record struct Expiry(NodeId Node, LogIndex Round, bool IsHeard);
+public readonly record struct Expiry(NodeId Node, LogIndex Round, bool IsHeard)
+{
+    /// <summary>How long ago the voter made it; zero: unknown. Only the length of outages uses it.</summary>
+    public TimeSpan Age { get; init; }
+
+    /// <summary>An expiry that has only grown older is no news.</summary>
+    public bool Equals(Expiry other) => (Node, Round, IsHeard) == (other.Node, other.Round, other.IsHeard);
+
+    public override int GetHashCode() => Round.GetHashCode();
+}

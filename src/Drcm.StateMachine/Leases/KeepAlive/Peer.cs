@@ -60,6 +60,9 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 
     public bool WasHeardInExpiry { get; set; }
 
+    /// <summary>When this run of the voter last expired it; null: it has not.</summary>
+    public TimeSpan? ExpiredAt { get; set; }
+
     private long _reportSequence;
     private Incarnation _expiriesIncarnation;
     private long _expiriesSequence;

@@ -56,13 +56,14 @@ public sealed class AlertSchedule
         ImmutableArray<AlertRow> rows = [.. all.Where(r => !AlertState.Of(state).IsDisabled(r.Label))];
         // In a cluster that is stopped, only a failed stop is news. The time of the others begins with the start.
         var news = present.RemoveAll(i => state.StopNote is not null && i.Kind != IncidentKind.Unknown);
-        Measure(now, news, _since, i => i.Key);
-        Measure(now, news.RemoveAll(i => i.IsPlanned), _unplannedSince, i => i.Key);
+        Measure(now, news.Select(i => i.Key).Concat(StillDown(state, _since.Keys)), _since);
+        var between = StillDown(state, _unplannedSince.Keys.Except(news.Select(i => i.Key), StringComparer.Ordinal));
+        Measure(now, news.Where(i => !i.IsPlanned).Select(i => i.Key).Concat(between), _unplannedSince);
         var alerts = AlertState.Of(state);
         var ripe = Ripe(now, alerts, news, cause => !Recipients(wall, state, rows, cause).IsEmpty);
         var keys = present.Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
         var gone = alerts.Incidents.Where(r => r.Value.IsOpen && !keys.Contains(r.Key)).Select(r => r.Key).ToImmutableArray();
-        Measure(now, gone, _goneSince, k => k);
+        Measure(now, gone, _goneSince);
         NoteCauses(alerts, present);
         IEnumerable<AlertNotice?> due =
         [
@@ -127,11 +128,9 @@ public sealed class AlertSchedule
         bool isRipe)
     {
         var known = AlertState.Of(state).Incidents.GetValueOrDefault(incident.Key);
-        if (incident.Since is null)
-        {
-            var since = known is { IsOpen: true } ? known.Since : wall - (now - _since[incident.Key]);
+        var since = known is { IsOpen: true } ? known.Since : wall - (now - _since[incident.Key]);
+        if (incident.Since is null || (incident.Kind == IncidentKind.NotRunning && since < incident.Since))
             incident = incident with { Since = since };
-        }
         var number = (known?.Number ?? 0) + 1;
         var labels = Recipients(wall, state, rows, incident);
         if (labels.IsEmpty) return null;
@@ -187,9 +186,15 @@ public sealed class AlertSchedule
     private static AlertNotice Again(string key, IncidentRecord record) =>
         Recoveries.Known(key, record).Notice(record.Step, record.Number + 1, [.. record.Owed]);
 
-    private static void Measure<T>(TimeSpan now, ImmutableArray<T> present, SortedDictionary<string, TimeSpan> since, Func<T, string> key)
+    /// <summary>The keys of outages that continue while their slot stops or starts for the next attempt.</summary>
+    private static IEnumerable<string> StillDown(ClusterState state, IEnumerable<string> keys) => keys.Where(key =>
+        IncidentKinds.Split(key) is (IncidentKind.NotRunning, var subject) && SlotId.TryParse(subject, out var id)
+        && state.Slots.GetValueOrDefault(id) is { Phase: not SlotPhase.Started } or { IsInRepair: true }
+        && state.StopNote is null && Stops.By(state, id) is null);
+
+    private static void Measure(TimeSpan now, IEnumerable<string> present, SortedDictionary<string, TimeSpan> since)
     {
-        var keys = present.Select(key).ToImmutableSortedSet(StringComparer.Ordinal);
+        var keys = present.ToImmutableSortedSet(StringComparer.Ordinal);
         foreach (var gone in since.Keys.Where(k => !keys.Contains(k)).ToArray()) since.Remove(gone);
         foreach (var name in keys) since.TryAdd(name, now);
     }

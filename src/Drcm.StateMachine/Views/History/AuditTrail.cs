@@ -83,7 +83,7 @@ public sealed class AuditTrail
         {
             var cause = CauseOf(before, former, entry);
             if (isLost) rows.OwnershipEnded(id, former!.Token, moment, EndOf(id, cause, former));
-            if (isOut) BeginOutage(id, moment, cause, entry.Reason, rows);
+            if (isOut) BeginOutage(id, moment, cause, entry.Reason, rows, DelayOf(entry.Event, former, moment));
         }
         if (slot is { Owner: { } owner } && (former?.Owner is null || slot.Token != former.Token)) BeginOwnership(slot, owner, moment, rows);
         if (slot is { Phase: SlotPhase.Started } && former?.Phase != SlotPhase.Started) rows.OwnershipStarted(id, slot.Token, moment);
@@ -101,11 +101,19 @@ public sealed class AuditTrail
         rows.OwnershipBegan(slot.Id, slot.Token, owner, moment.At, kind, cause, slot.Reason);
     }
 
-    private void BeginOutage(SlotId slot, AuditMoment moment, AuditCause cause, string why, IAuditRows rows)
+    /// <summary>How long the event has waited, at most since the slot started: a clock may have been set.</summary>
+    private static TimeSpan DelayOf(ClusterEvent @event, SlotState? former, AuditMoment moment)
+    {
+        var delay = @event switch { NodeDown e => e.Delay, ResourceStopped e => e.Delay, _ => TimeSpan.Zero };
+        return moment.At - former?.Since is { Ticks: > 0 } age ? TimeOrder.Earliest(delay, age) : TimeSpan.Zero;
+    }
+
+    private void BeginOutage(
+        SlotId slot, AuditMoment moment, AuditCause cause, string why, IAuditRows rows, TimeSpan delay = default)
     {
         _outages[slot] = new OpenOutage(moment.Index, cause);
         var silence = cause == AuditCause.Death ? State.Definition!.Timing.DeadAfter : TimeSpan.Zero;
-        rows.OutageBegan(slot, moment, silence, cause, why);
+        rows.OutageBegan(slot, moment, silence + delay, cause, why);
     }
 
     private void EndOutage(SlotId slot, AuditMoment moment, NodeId? owner, IAuditRows rows)

@@ -32,10 +32,14 @@ public sealed class OutageTimer
         var before = _state;
         _state = state;
         if (ReferenceEquals(before.Slots, state.Slots) && ReferenceEquals(before.Nodes, state.Nodes)) return;
-        // A node that has died was silent before. Nothing is declared dead much later than that, unless the cluster
-        // had no quorum, and then its clients had no answer either.
-        var silence = events.Where(e => e.IsEffective).Select(e => e.Event.Event).OfType<NodeDown>()
-            .Max(e => heardAgo(e.Node));
+        // The fault came before its event.
+        var silence = events.Where(e => e.IsEffective).Max(e => e.Event.Event switch
+        {
+            NodeDown { Delay.Ticks: > 0 } late => state.Definition!.Timing.DeadAfter + late.Delay,
+            NodeDown down => heardAgo(down.Node),
+            ResourceStopped stopped => stopped.Delay,
+            _ => null,
+        });
         var began = now - (silence ?? TimeSpan.Zero);
         var changed = state.Table.ChangedSince(before.Table).Concat(Availability.CutOff(before)).Concat(Availability.CutOff(state));
         if (ReferenceEquals(before.Definition, state.Definition)) Note(now, began, Availability.Around(state, NoReports, changed));

@@ -74,6 +74,22 @@ public sealed class AlertScheduleTests
     }
 
     [Fact]
+    public void NotRunning_WhileAnotherNodeTriesAStart_CountsFromTheBeginningOfTheOutage()
+    {
+        var began = _world.Wall;
+        _world.Die(AlertWorld.N3);
+        _world.Seconds(20);
+        var slot = _world.State.Slots.Values.Single().Id;
+        _world.Append(new SlotAssigned(slot, N1));
+        _world.Seconds(5);
+        _world.Append(new ResourceStopped(slot, _world.State.Slots[slot].Token, new Incarnation(1)));
+        _world.Seconds(6);
+
+        var told = Assert.Single(_world.Told, t => t is { Row: "exec:/bin/page", Key: "not-running:service:web@n3" });
+        Assert.InRange(told.Since, began, began + _world.Pace);
+    }
+
+    [Fact]
     public void OwnerTriesAgain_ForHalfAMinute_CriticalRowsAreToldSinceWhen()
     {
         var slot = _world.State.Slots.Values.Single();
