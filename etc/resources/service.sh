@@ -116,6 +116,16 @@ is_there() {
     is_active $units || [ -n "${alone:+$(processes $units)}" ]
 }
 
+# Ends a message with the last error that the newest run of the units has logged, or else with its last line.
+cause() {
+    local runs
+    runs=$(systemctl show -p InvocationID --value -- $(units) | sed -n 's/^./_SYSTEMD_INVOCATION_ID=&/p')
+    { [ -z "$runs" ] || timeout 5 journalctl -q -o cat -n 50 $runs 2>/dev/null; } | awk -v "unit=$name" '
+        NF { last = $0 }
+        tolower($0) ~ /emerg|fatal|error/ { error = $0 }
+        END { print last == "" ? "; journalctl -u " unit " says why" : ": " substr(error ? error : last, 1, 160) }'
+}
+
 start_service() {
     is_running && return 0
     if ! has_systemd; then
@@ -135,7 +145,7 @@ start_service() {
     # 203: the program of the unit could not be executed.
     systemctl show -p LoadState,ExecStartPre,ExecStart -- $(units) | grep -Eq '^LoadState=(not-found|bad-setting|error|masked)$|; status=203 }$' &&
         cannot "$name cannot start on this host; systemctl status $name says what is missing"
-    fail "$name did not start; its own log says why"
+    fail "$name did not start$(cause)"
 }
 
 # What ends within 10 s of its start is not started again by a monitor: it has failed, and the cluster counts that.
@@ -189,7 +199,7 @@ case $action in
         ;;
     watch)
         is_running && exit 0
-        ended_early && fail "$name ended within 10 s of its start; its own log says why"
+        ended_early && fail "$name ended within 10 s of its start$(cause)"
         echo "service.sh: $name does not run; starting it" >&2
         start_service
         ;;

@@ -71,6 +71,8 @@ internal sealed class PretendedNode : IReconcilerEffects
     /// <summary>How the program of an application ends, if the kernel reports that.</summary>
     public bool? EndsByFault { get; set; }
 
+    public bool HasCrashed { get; set; }
+
     /// <summary>Broken: the node does not know what is in maintenance.</summary>
     public bool ForgetsMaintenance { get; init; }
 
@@ -221,7 +223,12 @@ internal sealed class PretendedNode : IReconcilerEffects
         if (asked.Kind is ActionKind.Start or ActionKind.Stop) Done.Add($"{(isAdopted ? "adopt" : asked.Kind.ToString().ToLowerInvariant())} {thing}{(outcome == ActionOutcome.Succeeded ? "" : " fails")}");
         if (asked.Kind == ActionKind.Start && outcome == ActionOutcome.Succeeded && !isAdopted) Assert.True(Running.Add(thing) || HasSharedThings, $"{thing} is started twice");
         if (asked.Kind == ActionKind.Stop && outcome == ActionOutcome.Succeeded) Running.Remove(thing);
-        _reconciler.Finish(Now, new ActionResult(asked.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as told") { HasBegun = !IsScriptMissing, IsFinal = IsFinal || IsScriptMissing, IsFault = EndsByFault }, this);
+        var result = new ActionResult(asked.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as told")
+        {
+            HasBegun = !IsScriptMissing, IsFinal = IsFinal || IsScriptMissing, IsFault = EndsByFault,
+            HasCrashed = HasCrashed,
+        };
+        _reconciler.Finish(Now, result, this);
         return true;
     }
 

@@ -32,6 +32,17 @@ public sealed class ProcessEndStories
         Assert.Equal((1, 1), (_looks, Failures));
     }
 
+    [Fact]
+    public void SystemdHasRestartedIt_TheCrashCountsWithoutAnotherRestart()
+    {
+        _node.HasCrashed = true;
+        _node.EndProcess(Web);
+        _node.Run();
+
+        Assert.Equal(["start nginx"], _node.Done);
+        Assert.Equal((1, 1), (_looks, Failures));
+    }
+
     /// <summary>A monitor may be wrong. Unless a process has just ended, one failed check does not count, only a second one.</summary>
     [Fact]
     public void ItWasWell_TheNextFailedLookAloneDoesNotCount()

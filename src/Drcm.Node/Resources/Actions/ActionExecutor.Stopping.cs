@@ -31,6 +31,7 @@ internal sealed partial class ActionExecutor
     {
         workOf(request.Resource).Remember();
         Exits?.Forget(request.Resource.Id);
+        _main.Crashes.Forget(request.Resource.Id);
         var result = await CallAsync(request, ScriptAction.Stop, cancellationToken);
         // Ends all groups at once: a stop has one time limit, however many processes are left.
         var grace = request.Limit is null ? LeftoverGrace : TimeSpan.Zero;

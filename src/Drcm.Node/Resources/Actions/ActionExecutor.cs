@@ -30,7 +30,7 @@ internal sealed partial class ActionExecutor(
 
     private readonly UnfinishedActions _unfinished = new(groups);
 
-    private readonly MainProcesses _main = new(groups, runner);
+    private readonly MainProcesses _main = new(self, groups, runner);
 
     private readonly UnitTriggers _triggers = new(runner);
 
@@ -174,7 +174,14 @@ internal sealed partial class ActionExecutor(
         if (request.Resource is ApplicationDefinition { EnsureScript: "" } application)
             return await SeeEndAsync(request, application, cancellationToken);
         if (!request.Resource.Id.Kind.IsAlwaysExclusive())
-            return await CallAsync(request, ScriptAction.Watch, cancellationToken);
+        {
+            var watched = await CallAsync(request, ScriptAction.Watch, cancellationToken);
+            return watched with
+            {
+                HasCrashed = watched.Outcome == ActionOutcome.Succeeded
+                    && await _main.Crashes.HasCrashedAsync(request.Resource.Id, cancellationToken),
+            };
+        }
         var seen = await SeeAsync(request, cancellationToken);
         if (_site.IsHere(request.Resource, seen, isStart: false) && seen.State != ProbeState.Active) return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
         if (seen.IsEdited) return new ActionResult(request.Id, ActionOutcome.Succeeded, seen.Why) { IsEdited = true };

@@ -1,15 +1,27 @@
 using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Actions;
 
 /// <summary>Finds the processes whose end may be the end of a resource.</summary>
-internal sealed class MainProcesses(StartedGroups groups, ScriptRunner runner)
+internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRunner runner)
 {
     /// <summary>systemctl answers within milliseconds, or hangs.</summary>
     private static readonly TimeSpan UnitPatience = TimeSpan.FromSeconds(1);
+
+    /// <summary>A large journal may have to be read from the disk.</summary>
+    private static readonly TimeSpan JournalTimeout = TimeSpan.FromSeconds(5);
+
+    public UnitCrashes Crashes { get; } = new(async (words, cancellationToken) => (await runner.RunAsync(
+        new ScriptCall
+        {
+            Resource = default, Action = ScriptAction.Status, Words = [.. words], Timeout = JournalTimeout,
+            Context = new ScriptContext(self, LogIndex.None, "asks why a unit was restarted"),
+        },
+        cancellationToken)).Output);
 
     /// <summary>The processes that the start of the resource has left running, without their children. If it left none, the main process of the systemd unit.
     /// Empty: the end of the resource cannot be noticed.</summary>
@@ -26,21 +38,24 @@ internal sealed class MainProcesses(StartedGroups groups, ScriptRunner runner)
         if (resource is not ServiceDefinition service || !Directory.Exists("/run/systemd/system")) return [];
         var unit = await ShowAsync([service.ServiceName]);
         // Debian's postgresql.service has no process, but one unit for each database, which is PartOf it.
-        return unit.Processes.Length > 0 || unit.Parts.Length == 0 ? unit.Processes : (await ShowAsync(unit.Parts)).Processes;
+        if (unit is ([], [_, ..], _)) unit = await ShowAsync(unit.Parts);
+        if (unit.Processes.Length > 0) Crashes.Follow(resource.Id, unit.Invocations);
+        return unit.Processes;
 
-        async Task<(int[] Processes, string[] Parts)> ShowAsync(string[] units)
+        async Task<(int[] Processes, string[] Parts, string[] Invocations)> ShowAsync(string[] units)
         {
             var result = await runner.RunAsync(
                 new ScriptCall
                 {
                     Resource = resource.Id, Action = ScriptAction.Status, Context = context, Timeout = UnitPatience,
-                    Words = ["systemctl", "show", "--no-pager", "--property=MainPID,ConsistsOf", "--", .. units],
+                    Words = ["systemctl", "show", "-p", "MainPID,ConsistsOf,InvocationID", "--", .. units],
                 },
                 cancellationToken);
             var values = result.Succeeded ? result.Output.Split('\n').Select(line => line.Split('=', 2)).Where(l => l.Length == 2).ToLookup(l => l[0], l => l[1]) : null;
             return (
                 [.. values?["MainPID"].Select(v => int.Parse(v, CultureInfo.InvariantCulture)).Where(id => id > 0) ?? []],
-                [.. values?["ConsistsOf"].SelectMany(v => v.Split(' ', StringSplitOptions.RemoveEmptyEntries)) ?? []]);
+                [.. values?["ConsistsOf"].SelectMany(v => v.Split(' ', StringSplitOptions.RemoveEmptyEntries)) ?? []],
+                [.. values?["InvocationID"].Where(id => id.Length > 0) ?? []]);
         }
     }
 }

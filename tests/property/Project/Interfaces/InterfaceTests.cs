@@ -53,8 +53,8 @@ public sealed class InterfaceTests
             .Where(w => !w.StartsWith("CAP_", StringComparison.Ordinal))
             // PostgreSQL's own: a file in its data directory, and a variable of its programs.
             .Where(w => w is not ("PG_VERSION" or "PGPASSWORD=" or "INCLUDE_DIR" or "INCLUDE_IF_EXISTS"))
-            // A key in the files of systemd-networkd.
-            .Where(w => w is not "ADMIN_STATE=")
+            // A key in the files of systemd-networkd, and a field of the journal.
+            .Where(w => w is not ("ADMIN_STATE=" or "INVOCATION_ID="))
             // Those of other programs, which drcm only leaves out of a warning.
             .Where(w => w is not ("INVOCATION_ID" or "JOURNAL_STREAM" or "LS_COLORS" or "PG_GRANDPARENT_PID" or "PG_OOM_ADJUST_FILE" or "PG_OOM_ADJUST_VALUE"))
             .Select(w => w.TrimEnd('=')),

@@ -79,6 +79,20 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
         await host.ShellAsync("rm -f /run/broken /run/web.*");
     }
 
+    [Theory]
+    [InlineData("echo starting; echo '[emerg] unknown directive'; echo exiting", ": [emerg] unknown directive")]
+    [InlineData("echo starting; echo 'no such user'", ": no such user")]
+    [InlineData("exit 1", "; journalctl -u web says why")]
+    public async Task Start_Fails_ShowsTheLastErrorOfTheUnit(string journal, string cause)
+    {
+        host.StandIn("systemctl", Systemctl);
+        host.StandIn("journalctl", journal);
+        await host.ShellAsync("mkdir -p /run/systemd/system; touch /run/broken; rm -f /run/web.*");
+
+        await host.MustFailAsync($"web did not start{cause}", "service.sh", "web", "start");
+        await host.ShellAsync("rm /run/broken");
+    }
+
     /// <summary>For the cluster, exit code 127 means that no further attempt on this host can succeed.</summary>
     [Fact]
     public async Task Start_UnitOrProgramMissing_IsNotWorthAnotherTry()
