@@ -34,4 +34,8 @@ internal sealed partial class Daemon
 
     [LoggerMessage(2109, LogLevel.Information, "this node was removed from the cluster, so drcmd ends")]
     private partial void LogDismissed();
+
+    [LoggerMessage(2190, LogLevel.Information,
+        "a former spool of this node had the greater incarnation {Former}, so drcmd restarts with a later one")]
+    private partial void LogFormerSpool(long former);
 }

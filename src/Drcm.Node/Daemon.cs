@@ -52,7 +52,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     private readonly Lock _ending = new();
     private Task? _ended;
     private volatile bool _isToldToEnd;
-    private readonly TaskCompletionSource _hasMoved = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _mustRestart = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _upToDate = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Non-zero when a part failed.</summary>
@@ -167,7 +167,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// service manager notices neither the end nor the start.</summary>
     private async Task BeginAnewAsync()
     {
-        await Task.WhenAny(parts.Loop.Superseded, _hasMoved.Task);
+        await Task.WhenAny(parts.Loop.Superseded, _mustRestart.Task);
         ExitCode = 1;
         await EndAsync(CancellationToken.None);
         if (_isToldToEnd) return;
@@ -209,7 +209,19 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         await parts.Log.ReadBarrierAsync(cancellationToken);
         parts.Loop.UpToDate();
         _upToDate.TrySetResult();
+        await FollowFormerSpoolAsync(cancellationToken);
         await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+    }
+
+    /// <summary>Restarts with a greater incarnation if a former spool had one. That is asked once, so two daemons
+    /// with one name do not overtake each other again and again (O12).</summary>
+    private async Task FollowFormerSpoolAsync(CancellationToken cancellationToken)
+    {
+        var found = await parts.Loop.AskAsync((core, _) => core.RunOfAnotherSpool).WaitAsync(cancellationToken);
+        if (found is not { } former) return;
+        if (!BestEffort.Do(() => IncarnationFile.ContinueAfter(parts.Identity.Local.SpoolDir, former))) return;
+        LogFormerSpool(former.Value);
+        _mustRestart.TrySetResult();
     }
 
     /// <summary>Starts a part that would take processor time from a starting daemon. The part starts when the log has been read, or after a while without a leader.</summary>
@@ -239,7 +251,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
             if (!isAway && (parts.Log.Leadership.Leader is not null || NodePlaces.AreSame(used, parts.Identity.Definition))) continue;
             if (NodePlaces.AreSame(used, await ChosenPlaces.FindAsync(parts.Identity, AppliedConfiguration.Read(parts.Identity.Local.SpoolDir)))) continue;
             LogMoves();
-            _hasMoved.TrySetResult();
+            _mustRestart.TrySetResult();
             await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
         }
     }

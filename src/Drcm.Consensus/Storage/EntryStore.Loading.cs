@@ -154,7 +154,7 @@ internal sealed partial class EntryStore
         CutTorn(_segments[^1], scans[^1]);
     }
 
-    /// <summary>Cuts off an entry that was never acknowledged, and the zeros after it.</summary>
+    /// <summary>Cuts off an entry that was never acknowledged. Zeros alone stay: the disk may be full.</summary>
     private void CutTorn(Segment segment, SegmentScan scan)
     {
         if (scan.IsTorn)
@@ -162,11 +162,13 @@ internal sealed partial class EntryStore
             LogTorn(_logger, segment.File.Path, scan.End, scan.LastIndex);
         }
 
-        if (scan.IsTorn || segment.File.Length != scan.End)
+        if (scan.IsTorn || segment.File.Length < scan.End)
         {
             segment.File.SetLength(scan.End);
-            segment.File.Flush();
         }
+
+        segment.File.Flush();
+        segment.ZeroedTo = (int)segment.File.Length;
     }
 
     private void RemoveSegments()

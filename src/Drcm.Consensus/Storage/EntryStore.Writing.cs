@@ -107,7 +107,7 @@ internal sealed partial class EntryStore
                 position += Record.SizeOf(_writing[i].Payload.Length);
             }
 
-            ZeroAhead(segment, segment.End + bytes);
+            Reserve(segment, segment.End + bytes);
             segment.File.Write(buffer.AsSpan(0, bytes), segment.End);
         }
         finally
@@ -126,13 +126,26 @@ internal sealed partial class EntryStore
         return to;
     }
 
-    private void ZeroAhead(Segment segment, int needed)
+    /// <summary>Keeps at least half of <see cref="StoreOptions.ZeroedBytes"/> ready, if the disk has room.</summary>
+    private void Reserve(Segment segment, int needed)
     {
-        if (needed <= segment.ZeroedTo)
+        if (needed + (_options.ZeroedBytes / 2) <= segment.ZeroedTo)
         {
             return;
         }
 
+        try
+        {
+            ZeroAhead(segment, needed);
+        }
+        catch (IOException) when (needed <= segment.ZeroedTo)
+        {
+            // The entries fit into what was reserved before the disk became full.
+        }
+    }
+
+    private void ZeroAhead(Segment segment, int needed)
+    {
         for (var to = needed + _options.ZeroedBytes; segment.ZeroedTo < to;)
         {
             var piece = Zeros.AsSpan(0, Math.Min(Zeros.Length, to - segment.ZeroedTo));

@@ -30,6 +30,7 @@ internal sealed record SpoolOpening(Incarnation Incarnation, string Identity, Pr
         }
         var promises = promiseFile.Read();
         FeatureMark.Check(spoolDir, LogGenerations.Of(promises.Generation));
+        promiseFile.Reserve();
         LogGenerations.RemoveOldest(spoolDir, LogGenerations.Of(promises.Generation));
         return new SpoolOpening(IncarnationFile.Next(spoolDir, wallClock), SpoolIdentity.ReadOrMake(spoolDir).ToString(), promiseFile, promises);
     }

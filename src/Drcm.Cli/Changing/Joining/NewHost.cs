@@ -29,7 +29,7 @@ internal sealed partial class NewHost(string config, bool isSure)
     private static readonly string[] SpoolNames =
     [
         "raft", "raft.removed", "lock", "promises", "identity", "incarnation", "configured", "applied",
-        "alerts.local", ConfigurationVersion.Folder, .. CopyRecords,
+        "promises.spare", "incarnation.spare", "alerts.local", ConfigurationVersion.Folder, .. CopyRecords,
     ];
 
     private readonly PlacedFiles _placed = new();

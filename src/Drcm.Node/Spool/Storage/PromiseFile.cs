@@ -17,6 +17,11 @@ internal sealed class PromiseFile(string spoolDir)
 
     public bool Exists => File.Exists(FilePath);
 
+    private ReservedFile Stored => field ??= new ReservedFile(FilePath);
+
+    /// <summary>Takes the room for later writes, so that a full disk does not take this node's vote away.</summary>
+    public void Reserve() => Stored.Reserve();
+
     /// <exception cref="StartupException">The file is damaged.</exception>
     public PromiseTable Read()
     {
@@ -77,7 +82,7 @@ internal sealed class PromiseFile(string spoolDir)
             lines++;
         }
         text.Append(CultureInfo.InvariantCulture, $"end {lines}\n");
-        DurableFile.Replace(FilePath, Encoding.UTF8.GetBytes(text.ToString()));
+        Stored.Replace(Encoding.UTF8.GetBytes(text.ToString()));
     }
 
     private static PromiseTable? ReadRegime(PromiseTable table, string[] words)

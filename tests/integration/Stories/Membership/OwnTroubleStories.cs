@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Membership;
 
-/// <summary>The spool of one of three daemons is on a disk that refuses writes. The node reports this and hands its slots over, and its daemon continues.</summary>
+/// <summary>The spool of one of three daemons is full, new, or refuses writes.</summary>
 [Timed]
 public sealed class OwnTroubleStories : IDisposable
 {
@@ -20,7 +20,7 @@ public sealed class OwnTroubleStories : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    public async Task Spool_IsFull_SlotsAreHandedOverInOrderAndComeBackWhenThereIsRoom()
+    public async Task Spool_IsFull_TheNodeRestartsAndVotesInAFailover()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
         var text = _cluster.Text([1, 2, 3]);
@@ -28,6 +28,48 @@ public sealed class OwnTroubleStories : IDisposable
         await using var disk = await SmallDisk.MountAsync(_cluster.SpoolOf(3), DiskMebibytes, Test);
         await StartAsync(text);
 
+        _cluster.Kill(3);
+        disk.Fill();
+        _cluster.Start(3, text);
+        await _cluster.UntilAtHomeAsync(3, [1, 2, 3], Test);
+        disk.Fill();
+        _cluster.Kill(2);
+
+        var status = await _cluster.UntilAsync(
+            3, "app2 has moved",
+            s => s.Slots.Single(l => l.Nickname == "app2") is { Phase: SlotPhase.Started, Owner: not "n2" }, Test);
+        Assert.Null(status.Trouble);
+    }
+
+    [Fact]
+    public async Task Spool_IsNewAfterAClockThatWasAhead_TheNodeRejoins()
+    {
+        var text = _cluster.Text([1, 2, 3]);
+        var ahead = DateTimeOffset.UtcNow.AddYears(1).ToUnixTimeMilliseconds();
+        _cluster.Prepare(3, text);
+        Directory.CreateDirectory(_cluster.SpoolOf(3));
+        await File.WriteAllTextAsync(Path.Combine(_cluster.SpoolOf(3), "incarnation"), $"{ahead}\n", Test);
+        await StartAsync(text);
+
+        _cluster.Kill(3);
+        await UntilAwayAsync();
+        Directory.Delete(_cluster.SpoolOf(3), recursive: true);
+        _cluster.Start(3, text);
+
+        var status = await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
+        Assert.True(status.Nodes.Single(n => n.Name == "n3").Incarnation > ahead + 1);
+    }
+
+    [Fact]
+    public async Task Spool_RefusesPromises_SlotsAreHandedOverInOrderAndComeBackWhenThereIsRoom()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
+        var text = _cluster.Text([1, 2, 3]);
+        _cluster.Prepare(3, text);
+        await using var disk = await SmallDisk.MountAsync(_cluster.SpoolOf(3), DiskMebibytes, Test);
+        await StartAsync(text);
+
+        File.Delete(Path.Combine(_cluster.SpoolOf(3), "promises.spare"));
         disk.Fill();
         // n3 has to store on its disk that it no longer acknowledges n2.
         _cluster.Kill(2);

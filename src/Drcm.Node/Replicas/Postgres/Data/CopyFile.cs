@@ -38,6 +38,7 @@ internal sealed class CopyFile(string path, NodeId node)
     private const string ByHand = "by-hand";
 
     private readonly Lock _lock = new();
+    private readonly ReservedFile _stored = new(path);
     private CopyMemory? _memory;
 
     public string Path => path;
@@ -132,7 +133,7 @@ internal sealed class CopyFile(string path, NodeId node)
         var text = string.Create(
             CultureInfo.InvariantCulture,
             $"{memory.Name} {memory.Used.Value} {memory.Known.Timeline} {memory.Known.Position} {memory.Loss}{marks}\n");
-        DurableFile.Replace(path, Encoding.UTF8.GetBytes(text));
+        _stored.Replace(Encoding.UTF8.GetBytes(text));
         return _memory = memory;
     }
 
