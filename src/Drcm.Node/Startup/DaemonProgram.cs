@@ -1,3 +1,4 @@
+using Drcm.Node.Service.Commands;
 using Drcm.Node.Spool.Identity;
 using Microsoft.Extensions.Hosting.Systemd;
 
@@ -10,9 +11,10 @@ internal static class DaemonProgram
 
     public static async Task<int> RunAsync(string[] words)
     {
+        DaemonArguments? arguments = null;
         try
         {
-            var arguments = DaemonArguments.Parse(words);
+            arguments = DaemonArguments.Parse(words);
             if (arguments.WantsHelp)
             {
                 await Console.Out.WriteLineAsync(DaemonArguments.Usage);
@@ -28,8 +30,12 @@ internal static class DaemonProgram
         catch (StartupException e)
         {
             await Console.Error.WriteLineAsync($"drcmd: error: {e.Message}");
+            if (!SystemdHelpers.IsSystemdService()) return 1;
+            // A new host is no node, like one that was removed.
+            if (e.InnerException is FileNotFoundException && !Path.Exists(arguments?.ConfigFile))
+                return Dismissal.ExitCode;
             // systemd restarts the daemon at once, which is right after a crash. A daemon that cannot start needs a person, or space on a disk, so it waits before it ends.
-            if (SystemdHelpers.IsSystemdService()) await Task.Delay(RestartPace);
+            await Task.Delay(RestartPace);
             return 1;
         }
     }

@@ -114,8 +114,9 @@ internal static class IdentityReader
                 $"correct the hostname of one of {string.Join(", ", definition.Nodes.Select(n => n.Hostname))}, or name the node with --node");
     }
 
-    private static string ReadText(string file) =>
-        StartupException.Unless(() => LimitedFile.Config(file), $"cannot read {file}", "name another file with --config, or write a first one with drcm config template");
+    private static string ReadText(string file) => StartupException.Unless(
+        () => LimitedFile.Config(file), $"cannot read {file}",
+        $"name another file with --config{(Path.Exists(file) ? "" : $"; {ConfigDefaults.FirstSteps}")}");
 
     /// <summary>The boot ID of the kernel.</summary>
     public static string ReadBootId() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();

@@ -12,6 +12,10 @@ public static class ConfigDefaults
 
     public const string SpoolDir = "/var/spool/drcm";
 
+    /// <summary>The remedy on a host without cm.cfg.</summary>
+    public const string FirstSteps =
+        "begin a cluster with drcm cluster init, or join one with the drcm node join that drcm node invite prints";
+
     public static TimeSpan KeepAliveInterval { get; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>For two nodes without a witness: the host that boots more slowly must not be declared dead before it has started (T6).</summary>
