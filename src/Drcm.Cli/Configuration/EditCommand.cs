@@ -79,7 +79,8 @@ internal static class EditCommand
     private static void Keep(Draft draft, FileInForce basis)
     {
         if (!ConfigFiles.TryText(draft.Path, out var text, out _)) return;
+        const string use = "drcm config edit accepts that path, unless another change was applied meanwhile";
         if (text == basis.Text) File.Delete(draft.Path);
-        else Console.Error.WriteLine($"Your text is kept as {draft.Path}; drcm config edit accepts that path.");
+        else Console.Error.WriteLine($"Your text is kept as {draft.Path}; {use}.");
     }
 }

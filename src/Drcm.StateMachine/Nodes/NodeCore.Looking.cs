@@ -45,7 +45,20 @@ public partial class NodeCore
     public string? WhyNotAlone(TimeSpan now) =>
         Peer is not { } peer || (_pair.MayStart(now) && !(IsPeerJoining && _lease.LeaderHint is null))
         ? null
+        : _pair.Obstacle == SoloObstacle.Heard && WhyNoSharedLog(now, peer) is { } lost ? lost
         : SoloObstacles.Words(_pair.Source == LeaseSource.Majority ? SoloObstacle.NotArmed : ObstacleAt(now), peer, State.Definition!.ArbitratorWords, _pair.RowNeeded);
+
+    /// <summary>A clause with the remedy; null: both nodes have the spools that the log knows.</summary>
+    private string? WhyNoSharedLog(TimeSpan now, NodeId peer)
+    {
+        var reports = _lease.HeardReports(now);
+        return HasNewSpool(peer) ? SoloObstacles.LostSpool(peer, _options.Self)
+            : HasNewSpool(_options.Self) ? SoloObstacles.LostSpool(_options.Self, peer)
+            : null;
+
+        bool HasNewSpool(NodeId node) => reports.GetValueOrDefault(node)?.Report.Identity is [_, ..] spool
+            && State.Nodes.GetValueOrDefault(node)?.Identity is [_, ..] known && spool != known;
+    }
 
     /// <summary>The input of the decisions on this node: complete on the leader, elsewhere only the received reports.</summary>
     public LeaderView Seen(TimeSpan now) => IsLeading

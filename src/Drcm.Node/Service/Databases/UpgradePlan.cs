@@ -65,7 +65,8 @@ internal sealed class UpgradePlan : IJobPlan
 
     private string[] Plan =>
     [
-        $"All servers stop, and {_primary} upgrades its data: clients wait. After a failure, {Undecided}.",
+        $"All servers stop, and {_primary} upgrades its data: clients get errors. "
+                + $"After a failure, {Undecided}.",
         $"The point of no return: cm.cfg gets {Cluster} for {_row.Cluster}, and {_primary} starts the new version.",
         Standbys.Length == 0
             ? $"warning: {_row.Id} has no standby, so only a backup is the way back."

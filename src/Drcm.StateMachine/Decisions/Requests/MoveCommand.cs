@@ -64,7 +64,12 @@ internal static class MoveCommand
     {
         if (requested.IsEmpty) plan.Refuse(RefusalCode.Unchanged, $"no move of {name} is requested");
         foreach (var slot in requested)
-            plan.EmitTold(new MoveExpired(slot.Id), $"an operator cancelled the move of {Together(plan.State, slot).Name} to {slot.MoveTarget}: the cluster places it again");
+        {
+            var moved = Together(plan.State, slot).Name;
+            var what = slot.Owner == slot.MoveTarget ? $"no longer keeps {moved} on {slot.Owner}"
+                : $"cancelled the move of {moved} to {slot.MoveTarget}";
+            plan.EmitTold(new MoveExpired(slot.Id), $"an operator {what}: the cluster places it again");
+        }
     }
 
     /// <summary>The slots with a requested move, out of the slot and those that run together with it.</summary>

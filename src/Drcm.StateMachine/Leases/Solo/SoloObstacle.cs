@@ -42,5 +42,10 @@ internal static class SoloObstacles
         SoloObstacle.Flushing => "it is writing a promise to disk",
     };
 
+    /// <summary>Both nodes run, but one has no vote, and the other may not continue alone beside it.</summary>
+    public static string LostSpool(NodeId node, NodeId other) =>
+        $"{node} has lost its spool; if this lasts, switch {node} off, "
+        + $"run drcm node confirm-down {ShellWords.Quoted(node)} on {other}, and start {node} again";
+
     private static string Confirm(NodeId peer) => $"once you have seen that {peer} is off: drcm node confirm-down {ShellWords.Quoted(peer)}";
 }

@@ -27,6 +27,8 @@ internal static class NodeLife
         // Time and reason change only if a shutdown or trouble ends here. People do not ask about the restart of a daemon that kept its resources.
         if (node.Standby is StandbyKind.Shutdown or StandbyKind.Trouble)
             started = started with { Standby = StandbyKind.None, Since = context.At, Reason = context.Reason };
+        else if (isNewBoot && node.Status == NodeStatus.Up && state.Level >= FeatureLevel.Fifth)
+            started = started with { Since = context.At };
         var next = SlotChanges.Put(state.With(started), changed.ToArray());
         return isNewBoot ? Maintenance.Rebooted(next, e.Node) : next;
     }

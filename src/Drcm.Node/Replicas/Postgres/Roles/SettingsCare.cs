@@ -13,7 +13,8 @@ internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
     /// <summary>A standby waits so long for each one before it, which may hang or be in maintenance.</summary>
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(10);
 
-    /// <summary>A limit that drcm has raised on the command line is not marked as pending.</summary>
+    /// <summary>A limit that drcm has raised on the command line is not marked as pending. A setting that was
+    /// added and removed again stays marked.</summary>
     private static readonly string PendingNames = $"""
         select name, wanted < setting::numeric from (
           select s.name, s.setting, case when coalesce(f.setting, boot_val) ~ '^[0-9]+$'
@@ -25,6 +26,7 @@ internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
         where wanted <> setting::numeric
         union all
         select name, false from pg_settings where pending_restart and name not in {ServerLimits.Names}
+          and (source <> 'default' or lower(name) in (select lower(name) from pg_file_settings))
         order by 1
         """;
 
