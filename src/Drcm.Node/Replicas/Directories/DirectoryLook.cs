@@ -16,9 +16,11 @@ internal static partial class DirectoryLook
     {
         var facts = FileFacts.Of(directory)
             ?? throw new IOException($"the directory {directory} does not exist; create or mount it");
-        // A mount shows or hides files that no push has brought or deleted. Its device may change at a boot.
+        // A mount shows or hides files that no push has brought or deleted. Its device may change at a boot,
+        // and stays the same for a new file system.
         var below = MountsBelow(directory);
-        var points = string.Concat(below.Select(mount => $" {Uri.EscapeDataString(mount.Point)}"));
+        var points = string.Concat(
+            below.Select(mount => $" {Uri.EscapeDataString(mount.Point)} {FileFacts.Of(mount.Point)?.Birth}"));
         var devices = string.Concat(below.Select(mount => $" {mount.Device}"));
         return new DirectoryFacts(
             Place: $"{facts.Inode} {facts.Birth}{points} {Uri.EscapeDataString(rules)}",
@@ -34,8 +36,10 @@ internal static partial class DirectoryLook
         Path.GetFileName(entry) == "lost+found" && Directory.Exists(entry)
         && !Directory.EnumerateFileSystemEntries(entry).Any());
 
-    /// <summary>Whether a file cannot be renamed from the directory to a place beside it.</summary>
-    public static bool IsMountPoint(string directory)
+    /// <summary>Whether some file cannot be renamed from the directory to a place beside it.</summary>
+    public static bool HasMounts(string directory) => IsMountPoint(directory) || MountsBelow(directory).Length > 0;
+
+    private static bool IsMountPoint(string directory)
     {
         var real = FileFacts.RealPath(directory);
         return ChangeTimes.Status(Encoding.UTF8.GetBytes(real + '\0')) is { IsMountRoot: true }

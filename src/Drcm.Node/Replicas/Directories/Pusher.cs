@@ -36,9 +36,13 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
         ReplicationDefinition row, NodeDefinition to, LogIndex token, PushOptions options,
         CancellationToken cancellationToken)
     {
-        if (DirectoryCheck.WhyNotSource(row) is { } unfit) return new(PushOutcome.Refused, unfit);
-        if (WhyNoTools(row) is { } missing) return new(PushOutcome.Refused, missing);
         var place = CopyPlace.Of(row);
+        if (DirectoryCheck.WhyNotSource(row) is { } unfit)
+        {
+            if (copies.Records.Of(place) is not null) copies.Records.Change(place, record => record.Missing());
+            return new(PushOutcome.Refused, unfit);
+        }
+        if (WhyNoTools(row) is { } missing) return new(PushOutcome.Refused, missing);
         var lineage = copies.Of(place.Name);
         if (lineage.Newest != token)
             return new(PushOutcome.Refused, $"{self} has not noted yet that it owns {row.Follows} under token {token}");

@@ -37,7 +37,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             var reason = safety.All.FirstOrDefault(item => item.Path == folder)?.Reason;
             safety.SetAside(place.Name.Name, folder, reason ?? Reason(verdict, place, from));
             // Files are copied out of a mount point. And each push that fails keeps one more version of them.
-            var needsRoom = DirectoryLook.IsMountPoint(place.Directory)
+            var needsRoom = DirectoryLook.HasMounts(place.Directory)
                 || Directory.EnumerateFileSystemEntries(folder).Any();
             answer = answer with
             {

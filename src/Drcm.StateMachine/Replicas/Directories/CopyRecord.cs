@@ -20,7 +20,7 @@ public enum CopyStage
 }
 
 /// <summary>What a node sees of its directory now.</summary>
-/// <param name="Place">Changes with the directory, the mount points in it, and the files that a push replaces.</param>
+/// <param name="Place">Changes with the directory, the file systems in it, and the files that a push replaces.</param>
 /// <param name="Mount">Changes with each boot, and with each mount on or below the path: files may be gone.</param>
 /// <param name="Now">Wall clock time in ticks, to compare with the times of files.</param>
 public sealed record DirectoryFacts(string Place, string Mount, long Now, bool IsEmpty);
@@ -66,9 +66,9 @@ public sealed record CopyRecord
     public CopyRecord Pushing(LogIndex token, DirectoryFacts facts, string newRun)
     {
         ArgumentNullException.ThrowIfNull(facts);
-        var isSameRun = Token == token && Stage >= CopyStage.Writing && Mount == facts.Mount && !AtLeast.IsEmpty;
-        if (isSameRun && Stage != CopyStage.Writing) return this;
         var earlier = Mount == facts.Mount && Place == facts.Place ? AtLeast : [];
+        var isSameRun = Token == token && Stage >= CopyStage.Writing && !earlier.IsEmpty;
+        if (isSameRun && Stage != CopyStage.Writing) return this;
         return new CopyRecord
         {
             Token = token,
@@ -87,6 +87,9 @@ public sealed record CopyRecord
         Pushing(token, facts, newRun) is { Stage: CopyStage.Writing } last
             ? last with { Stage = CopyStage.Stopped, AtMost = last.AtLeast[^1], QuietSince = facts.Now }
             : this;
+
+    /// <summary>The owner has found its directory missing or empty. What comes back may be other files.</summary>
+    public CopyRecord Missing() => AtLeast.IsEmpty ? this : this with { AtLeast = [] };
 
     /// <summary>A push of the owner is complete.</summary>
     public CopyRecord Pushed() => Stage == CopyStage.Stopped ? this with { Stage = CopyStage.HandedOver } : this;

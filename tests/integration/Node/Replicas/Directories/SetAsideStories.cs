@@ -172,6 +172,20 @@ public sealed class SetAsideStories
         Assert.Equal("uploads/a=only uploads/b=unsent", await cluster.AsideAsync(2, Www));
     }
 
+    [Theory]
+    [InlineData($"mv {Www} {Www}.dead; mkdir {Www}")]
+    [InlineData($"rm {Www}/a; {Push} || true")]
+    public async Task Push_OwnerHasLostItsDirectoryAndBeginsANewOne_KeepsTheOnlyCopy(string loss)
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo only >{Www}/a", $"mkdir {Www}");
+        await cluster.OnAsync(1, Push);
+
+        await cluster.OnAsync(1, $"{loss}; touch {Www}/app.log; {Push}");
+
+        Assert.Equal("a=only", await cluster.AsideAsync(2, Www));
+    }
+
     [Fact]
     public async Task Script_ListThatEarlierScriptsDidNotRead_KeepsWhatItsFirstPushReplaces()
     {
