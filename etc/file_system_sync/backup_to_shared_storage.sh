@@ -2,8 +2,8 @@
 # Backs up the directories of all *_sync_list.sh to BACKUP_STORAGE_LOCATION/CLUSTER_NAME/DIR on BACKUP_STORAGE_SERVER (my_cluster_info.sh), from the
 # node that serves them, so that there is one backup and not one of each node. RsyncMirror and RsyncCopy mean there what they mean between the nodes.
 # RsyncRotate DIR [30] mirrors to Rotating/N/DIR there; N is the day of the week, or with 30 the day of the month.
-# After a move, this node may lack files that only the backup still has. So until a backup is complete again, what it
-# deletes or overwrites is kept in a folder .drcm-aside there.
+# After a move or the loss of a disk, this node may lack files that only the backup still has. So until a backup is
+# complete again, what it deletes or overwrites is kept in a folder .drcm-aside there.
 # usage: backup_to_shared_storage.sh, as BACKUP_USER, from cron of both nodes. Exit: 0 done, or it is not for this node to do; 1 not done, with the reason.
 set -u
 unset SERVICENAME
@@ -11,8 +11,28 @@ unset SERVICENAME
 # shellcheck source-path=SCRIPTDIR source=sync_file_system_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/sync_file_system_include.sh" || exit 1
 
-RsyncMirror() { push_directory "$1" "${RYSNCargs:---delete}" "${keeping[@]}"; }
-RsyncCopy() { push_directory "$1" "${RYSNCcopyargs:-}" "${keeping[@]}"; }
+RsyncMirror() { back_up_directory "$1" "${RYSNCargs:---delete}"; }
+RsyncCopy() { back_up_directory "$1" "${RYSNCcopyargs:-}"; }
+
+# Prints a line that changes with each move, and when the directory $1 or a file system in it is another one.
+identity_of() {
+    local real point
+    real=$(realpath -m -- "$1")
+    echo "$side $token $(
+        { echo "$real"; cut -d ' ' -f 2 /proc/self/mounts | sed 's/\\/&0/g' | sort; } | while IFS= read -r point; do
+            printf -v point %b "$point"
+            [[ $point/ != "$real"/* ]] || stat -c '%n %i %.9W' -- "$point" 2>/dev/null
+        done | cksum)"
+}
+
+# $1: directory, $2: the site's options as one word.
+back_up_directory() {
+    local identity push_keeps=$kept
+    identity=$(identity_of "$1")
+    ! grep -qxF -- "$identity" <<<"$recorded" || push_keeps=''
+    echo "$identity" >>"$identities"
+    push_directory "$@"
+}
 
 RsyncRotate() {
     local day
@@ -40,7 +60,7 @@ report_kept() {
 }
 
 back_up() {
-    local list lists=() keeping=() kept record
+    local list lists=() kept record recorded identities
     sync_failures=0
     read_cluster_info || return 1
     require_settings CLUSTER_NAME BACKUP_STORAGE_SERVER BACKUP_STORAGE_LOCATION BACKUP_USER PRIMARY_FILESYSTEMS_IP BACKUP_FILESYSTEMS_IP || return 1
@@ -65,14 +85,16 @@ back_up() {
         lists+=("$list")
     done
     [ ${#lists[@]} -gt 0 ] || { echo "ERROR - no *_sync_list.sh in $DRCMdir/my_cluster_conf names a directory; the sync_*.sh write them" >&2; return 1; }
-    # The token changes with each move. If the record cannot be read, files are kept.
+    # If the record cannot be read, files are kept.
     record=$push_base/.drcm-token kept=.drcm-aside/$(date -u +%Y%m%dT%H%M%SZ)-$$
-    [ "$(on_storage "cat '$record'" 2>/dev/null)" = "$side $token" ] ||
-        keeping=(--backup --backup-dir="$kept" --suffix=)
+    recorded=$(on_storage "cat '$record'" 2>/dev/null)
+    # The lists run in a subshell.
+    identities=$(mktemp) || return 1
     for list in "${lists[@]}"; do run_lists "$list" || sync_failures=$((sync_failures + 1)); done
-    [ ${#keeping[@]} = 0 ] || report_kept "$kept"
+    identities=$(cat -- "$identities" && rm -- "$identities")
+    [ "$identities" = "$recorded" ] || report_kept "$kept"
     [ "$sync_failures" = 0 ] || return 1
-    [ ${#keeping[@]} = 0 ] || on_storage "echo '$side $token' >'$record'" || return 1
+    [ "$identities" = "$recorded" ] || on_storage "echo '$identities' >'$record'" || return 1
 }
 
 log_errors_of back_up

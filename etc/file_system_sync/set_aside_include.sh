@@ -36,10 +36,11 @@ end_directory() {
 try_backwards() {
     local word options=()
     for word in "${rsync_options[@]}"; do
-        case $word in --delete* | -u | --update | -q | --quiet) ;; *) options+=("$word") ;; esac
+        [[ ! $word =~ ^-[[:alnum:]]+$ ]] || word=${word//[qu]/}
+        case $word in --delete* | - | --update | --quiet) ;; *) options+=("$word") ;; esac
     done
     "${rsync_command[@]}" --dry-run "${options[@]}" "${@:2}" "${remote_options[@]}" \
-        -- "$BACKUP_USER@$push_to:$1/" "$1/"
+        -- "$BACKUP_USER@$push_to:${push_base:-}$1/" "$1/"
 }
 
 # 1 with the reason: the files that a push of $1 would set aside do not fit into aside_room.
@@ -59,21 +60,22 @@ check_room() {
     return 1
 }
 
-# Gives each file in $1 on the other node that still differs after a push a second name in the folder $aside.
+# Gives each file in $1 on the other node that still differs after a push a second name in the folder $2.
 # They may exist only there, and a later push may bring other files with the same names. 1 with the reason: not done.
 keep_leftovers() {
     local names keep=(rsync --archive --ignore-existing --from0 --files-from=-) host=${push_to//[][]/}
+    local there=${push_base:-}$1
     # A push that writes into a file would change it under both names.
-    [[ " ${rsync_options[*]} " != *' --delay-updates '* ]] || keep+=("--link-dest=$1/")
+    [[ " ${rsync_options[*]} " != *' --delay-updates '* ]] || keep+=("--link-dest=$there/")
     # A folder that cannot be read is not written to either.
     if names=$(try_backwards "$1" --out-format='keep %n') || [ $? = "$RSYNC_PARTIAL" ]; then
         # rsync prints an unusual byte as \#ooo, and skips a name that begins like a comment.
         names=$(LC_ALL=C sed -nE '/\/$/d; s/\\/&&/g; s/\\\\#([0-7]{3})/\\0\1/g; s|^keep |./|p' <<<"$names")
         [ -n "$names" ] || return 0
         xargs -d '\n' printf '%b\0' <<<"$names" |
-            $ssh "$BACKUP_USER@$host" "umask 077 && ${keep[*]@Q} '$1/' ${aside@Q}/" && return 0
+            $ssh "$BACKUP_USER@$host" "umask 077 && mkdir -p ${2@Q} && ${keep[*]@Q} '$there/' ${2@Q}/" && return 0
     fi
-    sync_error "files that only $push_to has in $1 could not be kept in ${aside%/*}, see above"
+    sync_error "files that only $push_to has in $1 could not be kept in ${2%/*}, see above"
     return 1
 }
 

@@ -109,7 +109,7 @@ check_source() {
     fi
 }
 
-# $1: directory, $2: the site's options as one word; then more options of rsync.
+# $1: directory, $2: the site's options as one word. push_keeps: a folder below push_base for what is replaced.
 # Where to, and what to run there, is in push_*; push_to empty: nowhere. push_list empty: not to a node.
 push_directory() {
     local directory=${1%/} status=0 errors rsync_options rsync_command remote_options rules aside='' aside_room=''
@@ -117,7 +117,6 @@ push_directory() {
     read -ra rsync_command <<<"${RYSNC:-rsync}"
     choose_options "$2" || return 0
     rules=$(checksum_of_options "$2")
-    shift 2
     check_source "$directory" || return 0
     [ -n "$push_to" ] || return 0
     [ -z "${push_list:-}" ] || begin_directory "$directory" || return 0
@@ -127,7 +126,8 @@ push_directory() {
         --rsync-path "$check && ${aside:+umask 077 && }$push_by")
     rsync_options=(--filter="P $ASIDE_PATTERN" --exclude="$ASIDE_PATTERN" "${rsync_options[@]}")
     [ -z "$aside_room" ] || check_room "$directory" || return 0
-    { errors=$("${rsync_command[@]}" "${rsync_options[@]}" ${push_base:+--relative} "$@" \
+    { errors=$("${rsync_command[@]}" "${rsync_options[@]}" ${push_base:+--relative} \
+        ${push_keeps:+--backup --backup-dir="$push_keeps" --suffix=} \
         ${aside:+--backup --backup-dir="$aside"} "${remote_options[@]}" \
         -- "$directory/" "$BACKUP_USER@$push_to:${push_base:-$directory}/" 2>&1 >&3) || status=$?; } 3>&1
     if [ -n "$aside" ] && has_not_kept "$errors"; then
@@ -143,7 +143,8 @@ access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$e
     [ -z "$errors" ] || echo "$errors" >&2
     case $status:$errors in
         0:* | "$RSYNC_VANISHED":*)
-            [ -z "$aside" ] || keep_leftovers "$directory" || return 0
+            aside=${aside:-${push_keeps:+$push_base/$push_keeps$directory}}
+            [ -z "$aside" ] || keep_leftovers "$directory" "$aside" || return 0
             echo "INFO - $directory replicated to $push_to"
             [ -z "${push_list:-}" ] || end_directory "$directory"
             ;;

@@ -121,6 +121,23 @@ public sealed class SyncSettingTests
             await OnAsync(two, files));
     }
 
+    [Theory]
+    [InlineData("RsyncMirror")]
+    [InlineData("RYSNCcopyargs=-azq; RsyncCopy")]
+    public async Task Backup_DiskBelowTheDirectoryIsLost_KeepsItsFilesThroughLaterBackups(string mode)
+    {
+        await using var network = await ReadyAsync();
+
+        await OnAsync(network.Hosts[0], $"""
+            echo '{mode} /var/files/a' >$conf/web_shared_storage_sync_list.sh
+            mkdir a/disk; mount -t tmpfs disk a/disk; echo only >a/disk/file; backup_to_shared_storage.sh
+            umount a/disk; backup_to_shared_storage.sh
+            echo another >a/disk/file; backup_to_shared_storage.sh
+            """);
+
+        Assert.Equal("only\n", await OnAsync(network.Hosts[1], "cat store/web/.drcm-aside/*/var/files/a/disk/file"));
+    }
+
     private static async Task<TestNetwork> ReadyAsync()
     {
         Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
