@@ -66,6 +66,9 @@ internal static unsafe partial class RawPosix
     [LibraryImport("libc", EntryPoint = "unlink")]
     internal static partial int Unlink(byte* path);
 
+    [LibraryImport("libc", EntryPoint = "link")]
+    internal static partial int Link(byte* path, byte* name);
+
     /// <summary>0: the file exists.</summary>
     [LibraryImport("libc", EntryPoint = "faccessat")]
     internal static partial int Access(int directory, byte* path, int mode, int flags);

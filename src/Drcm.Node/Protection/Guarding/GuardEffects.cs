@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Drcm.Node.Host.Native;
 using Drcm.StateMachine.Leases.Guarding;
 
@@ -87,6 +88,7 @@ internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, 
     {
         var areGone = true;
         var file = entry.Files;
+        if (entry.FileCount > 1) Keep(file);
         for (var i = 0; i < entry.FileCount; i++)
         {
             _ = RawPosix.Unlink(file);
@@ -94,5 +96,18 @@ internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, 
             while (*file++ != 0) { }
         }
         return areGone;
+    }
+
+    /// <summary>Gives a crontab a name that cron ignores, because somebody may have edited it. The daemon judges it
+    /// later, as <c>CrontabDefinition.ReleasedFile</c>.</summary>
+    /// <param name="files">The installed file, and then the hidden one.</param>
+    private static void Keep(byte* files)
+    {
+        const int pathBytesMax = 4096;
+        var installed = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(files);
+        var hidden = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(files + installed.Length + 1);
+        var name = stackalloc byte[pathBytesMax];
+        var room = new Span<byte>(name, pathBytesMax);
+        if (hidden.TryCopyTo(room) && "-released\0"u8.TryCopyTo(room[hidden.Length..])) _ = RawPosix.Link(files, name);
     }
 }

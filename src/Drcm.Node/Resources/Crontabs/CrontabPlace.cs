@@ -159,15 +159,17 @@ internal sealed partial class CrontabPlace(
     private void KeepForeign(CrontabDefinition crontab)
     {
         var prefix = $"{crontab.HiddenFile}-old-";
-        if (IsForeign(crontab))
+        foreach (var file in (string[])[crontab.InstalledFile, crontab.ReleasedFile])
         {
+            if (!IsForeign(crontab, file)) continue;
             // The name follows from the text, so a program that keeps putting its file back leaves one copy.
-            var copy = prefix + DigestOf(crontab.InstalledFile);
+            var copy = prefix + DigestOf(file);
             // A new name needs no room on the disk. An operator's script may need the file.
-            if (BuiltInScript.Is(crontab)) File.Move(crontab.InstalledFile, copy, overwrite: true);
-            else if (!File.Exists(copy)) File.Copy(crontab.InstalledFile, copy);
+            if (BuiltInScript.Is(crontab)) File.Move(file, copy, overwrite: true);
+            else if (!File.Exists(copy)) File.Copy(file, copy);
             LogKept(Logger, crontab.InstalledFile, copy);
         }
+        if (File.Exists(crontab.ReleasedFile)) File.Delete(crontab.ReleasedFile);
         if (Safety is not { } safety) return;
         // The copies are safe without a record, so a full spool does not keep the crontab from running.
         BestEffort.Do(() =>
@@ -177,8 +179,8 @@ internal sealed partial class CrontabPlace(
         });
     }
 
-    private bool IsForeign(CrontabDefinition crontab) => FileFacts.Of(crontab.InstalledFile) is { IsRegular: true }
-        && (TextOf(crontab.InstalledFile) is not { } text
+    private bool IsForeign(CrontabDefinition crontab, string file) => FileFacts.Of(file) is { IsRegular: true }
+        && (TextOf(file) is not { } text
             || !(IsOwn(crontab, text) || text.AsSpan().SequenceEqual(TextOf(crontab.TemplateFile))));
 
     private static string DigestOf(string path)

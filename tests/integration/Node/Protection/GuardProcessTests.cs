@@ -36,6 +36,7 @@ public sealed class GuardProcessTests : IDisposable
         _run.Give(new GuardOrder(MonotonicClock.Now - Ago, IsAcknowledged: false));
         await _run.UntilAsync("both are released", () => _run.ReleasedCount == 2, Test);
         Assert.False(File.Exists(crontab));
+        Assert.True(File.Exists(_run[".jobs.drcm-released"]));
         Assert.Equal("a b marked\n", await File.ReadAllTextAsync(_run["stopped"], Test));
         await _run.UntilAsync("the daemon is dead", () => !_run.IsDaemonAlive, Test);
         Assert.Contains("released cron:jobs", _run.Said, StringComparison.Ordinal);

@@ -86,13 +86,16 @@ public sealed class CrontabPlaceTests : IDisposable
         Assert.Equal(changed, File.ReadAllText(Assert.Single(Directory.GetFiles(_host.Location, ".*"))));
     }
 
-    [Fact]
-    public void Stop_AJobWasChangedBeforeTheDaemonRestarted_TheFileIsSetAside()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Stop_AJobWasChangedBeforeTheDaemonRestarted_TheFileIsSetAside(bool hasGuardReleased)
     {
         var crontab = _host.Crontab(Template);
         Assert.Equal(WorkStep.Done, _host.Place().Start(crontab, CronHost.Token));
         var changed = File.ReadAllText(crontab.InstalledFile).Replace("echo a", "echo b", StringComparison.Ordinal);
         File.WriteAllText(crontab.InstalledFile, changed);
+        if (hasGuardReleased) File.Move(crontab.InstalledFile, crontab.ReleasedFile);
         var safety = new DataSafety(_host.RunDir);
         var restarted = new CrontabPlace(_host.RunDir, isGuarded: true, TimeProvider.System) { Safety = safety };
 

@@ -31,6 +31,9 @@ public sealed record CrontabDefinition : ScriptedDefinition
     /// <summary>Temporary file beside the installed crontab, used while the crontab is written. Cron does not read it.</summary>
     public string HiddenFile => $"{InstallLocation.TrimEnd('/')}/.{FileName}.drcm";
 
+    /// <summary>Where the guard leaves the installed crontab when it removes it.</summary>
+    public string ReleasedFile => $"{HiddenFile}-released";
+
     public override string Identity => $"cron:{InstalledFile}";
 
     public override string Summary => InstalledFile;
