@@ -187,7 +187,7 @@ internal static class DaemonAssembly
         floating.Start(identity.Definition, adopted, lease.Inherited, local.AnnounceInterval);
         var commands = new CommandForwarder(identity.Id.Value, log, log.Requests, loop);
         Replicate(identity, replicator, copies, gates, loop, log, commands, groups, logs, safety);
-        var readiness = ReadinessAssembly.Assemble(identity, loop, log.Requests, udp, configuration);
+        var readiness = ReadinessAssembly.Assemble(identity, loop, log.Requests, udp, configuration, replicator);
         var rotator = new KeyRotator(identity.Id, ring, loop, log, log.Requests, loggers.CreateLogger<KeyRotator>());
         var watch = new GuardSupervisor(guard, (isGuarded, why) => loop.Notice((host, _) => host.GuardChanged(isGuarded, why)), loggers.CreateLogger<GuardSupervisor>());
         var audit = new AuditWriter(

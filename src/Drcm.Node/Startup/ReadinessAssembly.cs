@@ -2,6 +2,7 @@ using Drcm.Consensus.Transport;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
 using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Replicas.Directories;
 using Drcm.Node.Resources.Checks;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Storage;
@@ -12,7 +13,9 @@ namespace Drcm.Node.Startup;
 /// <summary>Connects the parts that find out whether this node could take over.</summary>
 internal static class ReadinessAssembly
 {
-    public static ReadinessMonitor Assemble(NodeIdentity identity, NodeLoop loop, IPeerRequests requests, UdpLink udp, ConfigurationWriter writer)
+    public static ReadinessMonitor Assemble(
+        NodeIdentity identity, NodeLoop loop, IPeerRequests requests, UdpLink udp, ConfigurationWriter writer,
+        Replicator replicator)
     {
         var self = identity.Id;
         var host = new HostReadiness(
@@ -29,7 +32,8 @@ internal static class ReadinessAssembly
                 ofHost = await host.CheckAsync(cancellationToken) ?? ofHost;
                 // With a wrong hostname, the former file stays on purpose.
                 var ofFile = host.OfHostname(loop.State.Definition) is [_, ..] wrong ? wrong : UnappliedEdit.Of(loop.State, identity.ConfigFile, writer.Problem);
-                return [.. ofFile, .. ofHost, .. await peers.CheckAsync(cancellationToken)];
+                var ofPeers = await peers.CheckAsync(cancellationToken);
+                return [.. ofFile, .. ofHost, .. ofPeers, .. replicator.Failures(loop.State)];
             },
             what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true)
         {

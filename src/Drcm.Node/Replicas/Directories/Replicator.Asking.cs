@@ -2,6 +2,8 @@ using Drcm.Node.History.Observation;
 using Drcm.Node.Host.Clock;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
@@ -9,7 +11,7 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <content>Answers to <c>drcm sync</c>.</content>
+/// <content>Answers to <c>drcm sync</c>, and findings for the status.</content>
 internal sealed partial class Replicator
 {
     private const int RefusedCode = 1;
@@ -33,6 +35,15 @@ internal sealed partial class Replicator
             return [ControlAnswer.Refused(e.Message, "look at the disk of this node", RefusedCode)];
         }
     }
+
+    /// <summary>A finding for each row that this node owns, and whose newest push to some node has failed.</summary>
+    public IEnumerable<UnfitReport> Failures(ClusterState state) =>
+        from row in state.Level < FeatureLevel.Fifth ? [] : state.Definition?.Replications ?? []
+        let token = ActiveSide.OfResource(state, row.Follows).Token
+        from failed in PushRule.Targets(state, row.Follows, _self).Select(to => Results.Newest(row.Name, to))
+            .Where(push => push is { Outcome: PushOutcome.Failed or PushOutcome.Refused } && push.Token == token)
+            .Take(1)
+        select new UnfitReport($"{new HostFault(HostFaultKind.Push, row.Name)}", failed.Detail);
 
     private IEnumerable<ControlAnswer> Status(ClusterState state) =>
         (state.Definition?.Replications ?? []).SelectMany(row => StatusOf(state, row)).Select(line => new ControlAnswer(Sync: line));

@@ -42,6 +42,9 @@ public enum HostFaultKind
 
     /// <summary>The daemon could not use a directory that a new cm.cfg names.</summary>
     Directory,
+
+    /// <summary>The pushes of a replicated directory fail. From feature level 5 on.</summary>
+    Push,
 }
 
 /// <summary>The name of a finding that is about a host, and not about one resource: <c>mtu:n2</c>. It is reported like
@@ -88,6 +91,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         HostFaultKind.Unwritten => $"{node} cannot write its cm.cfg",
         HostFaultKind.Hostname or HostFaultKind.Directory => $"drcm would not start again on {node}",
         HostFaultKind.Unsteady => $"{Subject} fails again and again on {node}",
+        HostFaultKind.Push => $"{node} cannot replicate {Subject}, so a failover would serve old files",
     };
 
     /// <summary>A clause.</summary>
@@ -105,6 +109,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         HostFaultKind.Hostname => $"correct the hostname of {node} in cm.cfg",
         HostFaultKind.Directory => $"correct {Subject} in cm.cfg, or make that directory on {node}",
         HostFaultKind.Unsteady => "drcm events tail --type node.unfit has the reasons",
+        HostFaultKind.Push => $"drcm sync status on {node} has the whole reason",
     };
 
     private static string WordOf(HostFaultKind kind) => kind.ToString().ToLowerInvariant();

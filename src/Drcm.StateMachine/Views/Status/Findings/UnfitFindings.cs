@@ -38,8 +38,8 @@ internal static class UnfitFindings
             // The node reports at once that its file is in force again, and this finding ends later.
             else if (fault?.Kind != HostFaultKind.Edit || status.Nodes.Any(n => n.Name == line.Node && n.ConfigMatches == false))
             {
-                var level = isExpected || fault?.Kind == HostFaultKind.File ? HealthLevel.Good : HealthLevel.Degraded;
-                yield return new(level, "check-bad", [line.Node],
+                var isNote = isExpected || fault?.Kind is HostFaultKind.File or HostFaultKind.Push;
+                yield return new(isNote ? HealthLevel.Good : HealthLevel.Degraded, "check-bad", [line.Node],
                     fault is null || problem.StartsWith(line.Node, StringComparison.Ordinal)
                         ? problem : Capital(problem))
                 {

@@ -187,6 +187,20 @@ public sealed class SetAsideStories
     }
 
     [Fact]
+    public async Task Push_KeepsFailing_IsAFindingUntilOneSucceeds()
+    {
+        const string look = "drcm config check --cluster 2>&1 || true";
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo only >{Www}/a", "true");
+
+        Assert.Contains("cannot replicate www", await cluster.OnAsync(1, $"{Push} || true; {look}"));
+
+        await cluster.OnAsync(2, $"mkdir {Www}");
+
+        Assert.DoesNotContain("cannot replicate www", await cluster.OnAsync(1, $"{Push}; {look}"));
+    }
+
+    [Fact]
     public async Task Script_ListThatEarlierScriptsDidNotRead_KeepsWhatItsFirstPushReplaces()
     {
         const string site = $"""
