@@ -155,6 +155,9 @@ public sealed record ReportDisk(DiskNews News, string Disk, NodeId Node, SlotId 
 
     /// <summary>Messages from <see cref="Node"/> arrive at the leader.</summary>
     public bool IsHeard { get; init; }
+
+    /// <summary><see cref="Node"/> does not itself report that its DRBD is connected.</summary>
+    public bool IsUnconnected { get; init; }
 }
 
 /// <summary>A node reports that it has deleted former data of a replicated database.</summary>

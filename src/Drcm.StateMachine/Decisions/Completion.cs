@@ -26,6 +26,8 @@ internal static class Completion
         UseUpgradedCopy upgraded => upgraded with { View = view },
         ReportDisk disk => disk with
         {
+            IsUnconnected = view.Reports.GetValueOrDefault(disk.Node) is not { IsFresh: true } peer
+                || !peer.Report.Disks.Any(copy => copy.Disk == disk.Disk && copy.IsConnected),
             HasWatched = view.HasWatched,
             IsHeard = disk.Node == view.Self || view.Reports.GetValueOrDefault(disk.Node) is { IsFresh: true },
         },

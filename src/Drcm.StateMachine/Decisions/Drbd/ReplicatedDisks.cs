@@ -93,6 +93,9 @@ internal static class ReplicatedDisks
             case DiskNews.Unguarded:
                 plan.Emit(new DiskUnguarded(disk, slot, at), $"DRBD on {node} may write to {disk} alone now: a takeover of {slot} waits for fencing; see drcm config check there");
                 break;
+            case DiskNews.Current when MayBeAnotherHost(plan.State, command):
+                plan.Refuse($"{node} does not report that {disk} is connected: the peer may be another host", slot);
+                break;
             case DiskNews.Current when plan.State.Disks.GetValueOrDefault(disk)?.OutdatedAfter(at) is { } later:
                 plan.Emit(
                     new DiskCurrent(disk, node, at),
@@ -134,6 +137,11 @@ internal static class ReplicatedDisks
                 break;
         }
     }
+
+    /// <summary>A node takes its only peer for the other node of cm.cfg, because DRBD 8.4 does not name it.</summary>
+    private static bool MayBeAnotherHost(ClusterState state, ReportDisk report) =>
+        report.IsUnconnected && state.Slots.GetValueOrDefault(report.Slot)?.Owner != report.Node
+        && Topology.Of(state.Definition!).SlotOf(report.Slot) is { Candidates.Length: 2 };
 
     private static string NoStart(NodeId node, SlotId slot, string disk) => $"{node} does not start {slot} with an outdated copy of {disk}";
 

@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 
 namespace Drcm.Property.Tests.Decisions.Scenarios;
@@ -57,6 +58,7 @@ internal static class Commands
         ["rotate", var key, .. var live] => new AdvanceKeyRotation(KeyStep.AcceptBoth, key, [.. live.Select(n => new NodeId(n))], [.. live.Select(n => new NodeId(n))]),
         ["cut_off", var node, var slot] => new ConfirmCutOff(new(node), "fence_scsi", [run.Slot(slot)]),
         ["fencing_failed", var node, var attempts, .. var why] => new ReportFencing(new(node), "fence_scsi", int.Parse(attempts, CultureInfo.InvariantCulture), string.Join(' ', why)),
+        [.. var command, "--with-reports"] => Completion.Of(Parse(run, command), run.Cluster.State, run.Cluster.View()),
         ["disk", var news, var disk, var node, var slot] => Disk(run, Enum.Parse<DiskNews>(news, ignoreCase: true), disk, new(node), run.Slot(slot)),
         ["fenced", var node, .. var by] => new ConfirmFenced(new(node), string.Join(' ', by)),
         _ => throw new ArgumentException($"unknown command '{string.Join(' ', words)}'", nameof(words)),

@@ -23,6 +23,8 @@ public sealed record DiskReport(string Disk, string State, string Connection)
     /// <summary>Wall clock of the node: <see cref="OutOfSync"/> has not changed since, to the second.</summary>
     public DateTimeOffset ChangedAt { get; init; }
 
+    internal bool IsConnected => Connection == "Connected";
+
     /// <summary>DRBD does not try to connect any more: both copies have changed, or somebody has disconnected them.</summary>
     public bool IsAlone => Connection == "StandAlone";
 
