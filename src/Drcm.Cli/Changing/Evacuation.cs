@@ -88,7 +88,8 @@ internal sealed class Evacuation
                 $"end it with drcm maintenance off {held.MaintainedWith}".TrimEnd());
         }
         // A copy that has no other node ends with its node.
-        SlotLine[] moving = [.. own.Where(s => s.IsRunning && (s.Home != node || s.Backups is not []))];
+        SlotLine[] moving =
+            [.. own.Where(s => (s.IsRunning || s.IsUnconfirmed) && (s.Home != node || s.Backups is not []))];
         // With a new home, a slot begins without its failures, and so the forecast does not know them.
         foreach (var slot in moving.Where(s => s.Home == node))
         {

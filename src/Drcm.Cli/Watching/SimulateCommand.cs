@@ -6,6 +6,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.Status;
 using Command = System.CommandLine.Command;
 
 namespace Drcm.Cli.Watching;
@@ -19,7 +20,8 @@ internal static class SimulateCommand
         + "Several options are played one after the other. Asks the running cluster, unless --config or --state is given";
 
     private static readonly Option<string[]> Fail = Of(
-        "--fail", "NODE|RESOURCE", "a node loses its power, or a resource fails for good where it runs");
+        "--fail", "NODE|RESOURCE",
+        "a node loses its power (n1,n2: both at the same moment), or a resource fails for good where it runs");
 
     private static readonly Option<string[]> Return = Of("--return", "NODE", "a node boots again");
 
@@ -48,7 +50,7 @@ internal static class SimulateCommand
                 var cluster = parsed.GetValue(config) is { } file
                     ? new Imagined(PredictedView.AfterStart(Definition(file)), RunTimes.None, DateTimeOffset.UtcNow)
                     : parsed.GetValue(state) is { } stored ? Read(stored)
-                    : Of(await client.StateAsync(cancellationToken));
+                    : Warned(await client.StateAsync(cancellationToken), await client.StatusAsync(cancellationToken));
                 if (cluster.State.Definition is null)
                     throw new ControlException("the cluster is not configured yet", "name a file: --config", ExitCodes.Failed);
                 var answers = parsed.GetValue(each)
@@ -60,6 +62,13 @@ internal static class SimulateCommand
                 return ExitCodes.Success;
             },
             hasConfig: false);
+    }
+
+    private static Imagined Warned(StateFile state, ClusterStatus status)
+    {
+        foreach (var doubt in ForecastDoubts.Of(status))
+            Console.Error.WriteLine($"warning: this forecast may be wrong, because {doubt}; see drcm status");
+        return Of(state);
     }
 
     private static Option<string[]> Of(string name, string value, string description) =>
@@ -95,6 +104,8 @@ internal static class SimulateCommand
         foreach (var token in parsed.Tokens)
         {
             if (token.Type == System.CommandLine.Parsing.TokenType.Option) option = token.Value;
+            else if (option == Fail.Name && token.Value.Contains(',', StringComparison.Ordinal))
+                yield return Together(token.Value, now);
             else if (option == Fail.Name) yield return ($"if {token.Value} fails", Failing(token.Value, now));
             else if (option == Return.Name)
                 yield return ($"if {token.Value} boots again", new WhatIf.NodeBack(Node(token.Value, now)));
@@ -105,6 +116,15 @@ internal static class SimulateCommand
                 yield return ($"if {token.Value} is applied",
                     new WhatIf.Commanded(new Configure(CanonicalText.Render(Definition(token.Value)), "applied")));
         }
+    }
+
+    private static (string What, WhatIf Happens) Together(string list, ClusterState now)
+    {
+        var names = list.Split(',', StringSplitOptions.TrimEntries);
+        if (names.Any(name => name.Length == 0))
+            throw new ControlException($"'{list}' has an empty name", "write it as --fail n1,n2", ExitCodes.Usage);
+        ImmutableArray<NodeId> nodes = [.. names.Select(name => Node(name, now))];
+        return ($"if {string.Join(" and ", nodes)} fail at the same moment", new WhatIf.NodesLost(nodes));
     }
 
     private static WhatIf Failing(string name, ClusterState now)

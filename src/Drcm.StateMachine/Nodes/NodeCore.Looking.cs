@@ -99,6 +99,7 @@ public partial class NodeCore
             RefusedForGood = _lease.Refused.ToImmutableSortedDictionary(r => r.Key, r => now - r.Value),
             Originals = _originals.Seen,
             View = Seen(now),
+            Silent = SilentNodes.Of(_lease.View, now),
         };
     }
 }

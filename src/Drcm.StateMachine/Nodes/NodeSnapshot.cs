@@ -49,6 +49,16 @@ public sealed record NodeSnapshot(
 
     /// <summary>What this node knows beyond the log. Replicated data are judged by it.</summary>
     public LeaderView View { get; init; } = LeaderView.Blind;
+
+    /// <summary>Nodes that are up in the log, but have been silent here for longer than D, and for how long.</summary>
+    public ImmutableSortedDictionary<NodeId, TimeSpan> Silent { get; init; } =
+        ImmutableSortedDictionary<NodeId, TimeSpan>.Empty;
+
+    /// <summary>The newest report of a node, also of this one; null: there is none, or it is older than D.</summary>
+    public NodeReport? RecentReportOf(NodeId node) =>
+        Heard.GetValueOrDefault(node)?.Ago > State.Definition?.Timing.DeadAfter
+            ? null
+            : View.Reports.GetValueOrDefault(node)?.Report;
 }
 
 /// <summary>A node's newest report, and the time since it arrived.</summary>

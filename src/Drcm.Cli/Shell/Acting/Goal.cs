@@ -40,7 +40,8 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         if (request.Command is not (ControlProtocol.ClusterStart or ControlProtocol.ResourceStart))
             return [.. goals.Values];
         // A start names no node, and that of a database is chosen only when its standbys have reported.
-        var stopped = before.Slots.Where(s => !s.IsRunning).Select(s => s.Slot).ToHashSet(StringComparer.Ordinal);
+        var stopped = before.Slots.Where(s => !s.IsRunning && !s.IsUnconfirmed).Select(s => s.Slot)
+            .ToHashSet(StringComparer.Ordinal);
         return
         [
             .. goals.Values.Select(g => g with { IsAnywhere = g.Node is not null && stopped.Contains(g.Slot) }),

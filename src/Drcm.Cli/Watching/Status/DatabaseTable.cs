@@ -18,6 +18,7 @@ internal static class DatabaseTable
 
     public static Cell Role(DatabaseLine line, CopyLine copy) => copy switch
     {
+        { SilentMs: not null } => new Cell("unknown", Tone.Bad),
         { Copied: { } part } => new Cell($"copying, {part} %", Tone.Warn),
         { Role: null } => new Cell("-", Tone.Bad),
         { Role: CopyRole.Primary } when copy.Node == line.Primary => new Cell("primary", Tone.Good),
@@ -43,7 +44,9 @@ internal static class DatabaseTable
     public static Cell TakesOver(DatabaseLine line, CopyLine copy) =>
         copy.Node == line.Primary ? "-"
         : copy.IsRemote ? "no"
+        : line.IsUncertain || copy.SilentMs is not null ? new Cell("unknown", Tone.Warn)
         : !line.Successors.Contains(copy.Node) ? new Cell("no", Tone.Bad)
+        : line.WhyHeld is not null ? new Cell("not now", Tone.Warn)
         : copy.Note.Length > 0 ? new Cell("yes, but", Tone.Warn)
         : new Cell("yes", Tone.Good);
 

@@ -13,7 +13,7 @@ internal static class DiskTable
             [
                 index == 0 ? DiskSource.NameOf(line.Disk) : "", copy.Node,
                 copy.State is null ? "-" : copy.IsPrimary ? "primary" : "secondary", State(copy), Connection(copy),
-                TakesOver(line, copy), copy.WhyNot ?? "",
+                TakesOver(line, copy), copy.WhyNot ?? (copy.Node == line.Owner ? null : line.WhyHeld) ?? "",
             ])),
         ]);
 
@@ -28,5 +28,9 @@ internal static class DiskTable
     private static Cell Connection(DiskCopyLine copy) => copy.Connection is { } word ? new Cell(word, word == "Connected" ? Tone.Good : Tone.Bad) : "-";
 
     private static Cell TakesOver(DiskLine line, DiskCopyLine copy) =>
-        copy.Node == line.Owner ? "-" : copy.WhyNot is null ? new Cell("yes", Tone.Good) : new Cell("no", Tone.Bad);
+        copy.Node == line.Owner ? "-"
+        : copy.IsUncertain ? new Cell("unknown", Tone.Warn)
+        : copy.WhyNot is not null ? new Cell("no", Tone.Bad)
+        : line.WhyHeld is not null ? new Cell("not now", Tone.Warn)
+        : new Cell("yes", Tone.Good);
 }

@@ -41,20 +41,22 @@ internal static class StatusTables
     /// <summary>How many voters may fail before exclusive resources stop; empty if there are no voters.</summary>
     public static string Margin(ClusterStatus status)
     {
-        var voters = status.Nodes.Where(node => node.IsVoter).ToList();
-        if (voters.Count == 0) return "";
-        var up = voters.Count(node => node.Status == NodeStatus.Up);
-        var spare = up - ((voters.Count / 2) + 1);
-        var most = $"{up} of {voters.Count} voters are up";
-        if (status.Cluster.Pair is { WhyNotAlone: not null } && status.Cluster.LeaseRemainingMs <= 0) return $"{most} according to the log, but {status.Cluster.Node} may not start anything now";
-        if (status.Cluster.Pair is { } pair && Margin(pair) is { Length: > 0 } words) return $"{most}: {words}";
-        if (!status.Cluster.HasQuorum && spare >= 0) return $"{most} according to the log, but {status.Cluster.Node} reaches no majority of them, so it starts nothing";
-        return spare switch
+        var (margin, cluster) = (VoterMargin.Of(status), status.Cluster);
+        if (margin.Voters == 0) return "";
+        var most = $"{margin.Up} of {margin.Voters} voters are up";
+        var isMajority = margin.Up * 2 > margin.Voters;
+        if (cluster is { Pair.WhyNotAlone: not null, LeaseRemainingMs: <= 0 })
+            return $"{most}, and {cluster.Node} may not start anything now";
+        if (cluster.Pair is { } pair && Margin(pair, margin) is { Length: > 0 } words) return $"{most}: {words}";
+        if (!isMajority) return $"{most}: too few, so nothing is started or moved";
+        if (!cluster.HasQuorum) return $"{most}, but {cluster.Node} has no quorum, so it starts nothing";
+        if (margin.Reliable < margin.Up) most += $", but a failover can rely on {margin.Reliable}";
+        return margin.MayFail switch
         {
-            < 0 => $"{most}: too few, so nothing is started or moved",
-            0 when voters.Count == 2 && !status.Nodes.Any(node => node.IsWitness) => $"{most}: neither may fail; a small third machine with witness = 1 changes that",
+            0 when margin.Voters == 2 && !status.Nodes.Any(node => node.IsWitness) =>
+                $"{most}: neither may fail; a small third machine with witness = 1 changes that",
             0 => $"{most}: no other one may fail now",
-            _ => $"{most}: {spare} of them may fail now",
+            _ => $"{most}: {margin.MayFail} of them may fail now",
         };
     }
 
@@ -63,8 +65,9 @@ internal static class StatusTables
         ? $"What helps most: {survival.HelpsMost}; drcm config check lists what this cluster survives and what it does not"
         : "";
 
-    private static string Margin(PairLine pair) => (pair.IsAlone, pair.MayGoAlone) switch
+    private static string Margin(PairLine pair, VoterMargin margin) => (pair.IsAlone, pair.MayGoAlone) switch
     {
+        (false, true) when margin.MayFail == 0 && !pair.LacksRouter => "no other one may fail now",
         (true, _) when pair.Arbitrators.Length == 0 => $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the other node is back",
         (_, true) when pair.Arbitrators.Length == 0 => "one node may fail: the surviving node switches it off with its fence agent and continues alone",
         (true, _) => $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; it must not fail before the other node is back",
@@ -111,8 +114,9 @@ internal static class StatusTables
         { IsActive: false } => new Cell("inactive", Tone.Faint),
         { Status: NodeStatus.Pending } => new Cell("not yet up", Tone.Warn),
         { Status: NodeStatus.Down } => new Cell("down", Tone.Bad),
+        { IsUp: false } => new Cell("silent", Tone.Bad),
         { Standby: StandbyKind.Operator } => new Cell("standby", Tone.Warn),
-        { Standby: StandbyKind.Trouble } => new Cell("in trouble", Tone.Bad),
+        { HasTrouble: true } => new Cell("in trouble", Tone.Bad),
         { Standby: StandbyKind.Shutdown } => new Cell("leaving", Tone.Warn),
         _ => new Cell("up", Tone.Good),
     };
@@ -133,6 +137,7 @@ internal static class StatusTables
             SlotPhase.Assigned or SlotPhase.Started when slot.Halted is { Cause: var cause } => HaltWord(cause),
             SlotPhase.Assigned when slot.WaitsFor is { } first => new Cell($"waits for {first}", Tone.Warn),
             SlotPhase.Assigned => new Cell("starting", Tone.Warn),
+            SlotPhase.Started when slot.IsUnconfirmed => new Cell("unconfirmed", Tone.Bad),
             SlotPhase.Started when slot.Degraded is not null => new Cell("degraded", Tone.Warn),
             SlotPhase.Started when slot.Owner == slot.Home => new Cell("running", Tone.Good),
             SlotPhase.Started => new Cell("on backup", slot.IsKeptAway ? Tone.Good : Tone.Warn),
@@ -177,7 +182,7 @@ internal static class StatusTables
         node.Name == status.Cluster.Node ? new Cell("itself", Tone.Faint) : Ago(node.HeardMs),
         Version(node),
         TimeText.Short(node.Since, status.At),
-        node.Reason,
+        node.SilentMs is null ? node.Reason : node.Doubt!,
     ];
 
     /// <summary>The version without its commit, for which the table has no room.</summary>

@@ -56,7 +56,6 @@ internal sealed class NodeView(
         var rotation = seen.State.KeyRotation;
         return Removed.AddTo(status with
         {
-            IsRemoved = seen.IsRemoved,
             Nodes = [.. status.Nodes.Select(n => n with
             {
                 Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs),
@@ -66,7 +65,6 @@ internal sealed class NodeView(
             MissingAddresses = [.. udp.Missing.Select(a => a.ToString())],
             LogTrouble = log.Trouble,
             LogWaiting = log.Waiting,
-            Trouble = seen.Trouble,
             Unstopped = [.. seen.Unstopped
                 .Select(u => new UnstoppedLine(u.Resource.ToString(), u.Detail, u.HasNewRow))],
             Protection = facts.Lines(definition, identity.Id),

@@ -63,6 +63,9 @@ public sealed record ConfigSummary
     /// <summary>What each replicated database can lose.</summary>
     public required ImmutableArray<(ResourceId Database, string Text)> Databases { get; init; }
 
+    /// <summary>How many replicas of each database have to confirm a commit.</summary>
+    public required ImmutableArray<(ResourceId Database, int Count)> SyncCopies { get; init; }
+
     /// <summary>Voters that may be lost while the others still form a majority.</summary>
     public int LossesSurvived => (Voters.Length - 1) / 2;
 
@@ -95,6 +98,7 @@ public sealed record ConfigSummary
             ],
             Groups = definition.Groups,
             Databases = [.. DatabasePromise.Of(definition)],
+            SyncCopies = [.. definition.Resources.OfType<DatabaseDefinition>().Select(d => (d.Id, d.SyncCopies))],
             Fenced = doAgentsEndHosts ? [.. definition.Resources.Where(r => r.IsExclusive && !unfenced.Contains(r.Id)).Select(r => r.Id)] : [],
             Uses = uses,
             AssumedUsers = FilesystemUses.Assumed(definition, uses),

@@ -88,6 +88,9 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
             [$"the loss of any {any}, whether it crashes, is unreachable or is shut down: the others continue and take over"],
             [
                 $"the loss of {losses + 1} at once: the remaining nodes start nothing and release their exclusive resources",
+                .. summary.SyncCopies.Where(d => d.Count < losses).Select(d =>
+                    $"the loss of the primary of {d.Database} together with {d.Count} of its replicas: it stays "
+                    + $"down, because only they may have the newest rows (sync_copies={d.Count})"),
                 .. Unbounded(summary).Select(r => $"the crash of the owner of {r}: its takeover waits, because nothing ensures that it was stopped there"),
                 .. summary.WithoutBackup.Select(s => $"the loss of {s.Home}, for {s.Resource}: no node backs it up"),
             ],

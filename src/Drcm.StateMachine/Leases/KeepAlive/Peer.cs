@@ -5,6 +5,9 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 {
     public NodeId Id { get; } = id;
 
+    /// <summary>When this run of the daemon learned that the peer exists; no rule uses it.</summary>
+    public TimeSpan KnownSince { get; } = now;
+
     /// <summary>Losses and round trips of keep-alives to the peer; no rule uses them.</summary>
     public LinkCounters Link { get; } = new();
 

@@ -35,6 +35,9 @@ internal sealed class SlotTurns
         }
     }
 
+    /// <summary>Whether a report is so large that slots may be missing from it.</summary>
+    public static bool MayBeCut(ImmutableArray<SlotReport> reported) => reported.Sum(Bytes) > BytesMax / 2;
+
     private static int Bytes(SlotReport slot) =>
         HeadBytes + Encoding.UTF8.GetByteCount(slot.Slot.Resource.Nickname)
         + Encoding.UTF8.GetByteCount(slot.Slot.Home.Value) + Encoding.UTF8.GetByteCount(slot.Detail)

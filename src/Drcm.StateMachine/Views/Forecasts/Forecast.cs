@@ -81,7 +81,8 @@ public sealed class Forecast
         var decision = happens switch
         {
             WhatIf.Commanded { Command: var command } => Obey(command),
-            WhatIf.NodeLost { Node: var node } => Lose(node),
+            WhatIf.NodeLost { Node: var node } => Lose([node]),
+            WhatIf.NodesLost { Nodes: var nodes } => Lose(nodes),
             WhatIf.NodeBack { Node: var node } => Boot(node),
             WhatIf.ResourceBroken { Resource: var resource } => Break(resource),
             _ => throw new System.Diagnostics.UnreachableException(),
@@ -148,13 +149,16 @@ public sealed class Forecast
         state.Definition is { } definition ? Topology.Of(definition).Resources
             : ImmutableSortedDictionary<ResourceId, ResourceDefinition>.Empty;
 
-    private Decision? Lose(NodeId node)
+    private Decision? Lose(ImmutableArray<NodeId> nodes)
     {
-        _nodes.Remove(node);
-        _lostAt[node] = _now;
-        if (_reports.TryGetValue(node, out var heard)) _reports[node] = heard with { IsFresh = false };
-        foreach (var slot in State.Slots.Values.Where(s => s is { Phase: SlotPhase.Started } && s.Owner == node))
-            _service.End(slot.Id, _now);
+        foreach (var node in nodes)
+        {
+            _nodes.Remove(node);
+            _lostAt[node] = _now;
+            if (_reports.TryGetValue(node, out var heard)) _reports[node] = heard with { IsFresh = false };
+            foreach (var slot in State.Slots.Values.Where(s => s is { Phase: SlotPhase.Started } && s.Owner == node))
+                _service.End(slot.Id, _now);
+        }
         return null;
     }
 

@@ -85,6 +85,7 @@ public static class PredictedView
             Incarnation = node.Incarnation,
             BootId = node.BootId,
             Identity = node.Identity,
+            Trouble = node.Standby == StandbyKind.Trouble ? node.Reason : "",
             Applied = state.Version,
             Epoch = node.Epoch,
             MountsSeenFor = state.ConfiguredAt,

@@ -15,6 +15,9 @@ public abstract record WhatIf
     /// <summary>The host of a node loses its power.</summary>
     public sealed record NodeLost(NodeId Node) : WhatIf;
 
+    /// <summary>Several hosts lose their power at the same moment.</summary>
+    public sealed record NodesLost(ImmutableArray<NodeId> Nodes) : WhatIf;
+
     /// <summary>The host of a node boots again.</summary>
     public sealed record NodeBack(NodeId Node) : WhatIf;
 

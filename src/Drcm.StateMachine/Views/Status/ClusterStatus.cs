@@ -96,8 +96,12 @@ public sealed record ClusterStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Finding>? Findings { get; init; }
 
+    /// <summary>How many voters may fail now. Null until <see cref="Judged"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public VoterMargin? Margin { get; init; }
+
     /// <summary>With its findings, for programs that cannot derive them.</summary>
-    public ClusterStatus Judged() => this with { Findings = Health.Of(this).Findings };
+    public ClusterStatus Judged() => this with { Findings = Health.Of(this).Findings, Margin = VoterMargin.Of(this) };
 
     /// <summary>What operators want until somebody ends it: standbys, moves, stops, maintenance and silences.</summary>
     public ImmutableArray<WishLine> Wishes { get => field.IsDefault ? [] : field; init; } = [];
@@ -294,6 +298,35 @@ public sealed record NodeLine(
 
     /// <summary>When that ends if the node stays up; null if it is not up, or if failback does not wait.</summary>
     public DateTimeOffset? FailbackWaitsUntil { get; init; }
+
+    /// <summary>Of a node that is up in the log: milliseconds for which it has been silent at the answering node, if
+    /// that is longer than D; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? SilentMs { get; init; }
+
+    /// <summary>The trouble of its own that the node reports, even if the log does not have it; null: none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Trouble { get; init; }
+
+    /// <summary>Of a node that is up in the log: the voters that no longer renew its lease.</summary>
+    public ImmutableArray<string> ExpiredBy { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>True if the node is up in the log, and not silent.</summary>
+    [JsonIgnore]
+    public bool IsUp => this is { Status: NodeStatus.Up, SilentMs: null };
+
+    [JsonIgnore]
+    public bool HasTrouble => Status == NodeStatus.Up && (Trouble is not null || Standby == StandbyKind.Trouble);
+
+    /// <summary>Why no promise may rely on the node although it is up in the log, as a clause; null: one may.</summary>
+    [JsonIgnore]
+    public string? Doubt => this switch
+    {
+        { SilentMs: { } silence } => $"{Name} has been silent for {Words.Span(TimeSpan.FromMilliseconds(silence))}",
+        { HasTrouble: true } => $"{Name} has trouble of its own",
+        { ExpiredBy.IsEmpty: false } => $"{Name} is not acknowledged by {Words.List(ExpiredBy)}",
+        _ => null,
+    };
 }
 
 /// <param name="From">Address of the answering node.</param>
@@ -361,9 +394,13 @@ public sealed record SlotLine(
     /// <summary>Why the slot does not run on its owner, although drcm neither stopped it nor starts it again; null if it runs or is about to.</summary>
     public Halt? Halted { get; init; }
 
+    /// <summary>True if the slot is started in the log, but its owner is silent or does not report it so.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnconfirmed { get; init; }
+
     /// <summary>True if the slot runs, as far as its owner knows.</summary>
     [JsonIgnore]
-    public bool IsRunning => this is { Phase: SlotPhase.Started, IsFailing: false, Halted: null };
+    public bool IsRunning => this is { Phase: SlotPhase.Started, IsFailing: false, Halted: null, IsUnconfirmed: false };
 
     /// <summary>The node, slot or group whose maintenance covers the slot; null if there is none, or only that of the whole cluster.</summary>
     public string? MaintainedWith { get; init; }

@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Views.Status;
 
@@ -30,6 +31,12 @@ public sealed record DatabaseLine(
 {
     /// <summary>True if the database waits for <c>drcm postgres init</c>.</summary>
     public bool IsNew { get; init; }
+
+    /// <summary>True if <see cref="WhyNoSuccessor"/> is a lack of knowledge: a node might still take over.</summary>
+    public bool IsUncertain { get; init; }
+
+    /// <summary>Why no failover would begin now, whatever the data allow, as a clause; null if one would.</summary>
+    public string? WhyHeld { get; init; }
 
     /// <summary>True if a setting lets commits of some clients end before a standby has them.</summary>
     public bool IsHasty { get; init; }
@@ -65,6 +72,7 @@ public sealed record DatabaseLine(
         {
             IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
             IsListTooShort = seen.IsListTooShort,
+            WhyHeld = view.IsMaintained ? Maintenance.Why(state, seen.Slot) : null,
             MovesTo = database?.Move?.Node.Value,
             RemoteDelayMs = view.Remote.IsEmpty ? null : (long)row.RemoteDelay.TotalMilliseconds,
         };
@@ -104,6 +112,9 @@ public sealed record CopyLine(
 
     /// <summary>True for a standby that takes over only if an operator chooses it.</summary>
     public bool IsRemote { get; init; }
+
+    /// <summary>The age of role and position in milliseconds if the node is silent; otherwise null.</summary>
+    public double? SilentMs { get; init; }
 
     internal static CopyLine Of(DatabaseOutlook seen, NodeId node, ClusterState state)
     {

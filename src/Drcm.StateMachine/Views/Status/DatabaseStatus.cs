@@ -41,7 +41,8 @@ internal sealed class DatabaseStatus : ReplicaStatus
 
     public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) => status with
     {
-        Databases = [.. ReplicatedDatabases.Outlooks(state, view).Select(seen => DatabaseLine.Of(seen, state))],
+        Databases = [.. ReplicatedDatabases.Outlooks(state, view)
+            .Select(seen => ReplicaDoubts.Applied(DatabaseLine.Of(seen, state), seen, status))],
     };
 
     internal override IEnumerable<Finding> Findings(ClusterStatus status) => DatabaseFindings.Of(status);

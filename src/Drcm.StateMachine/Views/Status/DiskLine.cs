@@ -15,6 +15,12 @@ public sealed record DiskLine(string Disk, string Slot, string? Owner, string? S
     /// <summary>Bytes in which the copies differ although both are current, as <c>drbdadm verify</c> finds them; null if none are known.</summary>
     public long? Differing { get; init; }
 
+    /// <summary>True if DRBD on the owner is not known to ask drcm before it writes without its peer.</summary>
+    public bool IsUnguarded { get; init; }
+
+    /// <summary>Why no failover would begin now, whatever the data allow, as a clause; null if one would.</summary>
+    public string? WhyHeld { get; init; }
+
     public static DiskLine Of(DiskOutlook disk) => new(disk.Disk, disk.Slot.ToString(), disk.Owner?.Value, disk.SplitBrain, [.. disk.Copies.Select(DiskCopyLine.Of)])
     {
         NeedsAcceptLoss = disk.Heir?.Value,
@@ -35,6 +41,9 @@ public sealed record DiskCopyLine(string Node, string? State, string? Connection
 
     /// <summary>True if DRBD blocks the writes of this copy. The node cannot release the disk, so it counts as down.</summary>
     public bool IsFrozen { get; init; }
+
+    /// <summary>True if <see cref="WhyNot"/> is a lack of knowledge: the node might still take over.</summary>
+    public bool IsUncertain { get; init; }
 
     internal static DiskCopyLine Of(DiskCopy copy) => new(
         copy.Node.Value, copy.Report?.State, copy.Report?.Connection, copy.Report?.IsPrimary == true,

@@ -2,6 +2,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Replicas;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.StateMachine.Views.Status;
@@ -23,8 +24,11 @@ internal sealed class DiskStatus : ReplicaStatus
     public override IEnumerable<ReplicaReading> Readings(ClusterState state, LeaderView view) =>
         ReplicatedDisks.Outlooks(state, view).SelectMany(Readings);
 
-    public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) =>
-        status with { Disks = [.. ReplicatedDisks.Outlooks(state, view).Select(DiskLine.Of)] };
+    public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) => status with
+    {
+        Disks = [.. ReplicatedDisks.Outlooks(state, view)
+            .Select(disk => ReplicaDoubts.Applied(LineOf(disk, state, status), status))],
+    };
 
     internal override IEnumerable<Finding> Findings(ClusterStatus status) => DiskFindings.Of(status);
 
@@ -37,6 +41,20 @@ internal sealed class DiskStatus : ReplicaStatus
         DiskFindings.Under(status, mount) is { } line
             ? new(line.Disk, [.. line.Copies.Where(c => c.IsPrimary).Select(c => c.Node)], DiskFindings.Demotion(line))
             : null;
+
+    private static DiskLine LineOf(DiskOutlook disk, ClusterState state, ClusterStatus status) => DiskLine.Of(disk) with
+    {
+        IsUnguarded = IsUnguarded(disk, state),
+        WhyHeld = Maintenance.Covers(state, disk.Slot) ? Maintenance.Why(state, disk.Slot)
+            : status.LastHomes.FirstOrDefault(line => line.Slot == disk.Slot.ToString()) is { } last
+                ? Words.List(last.Why)
+                : null,
+    };
+
+    /// <summary>Neither the log nor the report of the owner has the guard. Each of them alone may be late.</summary>
+    private static bool IsUnguarded(DiskOutlook disk, ClusterState state) => disk.MountedSince is not null
+        && state.Disks.GetValueOrDefault(disk.Disk)?.GuardedFor != state.Slots[disk.Slot].Token
+        && disk.Copies.Any(copy => copy.Node == disk.Owner && copy.Report is { IsPrimary: true, IsGuarded: false });
 
     private static IEnumerable<ReplicaReading> Readings(DiskOutlook disk)
     {

@@ -107,7 +107,8 @@ public sealed partial class HealthTests
         var witnessed = Good with { Nodes = [Node("n1"), Node("n2") with { IsWitness = true }] };
         Assert.Equal("2 of 2 voters are up: no other one may fail now", StatusTables.Margin(witnessed));
         Assert.Equal(
-            "2 of 2 voters are up according to the log, but n1 reaches no majority of them, so it starts nothing", StatusTables.Margin(Good with { Cluster = Good.Cluster with { HasQuorum = false } }));
+            "2 of 2 voters are up, but n1 has no quorum, so it starts nothing",
+            StatusTables.Margin(Good with { Cluster = Good.Cluster with { HasQuorum = false } }));
     }
 
     [Theory]
@@ -312,7 +313,8 @@ public sealed partial class HealthTests
 
         Assert.Equal(HealthLevel.Degraded, health.Level);
         Assert.Equal(
-            "n1 has trouble of its own: its log cannot be written: No space left on device; free space on that disk or repair it. Other nodes run its resources until then.",
+            "n1 has trouble of its own: its log cannot be written: No space left on device; "
+            + "free space on that disk or repair it.",
             Assert.Single(health.Sentences));
     }
 

@@ -54,7 +54,7 @@ internal static class AcceptedLoss
         var bytes = view.Behind(database, node) switch
         {
             null => "lacks an unknown number of rows",
-            0 => $"has all that {database.Last.Node} has reported",
+            0 => $"has all that {database.Last.Node} has reported, but may lack rows from after that report",
             { } behind => $"lacks at least {Words.Size(behind)} of WAL",
         };
         return view.Of(node) is { DelayMs: { } delay } ? $"{bytes}; its newest rows are from {Words.Span(TimeSpan.FromMilliseconds(delay))} ago" : bytes;

@@ -109,6 +109,7 @@ internal static class ClusterFindings
             { HasQuorum: false, Pair.WhyNotAlone: { } whyNot } => new(Critical, "no-quorum", [],
                 $"No quorum: {self} {(hasLease ? "keeps its" : "stops its floating addresses and other exclusive")} "
                 + $"resources, and it does not continue alone: {whyNot}"),
+            { HasQuorum: false } when LacksOnlyLeader(status) => NoLeader(status),
             { HasQuorum: false } => new(Critical, "no-quorum", [],
                 $"No quorum: {self} reaches no majority of the voters, so nothing is started or moved"
                 + (hasLease || status.IsOfWitness ? "" : $", and {self} has released what is exclusive")
@@ -129,6 +130,20 @@ internal static class ClusterFindings
             _ => null,
         };
     }
+
+    /// <summary>A majority sends keep-alives to this node, and something is known that may keep a leader away.
+    /// </summary>
+    private static bool LacksOnlyLeader(ClusterStatus status)
+    {
+        var (cluster, voters) = (status.Cluster, status.Nodes.Where(node => node.IsVoter).ToList());
+        return status.LogWaiting is null && voters.Exists(node => node.Doubt is not null)
+            && voters.Count(node => node.Name == cluster.Node || node.HeardMs < cluster.DeadAfterMs) * 2 > voters.Count;
+    }
+
+    private static Finding NoLeader(ClusterStatus status) => new(Critical, "no-quorum", [],
+        $"No quorum: {status.Cluster.Node} receives keep-alives from a majority of the voters, but reaches no leader: "
+            + Names([.. status.Nodes.Select(node => node.Doubt).OfType<string>()]) + OwnServers.Of(status),
+        "check these nodes, and the network to them");
 
     private static Incident Alone(ClusterStatus status, string node) => new(
         IncidentKind.Solo, node, null, $"{node} continues alone",

@@ -12,7 +12,10 @@ public static class DatabaseFindings
     public static string Takeover(DatabaseLine line) => line switch
     {
         { Primary: null } => "",
+        { IsUncertain: true } =>
+            $"It is not known whether a node can take over {line.Database} from {line.Primary}: {line.WhyNoSuccessor}.",
         { WhyNoSuccessor: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}{Lacks(line)}.",
+        { WhyHeld: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}.",
         _ => $"If {line.Primary} fails now, {string.Join(" or ", line.Successors)} takes over {line.Database}, and "
             + (line.IsHasty ? "rows of clients with a lower synchronous_commit may be lost." : "no acknowledged row is lost."),
     };
@@ -61,6 +64,9 @@ public static class DatabaseFindings
         {
             { WhyNoPrimary: { } why } => Down("has no primary", why),
             { WhyCommitsWait: { } why } => Down("acknowledges no commit", why),
+            { IsUncertain: true } => status.Cluster.HasQuorum
+                ? new(HealthLevel.Degraded, "failover-uncertain", slots, Takeover(line).TrimEnd('.'))
+                : null,
             { WhyNoSuccessor: { } why } => new(HealthLevel.Degraded, "no-standby", slots, Takeover(line).TrimEnd('.'))
             {
                 Because = line.Copies.Select(copy => copy.Node).Where(node => node != line.Primary),

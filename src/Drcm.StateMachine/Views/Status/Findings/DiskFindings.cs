@@ -13,6 +13,7 @@ internal static class DiskFindings
         foreach (var line in status.Disks)
         {
             if (line.SplitBrain is { } split) yield return SplitBrain(line, split);
+            foreach (var finding in Unprotected(line)) yield return finding;
             foreach (var copy in line.Copies.Where(c => c.IsFrozen))
             {
                 yield return new(HealthLevel.Degraded, "frozen-writes", [copy.Node, line.Slot],
@@ -70,6 +71,25 @@ internal static class DiskFindings
     /// <summary>The command that a host needs after an unmount, because it stays primary.</summary>
     public static string Demotion(DiskLine line) => $"drbdadm secondary {line.Disk}";
 
+    /// <summary>What lets the copies diverge, before they have done so.</summary>
+    private static IEnumerable<Finding> Unprotected(DiskLine line)
+    {
+        ImmutableArray<string> primaries = [.. line.Copies.Where(c => c.IsPrimary).Select(c => c.Node)];
+        if (primaries.Length > 1 && line.SplitBrain is null)
+        {
+            yield return new(HealthLevel.Critical, "two-primaries", [.. primaries, line.Slot],
+                $"{line.Disk} is primary on {Words.List(primaries)}: writes of two hosts destroy its file system",
+                $"run {Demotion(line)} on {Words.List(primaries.RemoveAll(node => node == line.Owner))}");
+        }
+        if (line.IsUnguarded)
+        {
+            yield return new(HealthLevel.Degraded, "disk-unguarded", [line.Owner!, line.Slot],
+                $"DRBD on {line.Owner} may write to {line.Disk} without its peer and without asking drcm, so a "
+                    + "failover waits for fencing, and may lose writes",
+                $"correct the options that drcm config check names there, then run drbdadm adjust {line.Disk}");
+        }
+    }
+
     private static Finding SplitBrain(DiskLine line, string advice)
     {
         ImmutableArray<string> nodes = [.. line.Copies.Select(c => c.Node)];
@@ -90,11 +110,13 @@ internal static class DiskFindings
         && line.Copies.All(c => c is { WhyNot: null, Connection: not (null or DrbdPeer.Connected) });
 
     /// <summary>A mount without drcm has a finding of its own. So has a primary that may not take over, such as one with frozen writes.</summary>
-    private static bool IsPrimaryByHand(ClusterStatus status, DiskLine line, DiskCopyLine copy) => copy is { IsPrimary: true, WhyNot: null } && copy.Node != line.Owner
+    private static bool IsPrimaryByHand(ClusterStatus status, DiskLine line, DiskCopyLine copy) =>
+        copy.IsPrimary && (copy.WhyNot is null || copy.IsUncertain) && copy.Node != line.Owner
         && !line.Copies.Any(c => c.Node == line.Owner && c.IsPrimary) && !status.Mounts.Any(m => m.Node == copy.Node && Under(status, m)?.Disk == line.Disk);
 
     /// <summary>The node is up and finds no fault with its own copy, as after a cut of the replication link.</summary>
     private static bool IsOnlyOutdated(ClusterStatus status, DiskLine line, DiskCopyLine copy) => line.SplitBrain is null && copy is { State: not null, WhyNot: not null, Synchronised: null }
+        && !copy.IsUncertain
         && !status.Unfit.Any(u => u.Node == copy.Node && u.What == DiskSource.NameOf(line.Disk));
 
     /// <summary>True if the findings above say more about it.</summary>

@@ -65,7 +65,8 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
         if (status.IsRemoved) return $"{word}: {status.Cluster.Node} is no node of the cluster";
         // The log of such a node may be old, and others may have released or taken over what it names.
         if (!status.Cluster.HasQuorum && active.Count > 0) return $"{word}: no quorum, so {status.Cluster.Node} does not know which nodes are up and what they run";
-        return $"{word}: {active.Count(node => node.Status == NodeStatus.Up)} of {Count(active.Count, "node")} up, {running} of {Count(slots.Count, "resource")} running"
+        return $"{word}: {active.Count(node => node.IsUp)} of {Count(active.Count, "node")} up, "
+            + $"{running} of {Count(slots.Count, "resource")} running"
             + (away > 0 ? $", {away} of them on a backup node" : "");
     }
 
@@ -94,6 +95,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
         [
             .. JobFindings.Of(status),
             .. ClusterFindings.OfJoining(status), .. ClusterFindings.OfQuorum(status), .. NodeFindings.Of(status),
+            .. SilenceFindings.Of(status),
             .. MountFindings.Of(status), .. ReachFindings.OfCopies(status), .. ReachFindings.OfLinks(status),
             .. UnfitFindings.Of(status), .. ReachFindings.OfDisturbances(status),
             .. ReplicaStatus.All.SelectMany(kind => kind.Findings(status)),

@@ -59,14 +59,21 @@ internal static class NodeFindings
         _ => $"start {(nodes == 1 ? "its host" : "their hosts")} and drcmd there",
     };
 
+    /// <summary>What decides the remedy for a node that is down.</summary>
+    private static (StandbyKind Standby, string? Trouble) HowToReturn(NodeLine node) =>
+        (node.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? node.Standby : StandbyKind.None, node.Trouble);
+
     private static IEnumerable<Finding> Presence(ClusterStatus status, HashSet<string> lost)
     {
         var self = status.Cluster.Node;
         var missed = status.Nodes.Where(n => IsActive(n) && n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name));
-        foreach (var alike in missed.GroupBy(n => n.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? n.Standby : StandbyKind.None))
+        foreach (var alike in missed.GroupBy(HowToReturn))
         {
             ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
-            yield return Several("node-down", down, "down", HowToStart(alike.Key, down.Length)) with
+            var remedy = alike.Key.Trouble is { } trouble
+                ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
+                : HowToStart(alike.Key.Standby, down.Length);
+            yield return Several("node-down", down, "down", remedy) with
             {
                 Incidents = alike.Select(node => Down(status, node)),
             };
@@ -83,13 +90,14 @@ internal static class NodeFindings
         }
         if (Active(n => n.Status == NodeStatus.Pending) is { IsEmpty: false } pending)
             yield return Several("node-pending", pending, "not yet up", "start drcmd there");
-        foreach (var node in status.Nodes.Where(n => IsActive(n) && n is { Status: NodeStatus.Up, Standby: StandbyKind.Trouble }))
+        foreach (var node in status.Nodes.Where(n => IsActive(n) && n.HasTrouble))
         {
             if (node.Name == self && status.Trouble is not null) continue;
-            yield return new(
-                Degraded, "node-trouble", [node.Name], node.Reason, "run drcm status there to see what to do")
+            var isLogged = node.Standby == StandbyKind.Trouble;
+            var what = isLogged ? node.Reason : $"{node.Name} has trouble of its own: {node.Trouble}";
+            yield return new(Degraded, "node-trouble", [node.Name], what, "run drcm status there to see what to do")
             {
-                Incidents = [Troubled(node)],
+                Incidents = isLogged ? [Troubled(node)] : [],
             };
         }
         if (Active(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.Shutdown }) is { IsEmpty: false } leaving)

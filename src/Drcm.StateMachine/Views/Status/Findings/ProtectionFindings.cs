@@ -26,7 +26,8 @@ internal static class ProtectionFindings
         if (status.Trouble is { } trouble)
         {
             yield return new(Degraded, "node-trouble", [self], $"{self} has trouble of its own: {trouble}",
-                "free space on that disk or repair it. Other nodes run its resources until then")
+                "free space on that disk or repair it"
+                    + (IsReplaced(status) ? ". Other nodes run its resources until then" : ""))
             {
                 Incidents = status.Nodes.Where(n => n.Name == self && n.Standby == StandbyKind.Trouble)
                     .Select(NodeFindings.Troubled),
@@ -36,6 +37,14 @@ internal static class ProtectionFindings
         {
             yield return new(Degraded, "node-trouble", [self], $"{self} takes no part in the log: {log}");
         }
+    }
+
+    /// <summary>The answering node has resources, and other nodes are known to run all of them.</summary>
+    private static bool IsReplaced(ClusterStatus status)
+    {
+        var self = status.Cluster.Node;
+        var own = status.Slots.Where(slot => slot.Home == self || slot.Owner == self).ToList();
+        return status.Cluster.HasQuorum && own.Count > 0 && own.TrueForAll(s => s.IsRunning && s.Owner != self);
     }
 
     private static IEnumerable<Finding> OfGuards(ClusterStatus status)

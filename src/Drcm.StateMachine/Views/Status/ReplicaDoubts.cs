@@ -1,0 +1,53 @@
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
+
+namespace Drcm.StateMachine.Views.Status;
+
+/// <summary>Removes from the lines of replicated data what rests on old reports, or on unreliable voters.</summary>
+internal static class ReplicaDoubts
+{
+    public static DatabaseLine Applied(DatabaseLine line, DatabaseOutlook seen, ClusterStatus status)
+    {
+        var silent = SilentAmong(status, line.Copies.Select(copy => copy.Node));
+        var primary = silent.Find(node => node.Name == seen.State?.Last.Node.Value);
+        var heard = seen with
+        {
+            View = seen.View with { Up = seen.View.Up.Except(silent.Select(node => new NodeId(node.Name))) },
+        };
+        var why = primary?.Doubt ?? VoterMargin.DoubtWithout(status, line.Primary);
+        ImmutableArray<string> successors = why is null ? [.. heard.Successors.Select(node => node.Value)] : [];
+        why ??= silent.FirstOrDefault()?.Doubt;
+        if (why is null) return line;
+        var isUncertain = line is { Primary: not null, WhyNoSuccessor: null } && successors.IsEmpty;
+        return line with
+        {
+            Successors = successors,
+            IsUncertain = isUncertain,
+            WhyNoSuccessor = isUncertain ? why : line.WhyNoSuccessor,
+            Missing = heard.Missing,
+            Copies = [.. line.Copies.Select(Aged)],
+        };
+
+        CopyLine Aged(CopyLine copy) => silent.Find(node => node.Name == copy.Node) is { } own
+            ? copy with { SilentMs = own.SilentMs, Behind = null, DelayMs = null, Note = own.Doubt! }
+            : copy with
+            {
+                Behind = primary is null ? copy.Behind : null,
+                Note = isUncertain && copy.Node != line.Primary && copy.Note.Length == 0 ? why : copy.Note,
+            };
+    }
+
+    public static DiskLine Applied(DiskLine line, ClusterStatus status)
+    {
+        var silent = SilentAmong(status, line.Copies.Select(copy => copy.Node));
+        var why = silent.Find(node => node.Name == line.Owner)?.Doubt ?? VoterMargin.DoubtWithout(status, line.Owner);
+        return line with { Copies = [.. line.Copies.Select(Aged)] };
+
+        DiskCopyLine Aged(DiskCopyLine copy) => silent.Find(node => node.Name == copy.Node) is { } own
+            ? new DiskCopyLine(copy.Node, null, null, false, null, null, own.Doubt) { IsUncertain = true }
+            : why is null || copy.Node == line.Owner || copy.WhyNot is not null ? copy
+            : copy with { WhyNot = why, IsUncertain = true };
+    }
+
+    private static List<NodeLine> SilentAmong(ClusterStatus status, IEnumerable<string> names) =>
+        [.. status.Nodes.Where(node => node.SilentMs is not null && names.Contains(node.Name, StringComparer.Ordinal))];
+}
