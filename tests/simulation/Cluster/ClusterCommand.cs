@@ -1,3 +1,5 @@
+using Drcm.Simulation.Cluster.Statements;
+
 namespace Drcm.Simulation.Cluster;
 
 /// <summary>The command line of the whole-cluster simulation.</summary>
@@ -23,6 +25,9 @@ internal static class ClusterCommand
         --disks: the same for a DRBD resource whose disks and link fail; no acknowledged write may be lost. With --databases, each cluster has both.
         --directories: a replicated directory; no push may destroy a write without setting it aside. Not with
         --upgraded, --recovered, --databases or --disks.
+        --words: compares the status of random nodes with the world. The runs stay the same.
+        --lasting: the same with other faults: one lasts, then hosts fail together. Also tries margins, forecasts
+        and remedies. Not with --upgraded or --recovered.
         --digests: prints for each seed a hash of all decisions, to compare two programs with diff.
         --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant must be caught by its own story, and
         --break all does this for every variant.
@@ -55,6 +60,13 @@ internal static class ClusterCommand
                     break;
                 case "--directories":
                     options = options with { HasDirectory = true };
+                    break;
+                case "--words" or "--lasting":
+                    options = options with
+                    {
+                        Rules = options.Rules with { Statements = StatementRules.All },
+                        IsLasting = options.IsLasting || args[i] == "--lasting",
+                    };
                     break;
                 case "--digests":
                     printsDigests = true;
@@ -89,6 +101,7 @@ internal static class ClusterCommand
         }
         if (options is { HasDirectory: true } and not
             { IsUpgraded: false, IsRecovered: false, HasDatabase: false, HasDisk: false }) return Refuse();
+        if (options is { IsLasting: true } and not { IsUpgraded: false, IsRecovered: false }) return Refuse();
         if (options.Break == "list")
         {
             Console.WriteLine(string.Join('\n', ClusterBreaks.All.Keys));

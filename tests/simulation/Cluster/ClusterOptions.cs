@@ -1,6 +1,7 @@
 using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.Statements;
 
 namespace Drcm.Simulation.Cluster;
 
@@ -48,10 +49,14 @@ internal sealed record ClusterOptions
     /// <summary>The cluster has a replicated directory, and a program that writes to it.</summary>
     public bool HasDirectory { get; init; }
 
+    /// <summary>One fault lasts, and then hosts fail together, in place of the many short faults.</summary>
+    public bool IsLasting { get; init; }
+
     /// <summary>The first release has neither databases nor disks. A recovery is not mixed with an upgrade.</summary>
     public ClusterStory StoryOf(ulong seed)
     {
         var story = FaultsOf(seed);
+        if (IsLasting) return LastingStories.Of(story);
         var isFromPrevious = IsUpgraded && !story.LosesMajority && (HasDatabase || HasDisk || seed % 2 == 1);
         return isFromPrevious ? story.FromPreviousRelease() : story;
     }

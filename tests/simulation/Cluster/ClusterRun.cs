@@ -79,6 +79,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         World.RunFor(CalmTime);
         var moved = World.Truth.Slots.Values.Where(s => !slots.TryGetValue(s.Id, out var before) || before.Token != s.Token).Select(s => s.Id).ToArray();
         if (moved.Length > 0) World.Fail($"settled, and yet moved: {string.Join(", ", moved)}");
+        World.Statements?.ExpectNoDoubt();
     }
 
     private bool IsSettled()

@@ -8,6 +8,7 @@ internal sealed class ClusterSimulation(ClusterOptions options)
 {
     private readonly Lock _sync = new();
     private readonly SortedDictionary<string, TimeSpan> _notCovered = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, int> _statements = new(StringComparer.Ordinal);
     private readonly List<ClusterRun> _failed = [];
     private readonly SortedSet<ulong> _thawed = [];
     private int _runs;
@@ -35,6 +36,8 @@ internal sealed class ClusterSimulation(ClusterOptions options)
     private void Take(ClusterRun run)
     {
         _runs++;
+        foreach (var (kind, count) in run.World.Statements?.Counts ?? [])
+            _statements[kind] = _statements.GetValueOrDefault(kind) + count;
         _virtual += run.World.Now;
         if (run.Settled > _settledMax) _settledMax = run.Settled;
         foreach (var (reason, longest) in run.World.NotCovered)
@@ -68,6 +71,8 @@ internal sealed class ClusterSimulation(ClusterOptions options)
         }
         foreach (var run in _failed.Take(options.KeepsGoing ? 20 : 1)) Tell(run);
         foreach (var (reason, longest) in _notCovered) Console.WriteLine($"cluster: not covered, and seen for {longest.TotalMilliseconds:0} ms at most: {reason}");
+        if (_statements.Count > 0)
+            Console.WriteLine($"cluster: checked {string.Join(", ", _statements.Select(s => $"{s.Value} '{s.Key}'"))}");
         if (_thawed.Count > 0)
             Console.WriteLine($"cluster: not covered, and seen with seeds {string.Join(", ", _thawed)}: a replaced host with frozen writes meets a peer without a disk, and writes to its old copy");
         if (options.HasDirectory)
@@ -83,6 +88,7 @@ internal sealed class ClusterSimulation(ClusterOptions options)
     private void Tell(ClusterRun run)
     {
         var (seed, again) = (run.Story.Seed, (options.HasDirectory ? " --directories" : "") + options.Again);
+        if (options.Rules.Statements is not null) again += options.IsLasting ? " --lasting" : " --words";
         Console.WriteLine($"seed {seed}: {run.Violation} (again: cluster --seeds {seed}..{seed}{again})");
         if (options.IsBrief) return;
         foreach (var line in run.World.Story.Split('\n')) Console.WriteLine($"    {line}");

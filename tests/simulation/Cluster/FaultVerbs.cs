@@ -1,5 +1,6 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Reconciliation;
@@ -50,6 +51,9 @@ internal static class FaultVerbs
         ["witness"] = (0, 1, (w, _, s) => Ask(w, WorldCluster.Configure(s.Number == 0 ? WorldCluster.WithoutWitness(w.Definition) : w.Definition))),
         ["serves-all"] = (0, 1, Expectations.ServesAll),
         ["serves-nothing"] = (0, 1, Expectations.ServesNothing),
+        ["check-causes"] = (0, 1, CauseChecks.Run),
+        ["try-loss"] = (0, 1, LossTrial.Run),
+        ["try-remedies"] = (0, 1, RemedyTrial.Run),
         ["lose"] = (0, 1, (_, h, _) => h.Lose()),
         ["recover"] = (0, 1, LostMajority.Recover),
         ["rotate-key"] = (0, 1, (w, _, _) => w.RotateKey()),

@@ -2,6 +2,7 @@ using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
@@ -55,6 +56,7 @@ internal sealed class World
         if (definition.Resources.Any(r => r is FilesystemDefinition { ReplicatedDisk: not null }))
             Drbd = new WorldDrbd(this);
         if (!definition.Replications.IsEmpty) Directory = new WorldDirectory(this);
+        if (rules.Statements is { } statements) Statements = new StatusChecks(this, seed, statements);
         Log.Begin(definition.Nodes.Where(n => n.IsVoter).Select(n => Hosts[n.Id]));
         foreach (var host in _hosts) host.StartDaemon();
     }
@@ -104,6 +106,9 @@ internal sealed class World
 
     /// <summary>Null: the cluster has no replicated directory.</summary>
     public WorldDirectory? Directory { get; }
+
+    /// <summary>Null: what the nodes say is not checked.</summary>
+    public StatusChecks? Statements { get; }
 
     /// <summary>The cluster has replicated data, which can be lost.</summary>
     public bool HasData => Database is not null || Drbd is not null;
@@ -259,6 +264,7 @@ internal sealed class World
         Drbd?.Advance();
         Directory?.Advance();
         _overlaps.Check(_hosts);
+        Statements?.Advance(_hosts);
         foreach (var host in _hosts)
         {
             if (host.Core?.Violation is { } violation) Fail(violation);

@@ -1,5 +1,6 @@
 using Drcm.Simulation.Broken;
 using Drcm.Simulation.Cluster.Directories;
+using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.State;
@@ -22,6 +23,9 @@ internal sealed record WorldRules
     public DirectoryRules Directories { get; init; } = DirectoryRules.All;
 
     public DecisionRules Decisions { get; init; } = DecisionRules.All;
+
+    /// <summary>Null: what the nodes say is not compared with the world.</summary>
+    public StatementRules? Statements { get; init; }
 
     /// <summary>Returns the state of a node that has read a snapshot, from its state before and the state in the log. Only broken variants change the latter.</summary>
     public Func<ClusterState, ClusterState, ClusterState> Snapshot { get; init; } = (_, restored) => restored;

@@ -56,7 +56,7 @@ internal sealed class WorldData
     /// <summary>PostgreSQL does not receive from a server on an older timeline.</summary>
     public bool IsStreaming => Server.Role == CopyRole.Standby && _connection is var (source, _) && Reaches(source) && source.Server.End.Timeline >= Server.End.Timeline;
 
-    public CopyMemory NewCopy() => new($"{Host.Id}.{++_names}{CopyName.WithSlot}");
+    public CopyMemory NewCopy() => new($"{CopyName.BeginOn(Host.Id)}{++_names}{CopyName.WithSlot}");
 
     /// <summary>The other server accepts a session from this host.</summary>
     public bool Reaches(WorldData other) =>

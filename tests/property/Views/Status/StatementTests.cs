@@ -1,0 +1,56 @@
+using Drcm.Simulation.Cluster;
+using Drcm.Simulation.Cluster.Statements;
+using Xunit;
+
+namespace Drcm.Property.Tests.Views.Status;
+
+/// <summary>What simulated nodes say is compared with their world.</summary>
+public sealed class StatementTests
+{
+    private static readonly WorldRules Checked = WorldRules.All with { Statements = StatementRules.All };
+
+    public static TheoryData<string> Breaks => [.. StatementBreaks.All.Keys];
+
+    public static TheoryData<string> Stories =>
+        [.. StatementBreaks.All.Values.Select(b => b.Story).Distinct(StringComparer.Ordinal)];
+
+    [Theory]
+    [MemberData(nameof(Breaks))]
+    public void Run_WithAFalseStatement_IsCaughtByItsCheck(string name)
+    {
+        var (check, story, rules) = StatementBreaks.All[name];
+
+        var run = new ClusterRun(ClusterBreak.StoryOf(story), Checked with { Statements = rules })
+            .Run(mustSettle: true);
+
+        Assert.Contains($"says '{check}'", run.Violation, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [MemberData(nameof(Stories))]
+    public void Run_StoryOfAFalseStatement_HoldsWithTheRealOnes(string story) => Holds(ClusterBreak.StoryOf(story));
+
+    [Theory]
+    [InlineData(10, true, false)]
+    [InlineData(12, true, false)]
+    [InlineData(2, true, true)]
+    [InlineData(13, true, true)]
+    [InlineData(16, false, false)]
+    public void Run_SeedThatShowedAFalseStatement_Holds(int seed, bool isLasting, bool hasData) => Holds(
+        new ClusterOptions { IsLasting = isLasting, HasDatabase = hasData, HasDisk = hasData }.StoryOf((ulong)seed));
+
+    [Fact]
+    public void Run_WithAndWithoutTheChecks_IsTheSame()
+    {
+        var story = new ClusterOptions { HasDatabase = true, Faulty = TimeSpan.FromSeconds(5) }.StoryOf(5);
+
+        Assert.Equal(new ClusterRun(story, WorldRules.All).Run(mustSettle: true).World.Story, Holds(story).Story);
+    }
+
+    private static World Holds(ClusterStory story)
+    {
+        var run = new ClusterRun(story, Checked).Run(mustSettle: true);
+        Assert.True(run.Violation.Length == 0, run.World.Story);
+        return run.World;
+    }
+}

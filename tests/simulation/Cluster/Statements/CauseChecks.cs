@@ -1,0 +1,51 @@
+using Drcm.Simulation.Cluster.Hosts;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Simulation.Cluster.Statements;
+
+/// <summary>Checks every node's status while a fault lasts: what does not run is critical, each fault is named, and
+/// no node is blamed for a fault that it does not have.</summary>
+internal static class CauseChecks
+{
+    public static void Run(World world, WorldHost _, FaultStep step)
+    {
+        if (world.Statements is not { } checks) return;
+        foreach (var status in checks.All())
+        {
+            var health = Health.Of(status);
+            foreach (var slot in status.Slots.Where(s => s.StoppedWith is null && health.Level != HealthLevel.Critical))
+            {
+                var runs = checks.Facts.IsServed(StatusChecks.ResourceOf(slot));
+                var isMoving = slot.Since > status.At - step.Duration;
+                checks.Expect(runs || isMoving, "not critical", status, $"{slot.Slot} runs nowhere");
+            }
+            foreach (var host in world.Hosts.Values)
+            {
+                var about = health.Findings.Where(f => f.Subjects.Contains(host.Id.Value, StringComparer.Ordinal));
+                foreach (var finding in about)
+                {
+                    if (Agrees(world, host, status.Nodes.First(n => n.Name == host.Id.Value), finding) is { } isSo)
+                        checks.Expect(isSo, "cause", status, $"this is not so: {finding.Sentence}");
+                }
+                if (host.IsOn && !host.Disk.IsFull(world.Now)) continue;
+                checks.Expect(about.Any() || !status.Cluster.HasQuorum, "cause", status, $"omits {host.Id}");
+            }
+        }
+    }
+
+    /// <returns>Null: the finding names no cause.</returns>
+    private static bool? Agrees(World world, WorldHost host, NodeLine line, Finding finding)
+    {
+        var isUnreachable = !host.IsTakingPart || world.Network.DelayMax > 0 || world.Hosts.Keys.Any(
+            other => world.Network.IsCut(host.Id, other) || world.Network.IsCut(other, host.Id));
+        return finding.Code switch
+        {
+            "node-trouble" => host.Disk.IsFull(world.Now),
+            "node-silent" => isUnreachable,
+            "node-down" => isUnreachable || (host.Disk.IsFull(world.Now) && line.Trouble is not null),
+            "node-expired" => isUnreachable || host.Disk.IsFull(world.Now),
+            _ => null,
+        };
+    }
+}

@@ -1,0 +1,41 @@
+using Drcm.StateMachine;
+
+namespace Drcm.Simulation.Cluster.Statements;
+
+/// <summary>Random stories in which one fault lasts, and then one or several hosts fail at the same moment.</summary>
+internal static class LastingStories
+{
+    /// <summary>Longer than any story, in milliseconds.</summary>
+    private const int Lasting = 600_000;
+
+    /// <summary>A slot that has changed within so many milliseconds may still be on its way.</summary>
+    private const int MoveTime = 2_000;
+
+    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(10);
+
+    private static readonly string[] Faults = ["wait", "full-disk", "cut", "cut-out", "delay", "power-off"];
+    private static readonly string[] Wishes = ["standby", "move", "stop", "maintenance", "maintain"];
+
+    /// <summary>The cluster of that story, with other steps.</summary>
+    public static ClusterStory Of(ClusterStory story)
+    {
+        var random = new SplitMix64(story.Seed ^ 0x1F83D9AB);
+        var nodes = Shuffled();
+        var isWish = random.Chance(0.3);
+        var verb = isWish ? Wishes[random.Below(Wishes.Length)] : Faults[random.Below(Faults.Length)];
+        var number = isWish || verb == "delay" ? random.Between(20, 150) : Lasting;
+        List<FaultStep> steps =
+        [
+            new(Calm, verb, nodes[0], [nodes[1]], number), new(Noticed, "check-causes", nodes[0], [], MoveTime),
+        ];
+        if (isWish && random.Chance(0.6)) steps.Add(new(TimeSpan.Zero, "try-remedies", nodes[1], [], 1));
+        var lost = Shuffled()[..(story.Nodes > 2 && random.Chance(0.35) ? 2 : 1)];
+        steps.Add(new(TimeSpan.Zero, "try-loss", lost[0], lost, 1));
+        steps.Add(new(TimeSpan.Zero, "check-causes", nodes[0], [], MoveTime));
+        return story with { Steps = steps };
+
+        NodeId[] Shuffled() =>
+            [.. Enumerable.Range(1, story.Nodes).OrderBy(_ => random.Below(1000)).Select(n => new NodeId($"n{n}"))];
+    }
+}

@@ -1,0 +1,20 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.Status;
+
+namespace Drcm.Simulation.Cluster.Statements;
+
+/// <summary>How nodes describe the cluster. Only broken variants change what the real code says.</summary>
+internal sealed record StatementRules
+{
+    public static StatementRules All { get; } = new();
+
+    public Func<ClusterStatus, ClusterStatus> Status { get; init; } = status => status;
+
+    public Func<ClusterStatus, int> MayFail { get; init; } = status => VoterMargin.Of(status).MayFail;
+
+    public Func<Forecast, ImmutableArray<NodeId>, ForecastResult> Loss { get; init; } =
+        (forecast, nodes) => forecast.After(new WhatIf.NodesLost(nodes));
+
+    public Func<Finding, string> Remedy { get; init; } = finding => finding.Remedy;
+}

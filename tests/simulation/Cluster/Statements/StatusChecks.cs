@@ -1,0 +1,123 @@
+using Drcm.Simulation.Cluster.Hosts;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Building;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Simulation.Cluster.Statements;
+
+/// <summary>Takes the real status of a random node at random moments. "Healthy", "up", "running" and "0 B behind"
+/// must have been true within the time to detect a fault. It changes nothing in the world.</summary>
+internal sealed class StatusChecks(World world, ulong seed, StatementRules rules)
+{
+    /// <summary>About four looks in a second.</summary>
+    private const double LookChance = 0.02;
+
+    /// <summary>The longest time that a datagram of the simulation travels.</summary>
+    private static readonly TimeSpan InTransit = TimeSpan.FromMilliseconds(800);
+
+    /// <summary>A full disk counts as trouble after one second, at the next tick.</summary>
+    private static readonly TimeSpan TroubleTime = TimeSpan.FromSeconds(2);
+
+    /// <summary>Time until a slow simulated daemon has looked at its database.</summary>
+    private static readonly TimeSpan CopyLookTime = TimeSpan.FromSeconds(4);
+
+    private readonly SplitMix64 _random = new(seed ^ 0x9B05688C);
+
+    public StatementRules Rules => rules;
+
+    public WorldFacts Facts { get; } = new(world);
+
+    /// <summary>How many statements of each kind were compared with the world.</summary>
+    public SortedDictionary<string, int> Counts { get; } = new(StringComparer.Ordinal);
+
+    private TimeSpan Detection => world.Definition.Timing.DeadAfter + InTransit;
+
+    public void Advance(WorldHost[] hosts)
+    {
+        foreach (var each in hosts) Facts.Record(each);
+        if (!_random.Chance(LookChance)) return;
+        var host = hosts[_random.Below(hosts.Length)];
+        // A daemon that has just started or resumed needs the same time to detect a fault.
+        if (Facts.AwakeFor(host.Id) > Detection) Compare(StatusOf(host));
+    }
+
+    public ClusterStatus StatusOf(WorldHost host)
+    {
+        var seen = host.Core!.SnapshotAt(host.Clock);
+        var leader = host.Log.IsConnected(host) ? host.Log.Leader?.Value : null;
+        var definition = seen.State.Definition ?? host.Definition;
+        var status = StatusBuilder.Of(new(host.Id, definition, DateTimeOffset.UnixEpoch + world.Now, leader), seen);
+        // Simulated daemons do not write the configuration in force to their cm.cfg.
+        return rules.Status(status with { Nodes = [.. status.Nodes.Select(n => n with { ConfigMatches = null })] });
+    }
+
+    /// <summary>The status of every daemon that answers.</summary>
+    public ImmutableArray<ClusterStatus> All() => [.. world.Hosts.Values.Where(h => h.IsTakingPart).Select(StatusOf)];
+
+    /// <summary>Counts a statement, and fails the run if it is false.</summary>
+    public void Expect(bool isTrue, string kind, ClusterStatus status, string but)
+    {
+        Counts[kind] = Counts.GetValueOrDefault(kind) + 1;
+        if (isTrue) return;
+        var health = Health.Of(status);
+        world.Say($"{Health.Summary(status)}. {string.Join(' ', health.Sentences)}");
+        world.Fail($"{status.Cluster.Node} says '{kind}', but {but}");
+    }
+
+    /// <summary>A cluster that is well has no doubt about itself.</summary>
+    public void ExpectNoDoubt()
+    {
+        foreach (var status in All())
+        {
+            string[] doubts =
+            [
+                .. ForecastDoubts.Of(status), .. status.Slots.Where(s => s.IsUnconfirmed).Select(s => s.Slot),
+                .. status.Databases.Where(d => d.IsUncertain).Select(d => d.Database),
+                .. status.Disks.Where(d => d.IsUnguarded || d.Copies.Any(c => c.IsUncertain)).Select(d => d.Disk),
+            ];
+            Expect(doubts is [], "in doubt", status, $"all is well: {string.Join(", ", doubts)}");
+        }
+    }
+
+    public static ResourceId ResourceOf(SlotLine slot) =>
+        ResourceId.TryParse(slot.Resource, out var id) ? id : throw new FormatException(slot.Resource);
+
+    private void Compare(ClusterStatus status)
+    {
+        // The status of such a host says only that.
+        if (status is { IsRemoved: true } or { Recovery.IsLeftBehind: true }) return;
+        var isHealthy = Health.Of(status).Level == HealthLevel.Good;
+        foreach (var node in status.Nodes)
+        {
+            var id = new NodeId(node.Name);
+            var isThere = Facts.AwayFor(id) <= Detection;
+            if (node.IsUp) Expect(isThere, "up", status, $"{id} has been away for {Words.Span(Facts.AwayFor(id))}");
+            var isWell = isThere && Facts.FullFor(id) <= Detection + TroubleTime;
+            if (isHealthy) Expect(isWell, "healthy", status, $"{id} is away, or its disk is full");
+        }
+        foreach (var slot in status.Slots.Where(s => !Health.IsLeft(status, s)))
+        {
+            if (slot.IsRunning || (isHealthy && slot.IsUnconfirmed)) CompareSlot(status, slot);
+        }
+        foreach (var line in status.Databases.Where(d => d.Primary is not null))
+        {
+            foreach (var copy in line.Copies.Where(c => c.Behind == 0))
+            {
+                var time = Facts.BehindFor(new NodeId(copy.Node), new NodeId(line.Primary!));
+                Expect(time <= Detection + CopyLookTime, "current", status, $"{copy.Node} has long lacked rows");
+            }
+        }
+    }
+
+    private void CompareSlot(ClusterStatus status, SlotLine slot)
+    {
+        var (owner, id) = (new NodeId(slot.Owner!), ResourceOf(slot));
+        var monitor = id.Kind.IsDatabase() ? CopyLookTime
+            : world.Hosts[owner].Machine.HasVanished(id)
+                ? world.Definition.Nodes.First(node => node.Id == owner).CheckIntervals[id.Kind]
+                : TimeSpan.Zero;
+        var time = Facts.StoppedFor(owner, id);
+        Expect(time <= Detection + monitor, "running", status, $"{owner} has not run {id} for {Words.Span(time)}");
+    }
+}
