@@ -52,6 +52,7 @@ internal static class FaultVerbs
         ["serves-all"] = (0, 1, Expectations.ServesAll),
         ["serves-nothing"] = (0, 1, Expectations.ServesNothing),
         ["check-causes"] = (0, 1, CauseChecks.Run),
+        ["check-outages"] = (0, 1, OutageTrial.Run),
         ["try-loss"] = (0, 1, LossTrial.Run),
         ["try-remedies"] = (0, 1, RemedyTrial.Run),
         ["lose"] = (0, 1, (_, h, _) => h.Lose()),

@@ -11,6 +11,9 @@ internal static class LastingStories
     /// <summary>A slot that has changed within so many milliseconds may still be on its way.</summary>
     private const int MoveTime = 2_000;
 
+    /// <summary>The remainder of the seeds whose fault ends, so that its outages can be measured.</summary>
+    private const int OutageTurn = 4;
+
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(10);
 
@@ -22,6 +25,7 @@ internal static class LastingStories
     {
         var random = new SplitMix64(story.Seed ^ 0x1F83D9AB);
         var nodes = Shuffled();
+        if (story.Seed % 5 == OutageTurn) return story with { Steps = Outage(random, nodes) };
         var isWish = random.Chance(0.3);
         var verb = isWish ? Wishes[random.Below(Wishes.Length)] : Faults[random.Below(Faults.Length)];
         var number = isWish || verb == "delay" ? random.Between(20, 150) : Lasting;
@@ -37,5 +41,18 @@ internal static class LastingStories
 
         NodeId[] Shuffled() =>
             [.. Enumerable.Range(1, story.Nodes).OrderBy(_ => random.Below(1000)).Select(n => new NodeId($"n{n}"))];
+    }
+
+    /// <summary>Some hosts are cut off, or lose their power. One stays on: nothing records when the last one failed.
+    /// </summary>
+    private static FaultStep[] Outage(SplitMix64 random, NodeId[] nodes)
+    {
+        var (verb, time) = (random.Chance(0.5) ? "cut" : "power-off", random.Between(3000, 12_000));
+        return
+        [
+            new(Calm, "wait", nodes[0], [], 1),
+            .. nodes.Take(1 + random.Below(nodes.Length - 1)).Select(n => new FaultStep(default, verb, n, nodes, time)),
+            new(TimeSpan.Zero, "check-outages", nodes[0], [], time + (int)Noticed.TotalMilliseconds),
+        ];
     }
 }

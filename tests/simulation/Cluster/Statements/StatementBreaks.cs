@@ -33,6 +33,7 @@ internal static class StatementBreaks
             {
                 Loss = (forecast, nodes) => nodes.Select(n => forecast.After(new WhatIf.NodeLost(n))).ToList()[^1],
             }),
+            ["outage-from-its-event"] = ("outage", "network-outage", new() { CountsTimeBeforeEvents = false }),
             ["blames-the-disk"] = ("cause", "broken-link-and-loss", Nodes(node => node with { Trouble = node.Doubt })),
             ["remedy-for-another-node"] = ("remedy", "wish-and-remedy", new()
             {

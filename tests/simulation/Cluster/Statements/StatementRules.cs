@@ -17,4 +17,7 @@ internal sealed record StatementRules
         (forecast, nodes) => forecast.After(new WhatIf.NodesLost(nodes));
 
     public Func<Finding, string> Remedy { get; init; } = finding => finding.Remedy;
+
+    /// <summary>Off: an outage begins with its event, however long that has waited for a quorum.</summary>
+    public bool CountsTimeBeforeEvents { get; init; } = true;
 }
