@@ -104,15 +104,15 @@ tests:
           - exp_labels: { cluster: web, cause: death, severity: info }
             exp_annotations: 
               summary: "Resources of web were taken over in the last hour: death"
-              description: "A backup node has started resources that another node lost."
+              description: "After a fault, another node has started them: a backup node, or their home node."
               runbook: ops/prometheus/runbook.md#drcmtakeover
   - name: DrcmFlapping
     interval: 15s
     input_series:
       - series: 'drcm_takeovers_total{job="drcm",cluster="web",instance="n2",cause="death"}'
-        values: '0x2 8x20'
+        values: '0+1x20'
       - series: 'drcm_failbacks_total{job="drcm",cluster="web",instance="n2",cause="failback"}'
-        values: '0x2 8x20'
+        values: '0+1x20'
     alert_rule_test:
       - alertname: DrcmFlapping
         eval_time: 150s
@@ -122,6 +122,58 @@ tests:
               summary: "Resources of web move back and forth"
               description: "More than twelve moves within an hour."
               runbook: ops/prometheus/runbook.md#drcmflapping
+  - name: a failover to the home node, and one of a database whose server has crashed
+    interval: 15s
+    input_series:
+      - series: 'drcm_failbacks_total{job="drcm",cluster="web",instance="n1",cause="death"}'
+        values: '0x4 2x20'
+      - series: 'drcm_last_failover_timestamp_seconds{job="drcm",cluster="web",instance="n1",node="n2",cause="primary"}'
+        values: '_x4 60x20'
+    promql_expr_test:
+      - expr: count by (cause) (ALERTS{alertname="DrcmTakeover"})
+        eval_time: 150s
+        exp_samples:
+          - { labels: '{cause="death"}', value: 1 }
+          - { labels: '{cause="primary"}', value: 1 }
+  - name: one dead host with 300 addresses is no flapping
+    interval: 15s
+    input_series:
+      - series: 'drcm_takeovers_total{job="drcm",cluster="web",instance="n2",cause="death"}'
+        values: '0x2 300x20'
+      - series: 'drcm_failbacks_total{job="drcm",cluster="web",instance="n2",cause="failback"}'
+        values: '0x6 300x20'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 150s
+        exp_samples:
+          - { labels: '{alertname="DrcmTakeover"}', value: 1 }
+  - name: a node that is cut off hides no alert, and an election ends none
+    interval: 15s
+    input_series:
+      - series: 'drcm_quorum{job="drcm",cluster="web",instance="n1"}'
+        values: '0x12'
+      - series: 'drcm_quorum_margin{job="drcm",cluster="web",instance="n1"}'
+        values: '-1x12'
+      - series: 'drcm_slot_started{job="drcm",cluster="web",instance="n1",slot="ip:web@n1",kind="ip"}'
+        values: '1x12'
+      - series: 'drcm_database_standby_ready{job="drcm",cluster="web",instance="n1",database="shop"}'
+        values: '2x12'
+      - series: 'drcm_quorum{job="drcm",cluster="web",instance="n2"}'
+        values: '1x8 0 1x3'
+      - series: 'drcm_quorum_margin{job="drcm",cluster="web",instance="n2"}'
+        values: '1x12'
+      - series: 'drcm_slot_started{job="drcm",cluster="web",instance="n2",slot="ip:web@n1",kind="ip"}'
+        values: '0x12'
+      - series: 'drcm_database_standby_ready{job="drcm",cluster="web",instance="n2",database="shop"}'
+        values: '0x12'
+      - series: 'drcm_database_primary{job="drcm",cluster="web",instance="n2",database="shop"}'
+        values: '1x12'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 150s
+        exp_samples:
+          - { labels: '{alertname="DrcmNoStandby"}', value: 1 }
+          - { labels: '{alertname="DrcmResourceNotRunning"}', value: 1 }
   - name: DrcmQuorumMarginLow
     interval: 15s
     input_series:

@@ -19,7 +19,9 @@ groups:
           description: "Its host, daemon, HTTP port or network is down."
           runbook: ops/prometheus/runbook.md#drcmnodeunreachable
       - alert: DrcmNodeDown
-        expr: 'max by (cluster, node) (drcm_node_status{status="down"}) == 1'
+        expr: >-
+          max by (cluster, node) (drcm_node_status{status="down"}
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -35,7 +37,9 @@ groups:
           description: "No node has reported that it runs."
           runbook: ops/prometheus/runbook.md#drcmresourcenotrunning
       - alert: DrcmResourceUnknown
-        expr: 'max by (cluster) (drcm_slots{phase="unknown"}) > 0'
+        expr: >-
+          max by (cluster) (drcm_slots{phase="unknown"}
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) > 0
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -43,7 +47,9 @@ groups:
           description: "No other node starts them until it is certain that they are stopped."
           runbook: ops/prometheus/runbook.md#drcmresourceunknown
       - alert: DrcmResourceAwayFromHome
-        expr: max by (cluster, slot) (drcm_slot_at_home) == 0
+        expr: >-
+          max by (cluster, slot) (drcm_slot_at_home
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 0
         for: 6h
         labels: { severity: info }
         annotations:
@@ -51,14 +57,24 @@ groups:
           description: "It runs on a backup node, or nowhere."
           runbook: ops/prometheus/runbook.md#drcmresourceawayfromhome
       - alert: DrcmTakeover
-        expr: 'sum by (cluster, cause) (cluster_cause:drcm_takeovers:increase1h{cause=~"death|fenced|reboot|failures|trouble"}) > 0'
+        expr: >-
+          max by (cluster, cause) (
+          cluster_cause:drcm_takeovers:increase1h{cause=~"death|fenced|reboot|failures|trouble|link"} > 0
+          or cluster_cause:drcm_failbacks:increase1h{cause=~"death|fenced|reboot|failures|trouble|link"} > 0
+          or sgn(drcm_last_failover_timestamp_seconds > time() - 3600))
         labels: { severity: info }
         annotations:
           summary: "Resources of {{ $labels.cluster }} were taken over in the last hour: {{ $labels.cause }}"
-          description: "A backup node has started resources that another node lost."
+          description: "After a fault, another node has started them: a backup node, or their home node."
           runbook: ops/prometheus/runbook.md#drcmtakeover
       - alert: DrcmFlapping
-        expr: sum by (cluster) (cluster_cause:drcm_takeovers:increase1h) + sum by (cluster) (cluster_cause:drcm_failbacks:increase1h) > 12
+        # One failover with its failback is no flapping, however many resources it moves.
+        expr: >-
+          sum by (cluster) (cluster_cause:drcm_takeovers:increase1h)
+          + sum by (cluster) (cluster_cause:drcm_failbacks:increase1h) > 12
+          and max by (cluster) (
+          sum by (cluster, instance) (changes(drcm_takeovers_total[1h]))
+          + sum by (cluster, instance) (changes(drcm_failbacks_total[1h]))) > 4
         labels: { severity: warning }
         annotations:
           summary: "Resources of {{ $labels.cluster }} move back and forth"
@@ -81,7 +97,10 @@ groups:
           description: "Less than a quarter of it was left: with a longer delay, the node releases its exclusive resources."
           runbook: ops/prometheus/runbook.md#drcmleasethin
       - alert: DrcmKeepAliveLoss
-        expr: instance_peer:drcm_keep_alive_loss:ratio5m > 0.05 and on (cluster, peer) label_replace(max by (cluster, node) (drcm_node_up) == 1, "peer", "$1", "node", "(.*)")
+        expr: >-
+          instance_peer:drcm_keep_alive_loss:ratio5m > 0.05
+          and on (cluster, peer) label_replace(max by (cluster, node) (drcm_node_up
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 1, "peer", "$1", "node", "(.*)")
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -105,7 +124,9 @@ groups:
           description: "It has handed its resources over, and takes no part until it can write again."
           runbook: ops/prometheus/runbook.md#drcmnodetrouble
       - alert: DrcmCheckBad
-        expr: min by (cluster, node, check) (drcm_check_good) == 0
+        expr: >-
+          min by (cluster, node, check) (drcm_check_good
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -113,7 +134,11 @@ groups:
           description: "What needs it runs on other nodes, if one of them is better."
           runbook: ops/prometheus/runbook.md#drcmcheckbad
       - alert: DrcmNoStandby
-        expr: max by (cluster, database) (drcm_database_standby_ready) == 0 and max by (cluster, database) (drcm_database_primary) == 1
+        expr: >-
+          max by (cluster, database) (drcm_database_standby_ready
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 0
+          and max by (cluster, database) (drcm_database_primary
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -121,7 +146,9 @@ groups:
           description: "If its primary fails now, the database is down until that host is back."
           runbook: ops/prometheus/runbook.md#drcmnostandby
       - alert: DrcmStandbyLate
-        expr: min by (cluster, database, node) (drcm_database_delay_seconds) > 60
+        expr: >-
+          min by (cluster, database, node) (drcm_database_delay_seconds
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) > 60
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -129,7 +156,9 @@ groups:
           description: "Queries there see old rows, and a takeover by this standby takes longer."
           runbook: ops/prometheus/runbook.md#drcmstandbylate
       - alert: DrcmConfigDiffers
-        expr: min by (cluster, node) (drcm_node_config_matches) == 0
+        expr: >-
+          min by (cluster, node) (drcm_node_config_matches
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -168,7 +197,9 @@ groups:
           description: "The cluster does not wait for it, but `drcm audit` on that node lacks the newest events."
           runbook: ops/prometheus/runbook.md#drcmauditlag
       - alert: DrcmResourceFailing
-        expr: max by (cluster, slot) (drcm_slot_failures) > 0
+        expr: >-
+          max by (cluster, slot) (drcm_slot_failures
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -176,7 +207,11 @@ groups:
           description: "Its starts or checks fail. After migration_threshold failures it moves to another node."
           runbook: ops/prometheus/runbook.md#drcmresourcefailing
       - alert: DrcmMaintenance
-        expr: max by (cluster) (drcm_maintenance) == 1 or max by (cluster) (drcm_maintenance_parts) > 0
+        expr: >-
+          max by (cluster) (drcm_maintenance
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 1
+          or max by (cluster) (drcm_maintenance_parts
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) > 0
         for: 4h
         labels: { severity: info }
         annotations:

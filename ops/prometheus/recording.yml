@@ -1,9 +1,14 @@
-# Used by several panels and alerts. Every node reports the whole cluster, so metrics of slots and nodes are the maximum over all nodes.
+# Used by alerts.yml. Every node with a quorum reports the whole cluster, so these rules take the maximum.
 groups:
   - name: drcm-recording
     rules:
+      # Below feature level 5, a node that is cut off still reports its last state. An election excludes no node.
+      - record: instance:drcm_view_outdated:bool
+        expr: 1 - drcm_quorum and drcm_quorum_margin < 0 or 1 - max_over_time(drcm_quorum[1m])
       - record: cluster_slot:drcm_slot_started:max
-        expr: max by (cluster, slot, kind) (drcm_slot_started)
+        expr: >-
+          max by (cluster, slot, kind) (drcm_slot_started
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1)
       - record: cluster_slot:drcm_slot_started:avg1d
         expr: avg_over_time(cluster_slot:drcm_slot_started:max[1d])
       - record: cluster_cause:drcm_takeovers:increase1h
@@ -22,5 +27,11 @@ groups:
         expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(drcm_log_flush_duration_seconds_bucket[5m])))
       - record: instance:drcm_log_append_duration_seconds:p99_5m
         expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(drcm_log_append_duration_seconds_bucket[5m])))
+      # A node that is cut off does not see that another one has taken over. It counts only if no node has a majority.
+      - record: cluster_slot:drcm_slot_outage_seconds:rate2m
+        expr: >-
+          max by (cluster, slot, kind) (rate(drcm_slot_outage_seconds_total[2m])
+          unless on (cluster, instance) min_over_time(drcm_quorum_margin[2m]) < 0)
+          or max by (cluster, slot, kind) (rate(drcm_slot_outage_seconds_total[2m]))
       - record: cluster_slot:drcm_slot_availability:ratio1d
-        expr: 1 - max by (cluster, slot, kind) (rate(drcm_slot_outage_seconds_total[1d]))
+        expr: 1 - avg_over_time(cluster_slot:drcm_slot_outage_seconds:rate2m[1d])

@@ -74,7 +74,7 @@ internal static class DaemonAssembly
             identity, applied is not null, ring.Transport, paths, guests, LogGenerations.Of(spool.Promises.Generation),
             loggers.CreateLogger(LogDetail.EngineCategory));
         var history = new EventHistory();
-        var meter = new EventMeter();
+        var meter = new EventMeter(identity.Id);
         var leaseMargin = new LeaseMargin();
         var udp = new UdpLink(
             OwnPaths.Of(here, identity.Places, local.BindToKeepAliveIp), lease.Inherited > MonotonicClock.Now);
@@ -228,7 +228,7 @@ internal static class DaemonAssembly
             new ControlOptions(Path.Combine(local.RunDir, ControlProtocol.SocketName), local.ClusterGroup),
             words.Routes,
             loggers.CreateLogger<ControlServer>());
-        var figures = new FigureCollector(identity, loop, log, leaseMargin, () => Protection(watch, guard, floating, local));
+        var figures = new FigureCollector(identity, loop, log, leaseMargin, view.StatusOf);
         var http = new HttpServer(
             HttpOptions.Of(identity),
             view,

@@ -8,12 +8,13 @@ namespace Drcm.Node.History.Metrics;
 
 /// <summary>Counts committed events, and the takeovers and failbacks that result from them. Events from before this daemon's start are not counted. Written on the
 /// loop's thread, read on any.</summary>
-internal sealed class EventMeter
+internal sealed class EventMeter(NodeId self)
 {
     private readonly long[] _events = new long[EventNames.All.Length];
     private readonly long[] _takeovers = new long[Enum.GetValues<AuditCause>().Length];
     private readonly long[] _failbacks = new long[Enum.GetValues<AuditCause>().Length];
     private readonly TakeoverTimer _timer = new();
+    private readonly FailoverCounter _failovers = new();
     private readonly OutageTimer _outages = new();
     private readonly Lock _outagesLock = new();
 
@@ -37,8 +38,13 @@ internal sealed class EventMeter
         {
             Interlocked.Increment(ref (move.IsFailback ? _failbacks : _takeovers)[(int)move.Cause]);
             NodeMeters.Moved(move);
+            // A node that was cut off learns of the move when it returns, and has not measured it.
+            if (state.Nodes.GetValueOrDefault(self)?.Status == NodeStatus.Up) _failovers.Add(now, move);
         }
     }
+
+    /// <inheritdoc cref="FailoverCounter.Newest"/>
+    public ImmutableSortedDictionary<NodeId, Failover> Failovers => _failovers.Newest;
 
     public void Restored(ClusterState state)
     {

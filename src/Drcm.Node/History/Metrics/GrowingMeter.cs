@@ -10,6 +10,9 @@ internal sealed class GrowingMeter : IDisposable
 
     private readonly Action<Meter> _addInstruments;
     private readonly Lock _growing = new();
+
+    /// <summary>The series that have taken room since the instruments were created.</summary>
+    private readonly HashSet<object> _used = [];
     private SeriesMeter _meter = new(SeriesAtFirst);
     private bool _isDisposed;
 
@@ -28,6 +31,19 @@ internal sealed class GrowingMeter : IDisposable
             _meter.Dispose();
             _meter = new SeriesMeter(2 * series);
             _addInstruments(_meter);
+        }
+    }
+
+    /// <summary>For series whose labels change. OpenTelemetry never frees the room of one that has ended.</summary>
+    /// <param name="series">The labels of each present series.</param>
+    public void MakeRoom(IReadOnlyCollection<object> series)
+    {
+        lock (_growing)
+        {
+            _used.UnionWith(series);
+            if (_used.Count <= _meter.SeriesMax) return;
+            MakeRoom(_used.Count);
+            _used.IntersectWith(series);
         }
     }
 

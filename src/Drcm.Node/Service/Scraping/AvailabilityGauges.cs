@@ -32,7 +32,7 @@ internal static class AvailabilityGauges
     private static IEnumerable<Measurement<double>> Available(
         IFigures source, Func<ClusterState, IEnumerable<Subject>> subjects)
     {
-        if (source.Newest?.Seen is not { } seen) return [];
+        if (source.Current?.Seen is not { } seen) return [];
         var unavailable = Availability.Unavailable(seen.State, seen.Reported);
         return subjects(seen.State).Where(s => s.IsToRun)
             .Select(s => new Measurement<double>(unavailable.Contains(s.Name) ? 0 : 1, s.Labels));

@@ -11,7 +11,9 @@ using Drcm.StateMachine.Views.Status;
 namespace Drcm.Node.Service.Scraping;
 
 /// <summary>Asks the node loop once for each scrape; every instrument reads the same answer.</summary>
-internal sealed class FigureCollector(NodeIdentity identity, NodeLoop loop, ClusterLog log, LeaseMargin leaseMargin, Func<ProtectionFacts> protection) : IFigures
+internal sealed class FigureCollector(
+    NodeIdentity identity, NodeLoop loop, ClusterLog log, LeaseMargin leaseMargin,
+    Func<NodeSnapshot, ClusterStatus> statusOf) : IFigures
 {
     /// <summary>A loop that does not answer for this long hangs, or its host does. The previous answer is then used, and
     /// <see cref="NodeFigures.AnswerTime"/> shows that.</summary>
@@ -20,8 +22,10 @@ internal sealed class FigureCollector(NodeIdentity identity, NodeLoop loop, Clus
     /// <summary>One collection reads all instruments within this time.</summary>
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);
 
+    private readonly ViewCurrency _currency = new();
     private volatile NodeFigures? _newest;
     private long _takenAt = long.MinValue;
+    private long _answeredAt;
 
     public NodeFigures? Newest
     {
@@ -45,27 +49,36 @@ internal sealed class FigureCollector(NodeIdentity identity, NodeLoop loop, Clus
             var (seen, links, low) = await loop.AskAsync((core, now) => (core.SnapshotAt(now), core.Links(now), leaseMargin.Read(now)))
                 .WaitAsync(Patience, cancellationToken);
             _newest = Of(seen, links, low, MonotonicClock.Now - asked);
+            Interlocked.Exchange(ref _answeredAt, MonotonicClock.Now.Ticks);
             Refreshed?.Invoke(_newest);
         }
         catch (TimeoutException)
         {
-            _newest = _newest is { } old ? old with { AnswerTime = MonotonicClock.Now - asked } : null;
+            _newest = _newest is { } old ? Aged(old) with { AnswerTime = MonotonicClock.Now - asked } : null;
         }
         Interlocked.Exchange(ref _takenAt, MonotonicClock.Now.Ticks);
     }
+
+    /// <summary>After D without a turn of the loop, the other nodes may have continued without this one.</summary>
+    private NodeFigures Aged(NodeFigures old) =>
+        MonotonicClock.Now.Ticks - Interlocked.Read(ref _answeredAt) > old.Definition.Timing.DeadAfter.Ticks
+            ? old with { HasQuorum = false, IsCurrent = false, Status = null }
+            : old;
 
     private NodeFigures Of(NodeSnapshot seen, ImmutableArray<LinkFigures> links, TimeSpan leaseMargin, TimeSpan answerTime)
     {
         var definition = seen.State.Definition ?? identity.Definition;
         var voters = StatusReport.VotersOf(seen, definition);
+        var (connected, needed) = (StatusReport.ConnectedOf(identity, seen, definition, voters), voters.Count / 2 + 1);
+        var reachesMajority = connected >= needed || seen.LeaseRemaining > TimeSpan.Zero;
+        var status = statusOf(seen);
         return new NodeFigures(
             seen, definition, links, leaseMargin, log.Leadership, log.Figures,
-            StatusReport.HasQuorum(identity, seen, definition, log.Leadership),
-            StatusReport.ConnectedOf(identity, seen, definition, voters),
-            (voters.Count / 2) + 1,
-            protection().Lines(definition, identity.Id),
-            answerTime)
+            status.Cluster.HasQuorum, connected, needed, status.Protection, answerTime)
         {
+            Status = status,
+            IsCurrent = !status.IsRemoved && _currency.IsCurrent(
+                MonotonicClock.Now, status.Cluster.HasQuorum, reachesMajority, definition.Timing.ElectionTimeout),
             LongestCollection = loop.Pauses.Longest,
         };
     }

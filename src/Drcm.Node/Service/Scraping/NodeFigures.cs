@@ -23,6 +23,12 @@ internal sealed record NodeFigures(
     ImmutableArray<ProtectionLine> Protection,
     TimeSpan AnswerTime)
 {
+    /// <summary>What <c>drcm status</c> shows on this node; null: the node loop hangs.</summary>
+    public ClusterStatus? Status { get; init; }
+
+    /// <summary>False if the cluster may have changed without this node: see <see cref="ViewCurrency"/>.</summary>
+    public bool IsCurrent { get; init; } = HasQuorum;
+
     /// <summary>The longest pause for garbage collection.</summary>
     public TimeSpan LongestCollection { get; init; }
 

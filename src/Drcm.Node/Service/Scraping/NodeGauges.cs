@@ -18,6 +18,9 @@ namespace Drcm.Node.Service.Scraping;
 /// <see cref="NodeFigures"/>.</summary>
 internal sealed class NodeGauges : IDisposable
 {
+    /// <summary>Each status that a node has had, and each role of a copy, keeps the room of a series.</summary>
+    private const int WordsMax = 4;
+
     private static readonly double StartedAt = new DateTimeOffset(Process.GetCurrentProcess().StartTime.ToUniversalTime()).ToUnixTimeMilliseconds() / 1000.0;
 
     private readonly SeriesMeter _single = new(1);
@@ -35,23 +38,27 @@ internal sealed class NodeGauges : IDisposable
         _self = self;
         _source = source;
         AddCluster();
+        AddOwnNode();
         AddResources();
         AddReplicas();
         AddLease();
         AddTraffic(datagrams, unsent, connections);
         AddLog(leaderChanges, audited);
         AddEvents(events);
+        AddFailovers(events);
         AddProcess();
         _ofEachNode = new GrowingMeter(m => _labelled.ForEach(add => add(m)));
         _ofEachSlot = new GrowingMeter(m =>
         {
             AddEachSlot(m);
+            StatusGauges.AddSlots(m, source);
             AvailabilityGauges.AddTo(m, source, events);
         });
         _source.Refreshed = f =>
         {
-            _ofEachNode.MakeRoom(f.Replicas.Select(series => series.Count()).Append(f.Definition.Nodes.Length).Max());
-            _ofEachSlot.MakeRoom(f.Seen.State.Slots.Count);
+            var subjects = f.Replicas.Select(series => series.Count()).Append(f.Definition.Nodes.Length).Max();
+            _ofEachNode.MakeRoom(Math.Max(subjects * WordsMax, Checks(f).Count()));
+            _ofEachSlot.MakeRoom([.. (f.Status?.Slots ?? []).Select(slot => (slot.Slot, slot.Owner, slot.Group))]);
         };
     }
 
@@ -66,10 +73,19 @@ internal sealed class NodeGauges : IDisposable
         _single.CreateObservableGauge(name, () => Read(f => [new Measurement<double>(value(f))]), unit, help);
 
     /// <summary>Adds a gauge with one series for each node, or for each word that a label may have.</summary>
-    private void Gauges(string name, string unit, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) => _labelled.Add(m => Gauges(m, name, unit, help, values));
+    private void Gauges(
+        string name, string unit, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) =>
+        _labelled.Add(m => m.CreateObservableGauge(name, () => Read(values), unit, help));
 
-    private void Gauges(Meter meter, string name, string unit, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) =>
-        meter.CreateObservableGauge(name, () => Read(values), unit, help);
+    /// <summary>Adds a gauge about the cluster, which has no series while this node's view is out of date.</summary>
+    private void ClusterGauges(
+        string name, string unit, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) =>
+        Gauges(name, unit, help, f => f.IsCurrent ? values(f) : []);
+
+    /// <inheritdoc cref="ClusterGauges"/>
+    private void SlotGauges(
+        Meter meter, string name, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) =>
+        meter.CreateObservableGauge(name, () => Read(f => f.IsCurrent ? values(f) : []), "", help);
 
     private void Counters(string name, string unit, string help, Func<NodeFigures, IEnumerable<Measurement<double>>> values) =>
         _labelled.Add(m => m.CreateObservableCounter(name, () => Read(values), unit, help));
@@ -87,20 +103,33 @@ internal sealed class NodeGauges : IDisposable
 
     private void AddCluster()
     {
+        ClusterGauges("drcm_node_up", "", "1: the node is up according to the log.",
+            f => Nodes(f, n => Bit(n.Status == NodeStatus.Up)));
+        ClusterGauges("drcm_node_status", "", "1, with the node's status according to the log as a label.", f =>
+            from node in f.Definition.Nodes
+            let status = f.Seen.State.Nodes.GetValueOrDefault(node.Id)?.Status ?? NodeStatus.Pending
+            select Of(1, Label("node", node.Id.Value), Label("status", StatusReport.Word(status))));
+        ClusterGauges("drcm_node_standby", "", "1: the node is on standby.",
+            f => Nodes(f, n => Bit(n.Standby != StandbyKind.None)));
+        ClusterGauges("drcm_node_voter", "", "1: the node counts for leases and deaths.",
+            f => f.Definition.Nodes.Select(n => Of(Bit(f.Seen.State.Voters.Contains(n.Id)), "node", n.Id.Value)));
+        ClusterGauges("drcm_node_config_matches", "", "1: the node's cm.cfg is the configuration in force.", Matches);
+        ClusterGauges("drcm_check_good", "", "1: the check is good on the node. Nodes that are down are left out.",
+            Checks);
+        ClusterGauges("drcm_maintenance", "", "1: nothing is started, moved or stopped.",
+            f => [Of(Bit(f.Seen.State.InMaintenance))]);
+        ClusterGauges("drcm_cluster_stopped", "", "1: an operator has stopped all resources.",
+            f => [Of(Bit(f.Seen.State.StopNote is not null))]);
+        ClusterGauges("drcm_maintenance_parts", "", "Nodes, resources and groups that are in maintenance by name.",
+            f => [Of(f.Seen.State.Maintained.Count)]);
+        _labelled.Add(meter => StatusGauges.AddNodes(meter, _source));
+    }
+
+    private void AddOwnNode()
+    {
         Gauges("drcm_build_info", "", "Always 1; the release of this daemon is a label.", _ => [Of(1, "version", ProductVersion.Text)]);
-        Gauges("drcm_node_up", "", "1: the node is up according to the log.", f => Nodes(f, n => Bit(n.Status == NodeStatus.Up)));
-        Gauges("drcm_node_status", "", "1, with the node's status according to the log as a label.", f => f.Definition.Nodes.Select(n => Of(
-            1, Label("node", n.Id.Value), Label("status", StatusReport.Word(f.Seen.State.Nodes.GetValueOrDefault(n.Id)?.Status ?? NodeStatus.Pending)))));
-        Gauges("drcm_node_standby", "", "1: the node is on standby.", f => Nodes(f, n => Bit(n.Standby != StandbyKind.None)));
-        Gauges("drcm_node_voter", "", "1: the node counts for leases and deaths.", f => f.Definition.Nodes.Select(n => Of(Bit(f.Seen.State.Voters.Contains(n.Id)), "node", n.Id.Value)));
-        Gauges("drcm_node_config_matches", "", "1: the node's cm.cfg is the configuration in force.", f => Matches(f));
-        Gauges("drcm_check_good", "", "1: the check is good on the node. Nodes that are down are left out.", Checks);
         Gauge("drcm_quorum", "", "1: a majority of voters is connected and a leader known, as this node sees it.", f => Bit(f.HasQuorum));
         Gauge("drcm_quorum_margin", "", "Voters that this node reaches, itself included, less the majority; below 0: no quorum.", f => f.VotersConnected - f.VotersNeeded);
-        Gauge("drcm_maintenance", "", "1: nothing is started, moved or stopped.", f => Bit(f.Seen.State.InMaintenance));
-        Gauge("drcm_cluster_stopped", "", "1: an operator has stopped all resources.",
-            f => Bit(f.Seen.State.StopNote is not null));
-        Gauge("drcm_maintenance_parts", "", "Nodes, resources and groups that are in maintenance by name.", f => f.Seen.State.Maintained.Count);
         Gauge("drcm_trouble", "", "1: this node cannot write its disk, and hands its slots over.",
             f => Bit(f.Seen.Trouble is not null));
         Gauges("drcm_protection_in_force", "", "1: this protection of the node is active.", f => f.Protection.Select(p => Of(Bit(p.State == ProtectionState.InForce), "by", StatusReport.Word(p.By))));
@@ -130,13 +159,13 @@ internal sealed class NodeGauges : IDisposable
     }
 
     private void AddResources() =>
-        Gauges("drcm_slots", "", "Slots of the cluster in each phase.", f =>
+        ClusterGauges("drcm_slots", "", "Slots of the cluster in each phase.", f =>
             Enum.GetValues<SlotPhase>().Select(phase => Of(f.Seen.State.Slots.Values.Count(s => s.Phase == phase && !s.IsRetired), "phase", StatusReport.Word(phase))));
 
     private void AddReplicas()
     {
         foreach (var gauge in ReplicaStatus.All.SelectMany(kind => kind.Gauges))
-            Gauges(gauge.Name, gauge.Unit, gauge.Help, f => f.Replicas[gauge].Select(Of));
+            ClusterGauges(gauge.Name, gauge.Unit, gauge.Help, f => f.Replicas[gauge].Select(Of));
     }
 
     private static Measurement<double> Of(ReplicaReading reading) =>
@@ -144,11 +173,19 @@ internal sealed class NodeGauges : IDisposable
 
     private void AddEachSlot(Meter meter)
     {
-        Gauges(meter, "drcm_slot_owner", "", "1 with the node that owns the slot as a label; slots without an owner are left out.", f => f.Seen.State.Slots.Values
+        SlotGauges(meter, "drcm_slot_owner",
+            "1 with the node that owns the slot as a label; slots without an owner are left out.",
+            f => f.Seen.State.Slots.Values
             .Where(s => s.Owner is not null).Select(s => Of(1, Label("slot", s.Id.ToString()), Label("kind", s.Id.Resource.Kind.Word()), Label("node", s.Owner!.Value.Value))));
-        Gauges(meter, "drcm_slot_started", "", "1: an owner runs the slot, according to the log. One that an operator has stopped is left out.", f => Slots(f, s => Bit(s.Phase == SlotPhase.Started), AvailabilityGauges.IsToRun));
-        Gauges(meter, "drcm_slot_at_home", "", "1: the slot is owned by its home node. One that an operator has stopped is left out.", f => Slots(f, s => Bit(s.Owner == s.Id.Home), AvailabilityGauges.IsToRun));
-        Gauges(meter, "drcm_slot_failures", "", "Failures that count against the nodes of the slot now.", f => Slots(f, s => s.Failures.Values.Sum()));
+        SlotGauges(meter, "drcm_slot_started",
+            "1: an owner runs the slot, according to the log. One that an operator has stopped is left out.",
+            f => Slots(f, s => Bit(s.Phase == SlotPhase.Started), AvailabilityGauges.IsToRun));
+        SlotGauges(meter, "drcm_slot_at_home",
+            "1: the slot is owned by its home node. One that an operator has stopped is left out.",
+            f => Slots(f, s => Bit(s.Owner == s.Id.Home), AvailabilityGauges.IsToRun));
+        SlotGauges(meter, "drcm_slot_failures",
+            "Failures that count against the nodes of the slot now.",
+            f => Slots(f, s => s.Failures.Values.Sum()));
     }
 
     private static IEnumerable<Measurement<double>> Slots(NodeFigures f, Func<SlotState, double> value, Func<ClusterState, SlotState, bool>? which = null) => f.Seen.State.Slots.Values
@@ -221,6 +258,20 @@ internal sealed class NodeGauges : IDisposable
             _ => events.Takeovers().Select(t => Of(t.Count, "cause", t.Cause.Word())));
         Counters("drcm_failbacks", "", "Slots that returned to their home node, by cause, since this daemon's start.",
             _ => events.Failbacks().Select(t => Of(t.Count, "cause", t.Cause.Word())));
+    }
+
+    private void AddFailovers(EventMeter events)
+    {
+        Counters("drcm_failovers", "", "Faults of the node that made resources move, since this daemon's start.", f =>
+            f.Definition.Nodes.Select(n =>
+                Of(events.Failovers.GetValueOrDefault(n.Id)?.Number ?? 0, "node", n.Id.Value)));
+        Gauges("drcm_last_failover_timestamp", "s", "Time of the newest failover away from the node, since 1970.",
+            _ => Newest(failover => failover.At.ToUnixTimeMilliseconds() / 1000.0));
+        Gauges("drcm_last_failover_duration", "s", "Time from that fault until the last resource ran again.",
+            _ => Newest(failover => Math.Round(failover.Duration.TotalSeconds, 3)));
+
+        IEnumerable<Measurement<double>> Newest(Func<Failover, double> value) => events.Failovers
+            .Select(f => Of(value(f.Value), Label("node", f.Key.Value), Label("cause", f.Value.Cause.Word())));
     }
 
     private void AddProcess()

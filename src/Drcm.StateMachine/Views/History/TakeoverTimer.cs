@@ -7,10 +7,14 @@ namespace Drcm.StateMachine.Views.History;
 /// matter. The result is for metrics only: no decision reads it. Pure; single-threaded.</summary>
 public sealed class TakeoverTimer
 {
-    private readonly record struct Loss(AuditCause Cause, NodeId From, TimeSpan Since);
+    /// <param name="FaultSince">Null: the move is planned.</param>
+    private readonly record struct Loss(AuditCause Cause, NodeId From, TimeSpan Since, TimeSpan? FaultSince);
 
     /// <summary>Has at most one entry for each slot of the state.</summary>
     private readonly Dictionary<SlotId, Loss> _losses = [];
+
+    /// <summary>The databases whose newest takeover nobody had ordered, with its beginning.</summary>
+    private readonly Dictionary<string, TimeSpan> _failedPrimaries = new(StringComparer.Ordinal);
     private ClusterState _before = ClusterState.Empty;
 
     /// <summary>Forgets the takeovers in progress, because the projection has jumped or the next entries are old ones.</summary>
@@ -18,6 +22,7 @@ public sealed class TakeoverTimer
     {
         _before = state;
         _losses.Clear();
+        _failedPrimaries.Clear();
     }
 
     /// <summary>Processes one committed entry.</summary>
@@ -42,7 +47,17 @@ public sealed class TakeoverTimer
                     Lose(e.Node, AuditCause.Reboot, now);
                     break;
                 case SlotRevoked e when state.Slots.TryGetValue(e.Slot, out var slot) && slot.Owner is { } owner:
-                    _losses.TryAdd(e.Slot, new Loss(AuditCauses.OfRevoked(applied.Event), owner, now));
+                    var cause = AuditCauses.OfRevoked(applied.Event);
+                    _losses.TryAdd(e.Slot, new Loss(cause, owner, now, FaultSince(now, state, slot, cause)));
+                    break;
+                case NodeUp e:
+                    ForgetKept(state, e.Node);
+                    break;
+                case DatabaseTakeoverBegun e when _before.Databases.GetValueOrDefault(e.Database)?.Move is null:
+                    _failedPrimaries[e.Database] = now;
+                    break;
+                case DatabaseMoveOrdered e:
+                    _failedPrimaries.Remove(e.Database);
                     break;
                 case ResourceStarted e:
                     End(now, state, e.Slot, moves);
@@ -56,6 +71,27 @@ public sealed class TakeoverTimer
         return moves.ToImmutable();
     }
 
+    /// <summary>When the fault began for which the owner has to stop the slot; null: the move is planned.</summary>
+    private TimeSpan? FaultSince(TimeSpan now, ClusterState state, SlotState slot, AuditCause cause) => cause switch
+    {
+        AuditCause.Failures or AuditCause.Trouble or AuditCause.Link => now,
+        // An address for readers leaves a replica that has become the primary.
+        AuditCause.Check when UnfitNode.PrimaryAvoidedBy(state, slot.Id.Resource) != slot.Owner => now,
+        AuditCause.Primary
+            when Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id)?.Unit.Databases is [var first, ..]
+            && _failedPrimaries.TryGetValue(first.Nickname, out var since) => since,
+        _ => null,
+    };
+
+    /// <summary>A slot in maintenance outlasts the death of its owner. Its next move has another cause.</summary>
+    private void ForgetKept(ClusterState state, NodeId node)
+    {
+        foreach (var slot in state.Slots.Values.Where(s => s.Owner == node && s.Phase == SlotPhase.Started))
+        {
+            if (_losses.TryGetValue(slot.Id, out var loss) && loss.From == node) _losses.Remove(slot.Id);
+        }
+    }
+
     private bool HasNewBoot(NodeStarted e) => _before.Nodes.TryGetValue(e.Node, out var node) && node.BootId.Length > 0 && node.BootId != e.BootId;
 
     /// <summary>A slot that was already being stopped when its owner died keeps its earlier cause and time.</summary>
@@ -63,14 +99,18 @@ public sealed class TakeoverTimer
     {
         foreach (var slot in _before.Slots.Values)
         {
-            if (slot.Owner == node) _losses.TryAdd(slot.Id, new Loss(cause, node, since));
+            if (slot.Owner == node) _losses.TryAdd(slot.Id, new Loss(cause, node, since, since));
         }
     }
 
     private void End(TimeSpan now, ClusterState state, SlotId id, ImmutableArray<Move>.Builder moves)
     {
         if (!_losses.Remove(id, out var loss) || !state.Slots.TryGetValue(id, out var slot) || slot.Owner is not { } owner || owner == loss.From) return;
-        moves.Add(new Move(id.Resource.Kind, loss.Cause, owner == id.Home, now - loss.Since));
+        moves.Add(new Move(id.Resource.Kind, loss.Cause, owner == id.Home, now - loss.Since)
+        {
+            At = slot.Since,
+            Fault = loss.FaultSince is { } since ? new MoveFault(loss.From, since) : null,
+        });
     }
 }
 
@@ -78,4 +118,16 @@ public sealed class TakeoverTimer
 /// <param name="IsFailback">True if the slot runs on its home node; otherwise the move is a takeover.</param>
 /// <param name="Duration">Time until this node learned of the start. It begins with the newest keep-alive of an owner that died, or else with the event
 /// that took the slot from its owner.</param>
-public readonly record struct Move(ResourceKind Kind, AuditCause Cause, bool IsFailback, TimeSpan Duration);
+public readonly record struct Move(ResourceKind Kind, AuditCause Cause, bool IsFailback, TimeSpan Duration)
+{
+    /// <summary>Time of the start, according to the log.</summary>
+    public DateTimeOffset At { get; init; }
+
+    /// <summary>Null: the move was planned.</summary>
+    public MoveFault? Fault { get; init; }
+}
+
+/// <summary>The fault that has caused a move.</summary>
+/// <param name="Node">The former owner.</param>
+/// <param name="Since">By this node's clock.</param>
+public sealed record MoveFault(NodeId Node, TimeSpan Since);

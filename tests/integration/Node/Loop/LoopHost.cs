@@ -78,7 +78,7 @@ internal sealed class LoopHost : IAsyncDisposable
             Router: new RouterPath(() => []),
             Compaction: new LogCompaction(log, history, NullLogger<LogCompaction>.Instance),
             History: history,
-            Meter: new EventMeter(),
+            Meter: new EventMeter(self),
             LeaseMargin: new LeaseMargin(),
             SpoolDir: spool);
         Loop = new NodeLoop(Parts, Said);

@@ -5,6 +5,7 @@ using Drcm.Node.History.Metrics;
 using Drcm.Node.Loop;
 using Drcm.Node.Service.Http;
 using Drcm.Node.Service.Scraping;
+using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.Property.Tests.Views.Alerts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
@@ -12,6 +13,7 @@ using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Status;
 using Microsoft.AspNetCore.Builder;
@@ -24,7 +26,7 @@ namespace Drcm.Property.Tests.Project.Interfaces;
 internal static partial class MetricNames
 {
     /// <summary>Labels whose values are numbers, or names from a cluster.</summary>
-    private static readonly string[] OpenLabels = ["node", "peer", "slot", "database", "version", "le"];
+    private static readonly string[] OpenLabels = ["node", "peer", "slot", "group", "database", "version", "le"];
 
     public static async Task<List<string>> AllAsync()
     {
@@ -43,7 +45,9 @@ internal static partial class MetricNames
     private static async Task<string> ScrapeAsync()
     {
         var figures = new Figures();
-        using var gauges = new NodeGauges(AlertWorld.N3, figures, new EventMeter(), new TransportCounts(), () => 0, new TransportCounters(), () => 0, () => new LogIndex(1));
+        using var gauges = new NodeGauges(
+            AlertWorld.N3, figures, AfterAFailover(), new TransportCounts(), () => 0, new TransportCounters(),
+            () => 0, () => new LogIndex(1));
         using var provider = MetricsExport.Start("", "");
         Record();
         await using var services = new ServiceCollection().BuildServiceProvider();
@@ -56,6 +60,20 @@ internal static partial class MetricNames
         context.Response.Body = body;
         await app.Build()(context);
         return Encoding.UTF8.GetString(body.ToArray());
+    }
+
+    private static EventMeter AfterAFailover()
+    {
+        var (run, meter, state) = (new StoryRun(), new EventMeter(AlertWorld.N3), ClusterState.Empty);
+        foreach (var line in (string[])["config three", "boot n1 n2 n3", "run", "die n1", "expire n1 by n2 n3", "run"])
+            Verbs.Run(run, line);
+        foreach (var (index, batch, _) in run.Cluster.Log)
+        {
+            var applied = Transition.Apply(state, index, batch);
+            state = applied.State;
+            meter.Applied(TimeSpan.Zero, state, applied.Events, isNews: true, _ => null);
+        }
+        return meter;
     }
 
     /// <summary>Records each event metric once for every value of its label.</summary>
@@ -97,6 +115,7 @@ internal static partial class MetricNames
                 [new LinkFigures(other, 1, 1, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero)], TimeSpan.Zero, default, default, HasQuorum: true, 2, 2,
                 [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)], TimeSpan.Zero)
             {
+                Status = world.Status,
                 Replicas = DatabaseStatus.Readings(Shop(), world.State).ToLookup(reading => reading.Gauge),
             };
         }

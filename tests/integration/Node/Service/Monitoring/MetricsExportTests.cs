@@ -45,6 +45,27 @@ public sealed class MetricsExportTests
         Assert.Contains("""resource="application:a \"b\",c=\"d\" \\ <b>"} 1""", text, StringComparison.Ordinal);
     }
 
+    /// <summary>Each new owner of a slot is a new series.</summary>
+    [Fact]
+    public async Task Scrape_AllSlotsChangeTheirOwner_EachHasOneSeries()
+    {
+        const int slots = 100;
+        await using var served = await ServedHttp.StartAsync();
+        var owner = 0;
+        using var growing = new GrowingMeter(m => m.CreateObservableGauge("drcm_test_owner", () =>
+            Enumerable.Range(0, slots).Select(i => new Measurement<int>(1, new("slot", i), new("node", owner)))));
+
+        for (; owner < 5; owner++)
+        {
+            growing.MakeRoom([.. Enumerable.Range(0, slots).Select(slot => (slot, owner))]);
+            var text = await served.Client.GetStringAsync(
+                new Uri("/metrics", UriKind.Relative), TestContext.Current.CancellationToken);
+
+            var series = $"drcm_test_owner{{node=\"{owner}\"";
+            Assert.Equal(slots, text.Split('\n').Count(line => line.StartsWith(series, StringComparison.Ordinal)));
+        }
+    }
+
     /// <summary>OpenTelemetry fixes the number of series of an instrument when it is created, and combines all further ones as "overflow".</summary>
     [Theory]
     [InlineData(true)]

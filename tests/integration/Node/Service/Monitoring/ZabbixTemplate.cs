@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Node.Service.Monitoring;
 
@@ -26,10 +28,18 @@ internal static class ZabbixTemplate
                 .Contains($"{(int)answer.StatusCode}", StringComparer.Ordinal);
             answers[$"{item["key"]}"] = isAccepted ? await answer.Content.ReadAsStringAsync(cancellationToken) : "";
         }
+        // An item that passes the text of its master on, unless a pattern matches.
+        foreach (var item in All(template["items"]))
+        {
+            if (item["preprocessing"]?[0] is not { } step || $"{step["type"]}" != "NOT_MATCHES_REGEX") continue;
+            var text = answers[$"{item["master_item"]!["key"]}"];
+            var isDiscarded = Regex.IsMatch(text, $"{step["parameters"]![0]}", RegexOptions.None, Wait.Limit);
+            answers[$"{item["key"]}"] = isDiscarded ? "" : text;
+        }
         var rules = All(template["discovery_rules"]).ToArray();
         return
         [
-            .. All(template["items"]).Where(i => i["url"] is null).Concat(rules)
+            .. All(template["items"]).Where(i => !answers.ContainsKey($"{i["key"]}")).Concat(rules)
                 .Concat(rules.SelectMany(r => All(r["item_prototypes"])))
                 .Where(i => !HasValue(i, answers[$"{i["master_item"]!["key"]}"])).Select(i => $"{i["key"]}"),
         ];
