@@ -1,4 +1,4 @@
-# /etc/grafana/provisioning/dashboards/drcm.yml; cluster.json goes to the directory that it names.
+# /etc/grafana/provisioning/dashboards/drcm.yml; cluster.json and clusters.json go to the directory that it names.
 apiVersion: 1
 providers:
   - name: drcm

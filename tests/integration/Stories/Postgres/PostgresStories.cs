@@ -20,8 +20,8 @@ public sealed partial class PostgresStories
         TestContext.Current.SendDiagnosticMessage($"{report}");
         Assert.Empty(report.Lost);
         Assert.NotEqual(0, report.Acknowledged);
-        var dashboard = DashboardFile.Expressions(Path.Combine(RepositoryScripts.Root, "ops/grafana/dashboards/cluster.json"), "test");
-        var shown = dashboard.SelectMany(e => DatabaseMetric().Matches(e.Expression)).Select(m => m.Value).Distinct().ToArray();
+        var dashboard = new DashboardFile("cluster.json").Expressions;
+        var shown = dashboard.SelectMany(e => DatabaseMetric().Matches(e)).Select(m => m.Value).Distinct().ToArray();
         Assert.NotEmpty(shown);
         Assert.All(shown, name => Assert.Contains($"\n{name}{{", report.Metrics, StringComparison.Ordinal));
     }

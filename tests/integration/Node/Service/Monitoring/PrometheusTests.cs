@@ -36,11 +36,12 @@ public sealed partial class PrometheusTests
 
         await TakeOverAndBackAsync(cluster, prometheus, page).WaitAsync(TestContext.Current.CancellationToken);
 
-        var panels = DashboardFile.Expressions(Path.Combine(Ops, "grafana", "dashboards", "cluster.json"), "test");
-        await Assert.AllAsync(panels.Where(e => !IsOfDatabase(e.Expression)), async e => await HasValueAsync(prometheus, e.Panel, e.Expression));
+        string[] panels = [.. new DashboardFile("cluster.json").Expressions];
+        await Assert.AllAsync(panels, expression => prometheus.QueryAsync(expression, Ended));
         var rules = await prometheus.RulesAsync(Ended);
         Assert.All(rules, r => Assert.True(r.Health == "ok", $"{r.Name}: {r.Health} {r.Error}"));
-        await Assert.AllAsync(Names(rules.Select(r => r.Query)).Where(n => !IsOfDatabase(n)), async n => await HasValueAsync(prometheus, n, n));
+        var used = Names(panels.Concat(rules.Select(r => r.Query))).Where(name => !IsOfReplicas(name));
+        await Assert.AllAsync(used, name => HasValueAsync(prometheus, name, $"last_over_time({name}[1h])"));
         await CheckScrapeAsync(cluster);
         // Checks the check itself: it has to fail for a name that does not exist.
         await Assert.ThrowsAnyAsync<Exception>(() => HasValueAsync(prometheus, "misspelt", "max(drcm_takeover_total)"));
@@ -109,8 +110,8 @@ public sealed partial class PrometheusTests
         },
         Ended);
 
-    /// <summary>Seen by <see cref="Stories.Postgres.PostgresStories"/>, which has one.</summary>
-    private static bool IsOfDatabase(string expression) => expression.Contains("drcm_database_", StringComparison.Ordinal);
+    /// <summary>This cluster has no replicated data. <see cref="DashboardStories"/> has a database.</summary>
+    private static bool IsOfReplicas(string name) => name.Split('_') is ["drcm", "database" or "disk" or "sync", ..];
 
     private static string HttpOf(LoopbackCluster cluster, int node) => $"{cluster.Address(node)}:{cluster.HttpPort}";
 

@@ -1,0 +1,90 @@
+// The rows about replicated data.
+const look = require('./looks.cjs');
+const { graph, dots, timeline, table } = require('./panels.cjs');
+
+/** Keeps the row of a database or disk while no node reports it. */
+const orUnknown = ({ drcm, known, constant }, name, by) =>
+  `or (${constant(-1, `last_over_time(${drcm(name)}[$__range])`, by)} unless on () ${known('maintenance')})`;
+
+function databases(q) {
+  const { known, constant } = q;
+  const least = (name) => `min by (database) ${known(name)} ${orUnknown(q, name, 'database')}`;
+  const ofCopy = (name) => ({ '{{database}} on {{node}}': `max by (database, node) ${known(name)}` });
+  const roles = ['down', 'promoting', 'standby', 'primary']
+    .map((role, value) => constant(value, known('database_role', `role="${role}"`), 'database, node'));
+  const primary = `count by (database, node) ${known('database_role', 'role="primary"')}`;
+  return [
+    table('Databases', 'A replica is ready if it could take over now without losing an acknowledged commit.', [12, 8],
+      { field: 'Replicas ready' }, [
+        { name: 'Database', label: 'database' },
+        { name: 'Serves', expr: least('database_primary'), look: look.wanted },
+        { name: 'Primary', label: 'node', expr: `topk by (database) (1, ${primary})` },
+        {
+          name: 'Replicas ready', expr: least('database_standby_ready'),
+          look: { ...look.words(look.unknown), ...look.colours('red', [1, 'green']) },
+        },
+        { name: 'Synchronous', expr: `min by (database) ${known('database_awaited_copies')}` },
+        { name: 'Archive at risk', expr: `max by (database) ${known('database_archive_at_risk')}`, look: look.feared },
+      ]),
+    timeline('Database roles', 'A gap: the node was down, or there was no quorum.', [12, 8], '{{database}} on {{node}}',
+      roles.join(' or '),
+      look.words([0, 'down', 'red'], [1, 'promoting', 'orange'], [2, 'replica', 'blue'], [3, 'primary', 'green'])),
+    graph('Replicas ready', 'At 0, a failure of the primary stops the database until that host is back.', 'none', {
+      '{{database}}':
+        `min by (database) ${q.current(`min_over_time(${q.drcm('database_standby_ready')}[$__rate_interval])`)}`,
+    }),
+    graph('Replication lag', 'WAL that a replica lacks.', 'bytes', ofCopy('database_behind_bytes')),
+    graph('Replay delay', 'Age of the data that queries on a replica see.', 's', ofCopy('database_delay_seconds')),
+  ];
+}
+
+function disks(q) {
+  const { known } = q;
+  const copies = `min by (disk, node) ${known('disk_ready')}`;
+  const ready = q.current(`min_over_time(${q.drcm('disk_ready')}[$__rate_interval])`);
+  return [
+    table('Disks', 'A copy is ready if its node has the file system, or could take it over.', [8, 8],
+      { field: 'Copies ready' }, [
+        { name: 'Disk', label: 'disk' },
+        {
+          name: 'Copies ready', expr: `sum by (disk) (${copies}) ${orUnknown(q, 'disk_ready', 'disk')}`,
+          look: { ...look.words(look.unknown), ...look.colours('red', [1, 'orange'], [2, 'green']) },
+        },
+        {
+          name: 'Split brain', look: look.feared,
+          expr: `max by (disk) ${known('disk_split_brain')} ${orUnknown(q, 'disk_split_brain', 'disk')}`,
+        },
+      ]),
+    timeline('Disk copies ready', 'Each step shows its worst state.', [8, 8], '{{disk}} on {{node}}',
+      `min by (disk, node) ${ready}`, look.wanted),
+    graph('Data out of sync', 'Data that DRBD still has to copy.', 'bytes',
+      { '{{disk}} on {{node}}': `max by (disk, node) ${known('disk_out_of_sync_bytes')}` }),
+  ];
+}
+
+function directories({ drcm }) {
+  // A former owner still reports its last push, so only the node with the newest one counts.
+  const ages = drcm('sync_complete_age_seconds');
+  const age = `min by (replication, instance, to) (${ages}`
+    + ` and on (replication, instance) bottomk by (replication) (1, ${ages}))`;
+  return [
+    table('Directories', 'A failover loses the changes since the last complete push. A node that has received none'
+      + ' since the sender\'s daemon started is missing here.', [8, 8], { field: 'Age', desc: true }, [
+      { name: 'Directory', label: 'replication' },
+      { name: 'From', label: 'instance' },
+      { name: 'To', label: 'to' },
+      { name: 'Age', expr: age, look: { unit: 's' } },
+    ]),
+    graph('Age of the copies', 'Time since the last complete push.', 's', { '{{replication}} on {{to}}': age }),
+    dots('Failed pushes', 'Pushes that failed or were refused, since the daemons started.', 'none', {
+      '{{replication}}: {{outcome}}':
+        `sum by (replication, outcome) (${drcm('sync_pushes_total', 'outcome=~"failed|refused"')})`,
+    }),
+  ];
+}
+
+module.exports = (q) => [
+  { title: 'Databases', panels: databases(q) },
+  { title: 'Disks (DRBD)', panels: disks(q) },
+  { title: 'Replicated directories', panels: directories(q) },
+];
