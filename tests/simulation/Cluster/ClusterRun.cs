@@ -5,6 +5,7 @@ using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Simulation.Cluster;
 
@@ -61,6 +62,9 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         World.Heal();
         // A host that was left behind by a recovery may join only with an empty spool.
         foreach (var lost in RecoveryState.StillLost(World.Truth).ToArray()) World.Hosts[lost].Erase();
+        // A node that was being removed is no longer among the lost ones.
+        foreach (var host in World.Hosts.Values.Where(h => Recovering.IsDiscarded(World.Truth, h.Id, h.Identity)))
+            host.Erase();
         World.Say("--- everything is healed");
         var healed = World.Now;
         var isTroubled = World.Hosts.Values.Any(h => h.IsTroubled) || World.Truth.Nodes.Values.Any(n => n.Standby == StandbyKind.Trouble);

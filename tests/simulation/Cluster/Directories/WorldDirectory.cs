@@ -79,7 +79,8 @@ internal sealed class WorldDirectory
 
         // A write during the last pushes may reach only some nodes. The former owner still has to set it aside.
         bool Keeps(WorldFolder other) => other.Aside.Contains(before)
-            || (other != folder && other.Record?.Stage >= CopyStage.Stopped && other.Files[name] == before);
+            || (other != folder && other.Files[name] == before
+                && other.Record is { Stage: >= CopyStage.Stopped } or { Stage: CopyStage.Receiving, AtMost: null });
     }
 
     public void SetAside(WorldFolder folder, int name)
