@@ -44,7 +44,7 @@ internal static class StatusGauges
     private static NodeValue ValueOf(ClusterStatus status, NodeLine node) => node switch
     {
         { Status: NodeStatus.Pending } => NodeValue.Pending,
-        { Status: not NodeStatus.Up } => NodeValue.Down,
+        { IsUp: false } => NodeValue.Down,
         { Standby: not StandbyKind.None } => NodeValue.Standby,
         _ when status.Wishes.Any(w => w.Kind == WishKind.Maintenance && w.Subject == node.Name) =>
             NodeValue.Maintenance,

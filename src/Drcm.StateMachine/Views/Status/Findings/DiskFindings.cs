@@ -13,7 +13,7 @@ internal static class DiskFindings
         foreach (var line in status.Disks)
         {
             if (line.SplitBrain is { } split) yield return SplitBrain(line, split);
-            foreach (var finding in Unprotected(line)) yield return finding;
+            foreach (var finding in Unprotected(status, line)) yield return finding;
             foreach (var copy in line.Copies.Where(c => c.IsFrozen))
             {
                 yield return new(HealthLevel.Degraded, "frozen-writes", [copy.Node, line.Slot],
@@ -72,7 +72,7 @@ internal static class DiskFindings
     public static string Demotion(DiskLine line) => $"drbdadm secondary {line.Disk}";
 
     /// <summary>What lets the copies diverge, before they have done so.</summary>
-    private static IEnumerable<Finding> Unprotected(DiskLine line)
+    private static IEnumerable<Finding> Unprotected(ClusterStatus status, DiskLine line)
     {
         ImmutableArray<string> primaries = [.. line.Copies.Where(c => c.IsPrimary).Select(c => c.Node)];
         if (primaries.Length > 1 && line.SplitBrain is null)
@@ -83,7 +83,9 @@ internal static class DiskFindings
         }
         if (line.IsUnguarded)
         {
-            yield return new(HealthLevel.Degraded, "disk-unguarded", [line.Owner!, line.Slot],
+            // An upgrade waits for HEALTHY after each node.
+            var level = status.Cluster.FeatureLevel < FeatureLevel.Fifth ? HealthLevel.Good : HealthLevel.Degraded;
+            yield return new(level, "disk-unguarded", [line.Owner!, line.Slot],
                 $"DRBD on {line.Owner} may write to {line.Disk} without its peer and without asking drcm, so a "
                     + "failover waits for fencing, and may lose writes",
                 $"correct the options that drcm config check names there, then run drbdadm adjust {line.Disk}");

@@ -33,7 +33,7 @@ internal sealed class StatusComparison(PrometheusServer prometheus, bool hasNewM
 
     private static string Rows(IEnumerable<string> rows) => string.Join(", ", rows.Order(StringComparer.Ordinal));
 
-    private static int Down(ClusterStatus status) => status.Nodes.Count(node => node.Status != NodeStatus.Up);
+    private static int Down(ClusterStatus status) => status.Nodes.Count(node => !node.IsUp);
 
     private static string StateOf(SlotLine slot) => slot switch
     {
@@ -62,7 +62,7 @@ internal sealed class StatusComparison(PrometheusServer prometheus, bool hasNewM
 
     private async Task TablesAsync(ClusterStatus status)
     {
-        var nodes = status.Nodes.Select(n => $"{n.Name} {Known(status, n.Status == NodeStatus.Up ? "up" : "down")}");
+        var nodes = status.Nodes.Select(n => $"{n.Name} {Known(status, n.IsUp ? "up" : "down")}");
         await PanelAsync("Nodes", "State", "node value", Rows(nodes));
         var slots = status.Slots.Select(slot => $"{slot.Slot} {Known(status, StateOf(slot))}");
         await PanelAsync("Resources", "State", "slot value", Rows(slots));
