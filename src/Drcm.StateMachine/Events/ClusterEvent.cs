@@ -35,7 +35,12 @@ public sealed record ClusterConfigured(string Definition, string File = "") : Cl
 /// <summary>A daemon introduced itself (O9). Reports of older incarnations are void from here on; a new boot id frees
 /// what the old boot ran.</summary>
 /// <param name="Identity">UUID of its spool (O12); empty: unknown. If it has changed, the promises and votes of the old spool are lost.</param>
-public sealed record NodeStarted(NodeId Node, Incarnation Incarnation, string BootId, string Identity = "") : ClusterEvent(EventTable.NodeStarted);
+public sealed record NodeStarted(NodeId Node, Incarnation Incarnation, string BootId, string Identity = "")
+    : ClusterEvent(EventTable.NodeStarted)
+{
+    /// <summary>After a reboot: how long ago the node fell silent, if no quorum could declare it down.</summary>
+    public TimeSpan Delay { get; init; }
+}
 
 /// <summary>The node may own slots; its index is the node's new epoch and round (O5).</summary>
 public sealed record NodeUp(NodeId Node, Incarnation Incarnation) : ClusterEvent(EventTable.NodeUp);

@@ -23,7 +23,12 @@ internal static class EventTable
 
     public static readonly EventType NodeStarted = Add<NodeStarted>(
         "node.started",
-        (ref f, e) => new(f.Node(e?.Node), f.Run(e?.Incarnation), f.Name(e?.BootId), f.HasMore(e?.Identity.Length > 0) ? f.Name(e?.Identity) : ""),
+        (ref f, e) => new(
+            f.Node(e?.Node), f.Run(e?.Incarnation), f.Name(e?.BootId),
+            f.HasMore(e?.Identity.Length > 0) ? f.Name(e?.Identity) : "")
+        {
+            Delay = f.HasMore(e?.Delay > TimeSpan.Zero) ? f.Span(e?.Delay) : default,
+        },
         (e, _) => new(e.Node, Detail: $"incarnation {e.Incarnation}, boot {e.BootId}"));
 
     public static readonly EventType NodeUp = Add<NodeUp>("node.up", (ref f, e) => new(f.Node(e?.Node), f.Run(e?.Incarnation)), (e, _) => new(e.Node));

@@ -12,10 +12,20 @@ internal static class EventDelays
         state.Level >= FeatureLevel.Fifth && owner.Clock - slot.LeaseEndedAt is { Ticks: > 0 } age ? age : default;
 
     /// <summary>The time since a majority has expired the node; zero if the event follows within D.</summary>
-    public static TimeSpan OfDeath(ClusterState state, LeaderView view, NodeId node, ImmutableArray<NodeId> expiredBy)
-    {
-        var ages = expiredBy.Select(voter => view.Reports[voter].Report.Expiries.First(e => e.Node == node).Age);
-        var age = ages.OrderDescending().ElementAtOrDefault(state.Majority - 1);
-        return state.Level >= FeatureLevel.Fifth && age > state.Definition!.Timing.DeadAfter ? age : default;
-    }
+    public static TimeSpan OfDeath(ClusterState state, LeaderView view, NodeState node) =>
+        ExpiredFor(state, view, node, state.Majority) is var age && age > state.Definition!.Timing.DeadAfter
+            ? age
+            : default;
+
+    /// <summary>The time since a node fell silent that is back after a reboot. It makes the majority itself.</summary>
+    public static TimeSpan OfReboot(ClusterState state, LeaderView view, NodeState node) =>
+        node.Status == NodeStatus.Up && ExpiredFor(state, view, node, state.Majority - 1) is { Ticks: > 0 } age
+            ? age + state.Definition!.Timing.DeadAfter
+            : default;
+
+    /// <summary>The time since so many voters have expired the node; zero: fewer have.</summary>
+    private static TimeSpan ExpiredFor(ClusterState state, LeaderView view, NodeState node, int voters) =>
+        state.Level < FeatureLevel.Fifth ? default : Suspicion.Of(state, view, node).By
+            .Select(voter => view.Reports[voter].Report.Expiries.First(expiry => expiry.Node == node.Id).Age)
+            .OrderDescending().ElementAtOrDefault(voters - 1);
 }

@@ -26,7 +26,10 @@ internal static class Introduce
                     ? $"again; {Sentences.Unless(plan.State, id, "its resources stay assigned to it")}"
                 : $"after a reboot; {Sentences.Unless(plan.State, id, "its resources are free")}";
             plan.Emit(
-                new NodeStarted(id, heard.Report.Incarnation, heard.Report.BootId, heard.Report.Identity),
+                new NodeStarted(id, heard.Report.Incarnation, heard.Report.BootId, heard.Report.Identity)
+                {
+                    Delay = node.BootId == heard.Report.BootId ? default : EventDelays.OfReboot(plan.State, view, node),
+                },
                 $"drcmd on {id} started {what}{OtherSpool(node, heard.Report)}{KilledAtDeadline(heard.Report)}");
         }
     }

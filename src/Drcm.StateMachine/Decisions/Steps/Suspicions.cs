@@ -22,7 +22,7 @@ internal static class Suspicions
                     || node.OriginalSince is not null || Originals.IsOne(view, node))) continue;
             var suspicion = Suspicion.Of(plan.State, view, node);
             if (suspicion.By.Length < plan.State.Majority) continue;
-            var delay = EventDelays.OfDeath(plan.State, view, node.Id, suspicion.By);
+            var delay = EventDelays.OfDeath(plan.State, view, node);
             plan.Emit(
                 new NodeDown(node.Id, node.Round, suspicion.By) { Delay = delay },
                 $"node {node.Id} is down: {suspicion.By.Length} of {plan.State.Voters.Count} voters ({Words.List(suspicion.By)}) "

@@ -104,7 +104,10 @@ public sealed class AuditTrail
     /// <summary>How long the event has waited, at most since the slot started: a clock may have been set.</summary>
     private static TimeSpan DelayOf(ClusterEvent @event, SlotState? former, AuditMoment moment)
     {
-        var delay = @event switch { NodeDown e => e.Delay, ResourceStopped e => e.Delay, _ => TimeSpan.Zero };
+        var delay = @event switch
+        {
+            NodeDown e => e.Delay, NodeStarted e => e.Delay, ResourceStopped e => e.Delay, _ => TimeSpan.Zero,
+        };
         return moment.At - former?.Since is { Ticks: > 0 } age ? TimeOrder.Earliest(delay, age) : TimeSpan.Zero;
     }
 

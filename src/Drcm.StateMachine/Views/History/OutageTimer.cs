@@ -37,6 +37,7 @@ public sealed class OutageTimer
         {
             NodeDown { Delay.Ticks: > 0 } late => state.Definition!.Timing.DeadAfter + late.Delay,
             NodeDown down => heardAgo(down.Node),
+            NodeStarted rebooted => rebooted.Delay,
             ResourceStopped stopped => stopped.Delay,
             _ => null,
         });

@@ -31,6 +31,7 @@ public sealed class StatementTests
     public void Run_StoryOfAFalseStatement_HoldsWithTheRealOnes(string story) => Holds(ClusterBreak.StoryOf(story));
 
     [Theory]
+    [InlineData(4, true, false)]
     [InlineData(10, true, false)]
     [InlineData(12, true, false)]
     [InlineData(2, true, true)]
