@@ -28,6 +28,7 @@ identity_of() {
 # $1: directory, $2: the site's options as one word.
 back_up_directory() {
     local identity push_keeps=$kept
+    check_source "${1%/}" || return 0
     identity=$(identity_of "$1")
     ! grep -qxF -- "$identity" <<<"$recorded" || push_keeps=''
     echo "$identity" >>"$identities"
@@ -93,8 +94,10 @@ back_up() {
     for list in "${lists[@]}"; do run_lists "$list" || sync_failures=$((sync_failures + 1)); done
     identities=$(cat -- "$identities" && rm -- "$identities")
     [ "$identities" = "$recorded" ] || report_kept "$kept"
-    [ "$sync_failures" = 0 ] || return 1
+    # A run that has failed adds no directory to the record, but drops those that it found missing or empty.
+    [ "$sync_failures" = 0 ] || identities=$(grep -xF -- "$recorded" <<<"$identities")
     [ "$identities" = "$recorded" ] || on_storage "echo '$identities' >'$record'" || return 1
+    [ "$sync_failures" = 0 ]
 }
 
 log_errors_of back_up

@@ -13,6 +13,8 @@ choose_options() {
     read -rd '' -a words <<<"$1"
     # Without --numeric-ids, rsync maps owners and the entries of ACLs by name.
     rsync_options=(--archive --hard-links --acls --xattrs --sparse --force --protect-args --timeout=60)
+    # Nodes compare nanoseconds, or a change of the same size just after a push would never be copied.
+    [ -z "${push_list:-}" ] || rsync_options+=(--modify-window=-1)
     for word in "${words[@]}"; do
         why=$(why_refused "$word")
         if [ -n "$why" ]; then

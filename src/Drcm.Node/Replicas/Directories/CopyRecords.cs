@@ -75,6 +75,16 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         }
     }
 
+    /// <summary>Records which directories of the owner are missing or empty, and so are not pushed now.</summary>
+    public void NoteMissing(CopyName name)
+    {
+        foreach (var (directory, _) in All(name))
+        {
+            if (BestEffort.Read(() => directory.Length > 0 && DirectoryLook.IsEmpty(directory), true))
+                Change(new CopyPlace(name, directory), record => record.Missing());
+        }
+    }
+
     /// <summary>Records that the resource has stopped in order, before the last push.</summary>
     public void Stopping(CopyPlace place, LogIndex token)
     {

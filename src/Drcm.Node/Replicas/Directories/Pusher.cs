@@ -39,7 +39,7 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
         var place = CopyPlace.Of(row);
         if (DirectoryCheck.WhyNotSource(row) is { } unfit)
         {
-            if (copies.Records.Of(place) is not null) copies.Records.Change(place, record => record.Missing());
+            copies.Records.NoteMissing(place.Name);
             return new(PushOutcome.Refused, unfit);
         }
         if (WhyNoTools(row) is { } missing) return new(PushOutcome.Refused, missing);

@@ -87,6 +87,8 @@ public static class RsyncWords
     private static ImmutableArray<string> Common(ReplicationDefinition row, RsyncTarget target) =>
     [
         "--archive", "--stats", "--no-h", "--protect-args", $"--timeout={SilenceSeconds}",
+        // With whole seconds, a change of the same size just after a push would never be copied.
+        "--modify-window=-1",
         $"--exclude=*{AsideRule.Mark}*/",
         .. row.Exclude.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pattern => $"--filter=- {pattern}"),
         "--rsh", Shell(row),

@@ -201,6 +201,31 @@ public sealed class SetAsideStories
     }
 
     [Fact]
+    public async Task Script_OwnersDirectoryWasEmptyMeanwhile_KeepsTheOnlyCopy()
+    {
+        const string site = $"mkdir {Www}; echo RsyncMirror {Www} >/etc/drcm/my_cluster_conf/testfs_sync_list.sh";
+        await using var cluster = await SyncCluster.StartAsync("", $"{site}; echo only >{Www}/a", site);
+        await cluster.OnAsync(1, SyncCluster.Script);
+
+        await cluster.OnAsync(1, $"rm {Www}/a; {SyncCluster.Script} || true; touch {Www}/app.log");
+        await cluster.OnAsync(1, SyncCluster.Script);
+
+        Assert.Equal("a=only", await cluster.AsideAsync(2, Www));
+    }
+
+    [Fact]
+    public async Task Push_FileChangesWithinOneSecondAndKeepsItsSize_IsCopied()
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo 1 >{Www}/a; touch -d @9.1 {Www}/a", $"mkdir {Www}");
+        await cluster.OnAsync(1, Push);
+
+        await cluster.OnAsync(1, $"echo 2 >{Www}/a; touch -d @9.2 {Www}/a; {Push}");
+
+        Assert.Equal("2", await cluster.OnAsync(2, $"cat {Www}/a"));
+    }
+
+    [Fact]
     public async Task Script_ListThatEarlierScriptsDidNotRead_KeepsWhatItsFirstPushReplaces()
     {
         const string site = $"""

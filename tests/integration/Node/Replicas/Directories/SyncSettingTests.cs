@@ -122,16 +122,17 @@ public sealed class SyncSettingTests
     }
 
     [Theory]
-    [InlineData("RsyncMirror")]
-    [InlineData("RYSNCcopyargs=-azq; RsyncCopy")]
-    public async Task Backup_DiskBelowTheDirectoryIsLost_KeepsItsFilesThroughLaterBackups(string mode)
+    [InlineData("RsyncMirror", "umount a/disk")]
+    [InlineData("RsyncMirror", "mv a/disk/file b; backup_to_shared_storage.sh || true; touch a/disk/x", "a/disk")]
+    [InlineData("RYSNCcopyargs=-azq; RsyncCopy", "umount a/disk")]
+    public async Task Backup_DiskIsLostOrEmptied_KeepsItsFiles(string mode, string loss, string listed = "a")
     {
         await using var network = await ReadyAsync();
 
         await OnAsync(network.Hosts[0], $"""
-            echo '{mode} /var/files/a' >$conf/web_shared_storage_sync_list.sh
+            echo '{mode} /var/files/{listed}' >$conf/web_shared_storage_sync_list.sh
             mkdir a/disk; mount -t tmpfs disk a/disk; echo only >a/disk/file; backup_to_shared_storage.sh
-            umount a/disk; backup_to_shared_storage.sh
+            {loss}; backup_to_shared_storage.sh
             echo another >a/disk/file; backup_to_shared_storage.sh
             """);
 
