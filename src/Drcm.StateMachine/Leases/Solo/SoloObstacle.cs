@@ -45,7 +45,8 @@ internal static class SoloObstacles
     /// <summary>Both nodes run, but one has no vote, and the other may not continue alone beside it.</summary>
     public static string LostSpool(NodeId node, NodeId other) =>
         $"{node} has lost its spool; if this lasts, switch {node} off, "
-        + $"run drcm node confirm-down {ShellWords.Quoted(node)} on {other}, and start {node} again";
+        + $"run drcm node confirm-down {ShellWords.Quoted(node)} on {other}, and start {node} again. "
+        + $"{node} may have the newest data, so accept no loss before it is back";
 
     private static string Confirm(NodeId peer) => $"once you have seen that {peer} is off: drcm node confirm-down {ShellWords.Quoted(peer)}";
 }

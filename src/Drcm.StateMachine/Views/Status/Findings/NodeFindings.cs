@@ -139,7 +139,7 @@ internal static class NodeFindings
     /// <summary>What runs elsewhere instead of on a node that is down, databases first: the slots that are at home
     /// there, and those that it may run and that have started since.</summary>
     public static IEnumerable<SlotLine> TakenFrom(ClusterStatus status, NodeLine node) => status.Slots
-        .Where(s => s.Phase == SlotPhase.Started && s.Owner != node.Name)
+        .Where(s => s is { Phase: SlotPhase.Started, IsUnconfirmed: false } && s.Owner != node.Name)
         .Where(s => s.Home == node.Name || (s.Since > node.Since && s.Backups.Contains(node.Name)))
         .OrderBy(s => !status.Databases.Any(database => database.Database == s.Resource));
 

@@ -1,11 +1,12 @@
+using Drcm.StateMachine.Views.Alerts;
 using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
 using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
 
 /// <summary>Findings about nodes and slots that are well in the log, but not according to the keep-alives.</summary>
-/// <remarks>They raise no alert. An alert is an entry of the log, and a node that serves but cannot receive entries
-/// would lose its lease by it (O7).</remarks>
+/// <remarks>They raise an alert only if a majority is missing. An alert is an entry of the log, and a node that serves
+/// but cannot receive entries would lose its lease by it (O7).</remarks>
 internal static class SilenceFindings
 {
     /// <summary>Without a quorum, the finding about that says that nothing is known of other nodes.</summary>
@@ -43,13 +44,23 @@ internal static class SilenceFindings
         return new(isBlocked || !slots.IsEmpty ? Critical : Degraded, "node-silent", [node.Name, .. slots],
             $"{node.Doubt}, but is not declared down: {why}"
                 + (slots.IsEmpty ? "" : $". {Names(slots)} may be down, and no other node takes {It(slots)} over"),
-            remedy);
+            remedy)
+        {
+            Incidents = isBlocked ? [NoMajority(node, $"{node.Name} is silent, and cannot be declared down", why)] : [],
+        };
     }
 
     private static Finding Expired(ClusterStatus status, NodeLine node) => new(
         CanHaveLease(status, node) ? Degraded : Critical, "node-expired", [node.Name],
         $"The lease of {node.Name} is not renewed by {Names(node.ExpiredBy)}",
-        $"check the network between them, and whether {node.Name} can write its log and reach the leader");
+        $"check the network between them, and whether {node.Name} can write its log and reach the leader")
+    {
+        Incidents = CanHaveLease(status, node) ? [] :
+            [NoMajority(node, $"{node.Name} gets no lease", $"It is not renewed by {Names(node.ExpiredBy)}")],
+    };
+
+    private static Incident NoMajority(NodeLine node, string what, string why) =>
+        new(IncidentKind.NoQuorum, node.Name, null, what, why);
 
     private static bool CanHaveLease(ClusterStatus status, NodeLine node) =>
         NodesWith(status, voter => voter is { IsVoter: true, IsUp: true })
