@@ -557,3 +557,18 @@ tests:
         eval_time: 45m
         exp_samples:
           - { labels: 'cluster_slot:drcm_slot_started:avg1d{cluster="web",kind="ip",slot="ip:web@n1"}', value: 1 }
+
+  - name: only the node that stayed on has counted an outage without a quorum
+    interval: 15s
+    input_series:
+      - { series: 'up{job="drcm",cluster="web",instance="n1"}', values: '0x9 1x10' }
+      - { series: 'up{job="drcm",cluster="web",instance="n3"}', values: '1x20' }
+      - { series: 'drcm_quorum_margin{cluster="web",instance="n1"}', values: '_x10 0x10' }
+      - { series: 'drcm_quorum_margin{cluster="web",instance="n3"}', values: '-1x9 0x10' }
+      - { series: 'drcm_slot_outage_seconds_total{cluster="web",instance="n1",slot="ip:a@n1"}', values: '_x10 0x10' }
+      - { series: 'drcm_slot_outage_seconds_total{cluster="web",instance="n3",slot="ip:a@n1"}', values: '0x9 80x10' }
+    promql_expr_test:
+      - expr: sum(cluster_slot:drcm_slot_outage_seconds:rate2m) > bool 0.5
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{}', value: 1 }

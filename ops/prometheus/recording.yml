@@ -27,11 +27,13 @@ groups:
         expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(drcm_log_flush_duration_seconds_bucket[5m])))
       - record: instance:drcm_log_append_duration_seconds:p99_5m
         expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(drcm_log_append_duration_seconds_bucket[5m])))
-      # A node that is cut off does not see that another one has taken over. It counts only if no node has a majority.
+      # A node that is cut off does not see that another one has taken over. One that was off has missed the outage.
+      # They count only if all nodes are like that.
       - record: cluster_slot:drcm_slot_outage_seconds:rate2m
         expr: >-
           max by (cluster, slot, kind) (rate(drcm_slot_outage_seconds_total[2m])
-          unless on (cluster, instance) min_over_time(drcm_quorum_margin[2m]) < 0)
+          unless on (cluster, instance)
+          (min_over_time(drcm_quorum_margin[2m]) < 0 or min_over_time(up{job="drcm"}[2m]) == 0))
           or max by (cluster, slot, kind) (rate(drcm_slot_outage_seconds_total[2m]))
       - record: cluster_slot:drcm_slot_availability:ratio1d
         expr: 1 - avg_over_time(cluster_slot:drcm_slot_outage_seconds:rate2m[1d])

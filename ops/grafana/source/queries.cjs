@@ -31,10 +31,12 @@ module.exports = (scope) => {
     + ` or min by (cluster, slot) ${current(`${read('slot_started')} * (2 + ${read('slot_at_home')})`)}`
     + ` or ${constant(4, known('slot_failures'), 'cluster, slot')})`;
 
-  // A node that is cut off does not see that another one has taken over. It counts only if no node has a majority.
+  // A node that is cut off does not see that another one has taken over. One that was off has missed the outage.
+  // They count only if all nodes are like that.
   const outageRate = `rate(${drcm('slot_outage_seconds_total')}[$__rate_interval])`;
   const outageShare = `(max by (cluster, slot) (${outageRate} unless on (cluster, instance)`
-    + ` min_over_time(${drcm('quorum_margin')}[$__rate_interval]) < 0) or max by (cluster, slot) (${outageRate}))`;
+    + ` (min_over_time(${drcm('quorum_margin')}[$__rate_interval]) < 0`
+    + ` or min_over_time(${targets}[$__rate_interval]) == 0)) or max by (cluster, slot) (${outageRate}))`;
   const stopped = `(max_over_time(${drcm('slot_state')}[$__rate_interval]) == 4`
     + ` or (${drcm('slot_failures')} unless ${drcm('slot_started')}))`;
   const downShare = `(${outageShare} unless on (cluster, slot) ${stopped})`;
@@ -43,6 +45,7 @@ module.exports = (scope) => {
   const reportedHealth = `max by (cluster) (${drcm('health')} and on (cluster, instance) ${drcm('maintenance')})`;
   const silent = constant(3, `${targets} unless on (cluster) ${drcm('quorum')}`);
   const uninformed = constant(2, `${drcm('quorum')} unless on (cluster) ${informed}`);
+  const mayFail = `(${drcm('voters_may_fail')} or ${drcm('quorum_margin')})`;
   const firing = metric('ALERTS', 'alertstate="firing"', 'alertname=~"Drcm.*"');
 
   return {
@@ -54,7 +57,7 @@ module.exports = (scope) => {
       silent, uninformed, `${reportedHealth} > 0`, constant(-2, `${known('cluster_stopped')} == 1`), reportedHealth,
       constant(2, `${known('slot_started')} == 0`), constant(1, `${known('node_up')} == 0`),
     ].join(' or ')),
-    quorum: orUnknown(`max by (cluster) (${drcm('quorum')} * (1 + (${drcm('quorum_margin')} > bool 0)))`),
+    quorum: orUnknown(`max by (cluster) (${drcm('quorum')} * (1 + (${mayFail} > bool 0)))`),
     nodesDown: count(`${nodeState()} < 2`),
     resourcesDown: count(`${slotState()} < 2`),
     lastFailover: orUnknown(`1000 * max by (cluster) (max_over_time(${drcm('last_failover_timestamp_seconds')}[30d]))`

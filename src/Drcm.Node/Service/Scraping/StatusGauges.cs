@@ -19,6 +19,8 @@ internal static class StatusGauges
     {
         meter.CreateObservableGauge("drcm_health", () => Level(source.Newest?.Status), "",
             "What drcm status prints on this node. 0: healthy, 1: degraded, 2: critical.");
+        meter.CreateObservableGauge("drcm_voters_may_fail", () => MayFail(source.Newest?.Status), "",
+            "How many voters may fail now, as in drcm status.");
         meter.CreateObservableGauge("drcm_node_state", () => Nodes(source.Current?.Status), "",
             "0: down, 1: not up yet, 2: on standby, 3: in maintenance, 4: up.");
     }
@@ -29,6 +31,9 @@ internal static class StatusGauges
 
     private static IEnumerable<Measurement<int>> Level(ClusterStatus? status) =>
         status is null ? [] : [new((int)Health.Of(status).Level)];
+
+    private static IEnumerable<Measurement<int>> MayFail(ClusterStatus? status) =>
+        status is null ? [] : [new(VoterMargin.Of(status).MayFail)];
 
     private static IEnumerable<Measurement<int>> Nodes(ClusterStatus? status) => status is null ? [] :
         from node in status.Nodes

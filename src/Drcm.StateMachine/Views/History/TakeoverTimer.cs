@@ -37,6 +37,9 @@ public sealed class TakeoverTimer
             if (!applied.IsEffective) continue;
             switch (applied.Event.Event)
             {
+                case NodeDown { Delay.Ticks: > 0 } e:
+                    Lose(e.Node, AuditCause.Death, now - e.Delay - state.Definition!.Timing.DeadAfter);
+                    break;
                 case NodeDown e:
                     Lose(e.Node, AuditCause.Death, now - (heardAgo(e.Node) ?? TimeSpan.Zero));
                     break;
@@ -44,7 +47,7 @@ public sealed class TakeoverTimer
                     Lose(e.Node, AuditCause.Fenced, now);
                     break;
                 case NodeStarted e when HasNewBoot(e):
-                    Lose(e.Node, AuditCause.Reboot, now);
+                    Lose(e.Node, AuditCause.Reboot, now - e.Delay);
                     break;
                 case SlotRevoked e when state.Slots.TryGetValue(e.Slot, out var slot) && slot.Owner is { } owner:
                     var cause = AuditCauses.OfRevoked(applied.Event);

@@ -11,6 +11,8 @@ namespace Drcm.Property.Tests.Views.Audit;
 public sealed class LostLeaseStories
 {
     private readonly World _world = Settled();
+    private readonly TakeoverTimer _takeovers = new();
+    private readonly List<Move> _moves = [];
 
     /// <summary>The wall clocks of the nodes are days apart.</summary>
     public LostLeaseStories()
@@ -35,6 +37,8 @@ public sealed class LostLeaseStories
         var audited = tables.Lost.Values.Where(outage => outage.Slot == Address.Id).Max(outage => outage.Silence);
         Assert.InRange(audited, cut - deadAfter, cut + deadAfter);
         Assert.InRange(timer.Read(_world.Now)[$"{Address.Id}"], cut - deadAfter, cut + (2 * deadAfter));
+        if (doesOwnerReturn) return;
+        Assert.InRange(_moves.Min(move => move.Duration), cut - deadAfter, cut + (2 * deadAfter));
     }
 
     [Fact]
@@ -62,6 +66,8 @@ public sealed class LostLeaseStories
             var (index, batch) = _world.Log[place];
             var (applied, at) = (Transition.Apply(trail.State, index, batch), batch.At - DateTimeOffset.UnixEpoch);
             trail.Apply(index, new Term(1), batch, tables);
+            var moves = _takeovers.Applied(at, applied.State, applied.Events, _ => TimeSpan.Zero);
+            if (place >= before) _moves.AddRange(moves);
             if (place < before) timer.Skip(at, applied.State);
             else timer.Applied(at, applied.State, applied.Events, _ => TimeSpan.Zero);
         }
