@@ -18,8 +18,8 @@ public sealed class RefusalTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public Task Start_NoSuchFile_NamesTheFileAndTheTemplate() =>
-        RefusedAsync(["--config", _directory["absent.cfg"]], _directory["absent.cfg"], "drcm config template");
+    public Task Start_NoSuchFile_NamesTheFileAndTheFirstSteps() =>
+        RefusedAsync(["--config", _directory["absent.cfg"]], _directory["absent.cfg"], "drcm cluster init");
 
     [Fact]
     public Task Start_FileOfSomethingElse_NamesLineAndCheck()

@@ -47,9 +47,12 @@ public sealed class SettingFaultsTests
 
         var faults = await SettingFaults.FindAsync(session, Own, 3, None);
 
+        var effect = isBroken ? ProblemEffect.IgnoresReloads
+            : line.StartsWith("listen_addresses", StringComparison.Ordinal) ? ProblemEffect.RefusesReplicas
+            : ProblemEffect.None;
         Assert.Contains(faults, f => f.Text.Contains(place, StringComparison.Ordinal)
             && f.Text.Contains(remedy, StringComparison.Ordinal)
-            && f.Effect == (isBroken ? ProblemEffect.IgnoresReloads : ProblemEffect.None));
+            && f.Effect == effect);
     }
 
     [Fact]
