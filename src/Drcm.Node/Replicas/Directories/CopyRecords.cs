@@ -80,9 +80,13 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
     {
         foreach (var (directory, _) in All(name))
         {
-            if (BestEffort.Read(() => directory.Length > 0 && DirectoryLook.IsEmpty(directory), true))
+            if (BestEffort.Read(() => directory.Length > 0 && HasNoFiles(directory), true))
                 Change(new CopyPlace(name, directory), record => record.Missing());
         }
+
+        // After a repair of the file system, all that is left may be in lost+found.
+        static bool HasNoFiles(string directory) =>
+            Directory.EnumerateFileSystemEntries(directory).All(entry => Path.GetFileName(entry) == "lost+found");
     }
 
     /// <summary>Records that the resource has stopped in order, before the last push.</summary>

@@ -37,11 +37,7 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
         CancellationToken cancellationToken)
     {
         var place = CopyPlace.Of(row);
-        if (DirectoryCheck.WhyNotSource(row) is { } unfit)
-        {
-            copies.Records.NoteMissing(place.Name);
-            return new(PushOutcome.Refused, unfit);
-        }
+        if (DirectoryCheck.WhyNotSource(row) is { } unfit) return new(PushOutcome.Refused, unfit);
         if (WhyNoTools(row) is { } missing) return new(PushOutcome.Refused, missing);
         var lineage = copies.Of(place.Name);
         if (lineage.Newest != token)

@@ -109,7 +109,10 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null || !IsStarted(state, row.Follows)) return;
         if (standing.Busy.CurrentCount == 0) return;
         var targets = PushRule.Targets(state, row.Follows, _self).Where(t => standing.IsDue(row, t, side.Token, state.Nodes[t].Epoch)).ToList();
-        if (targets.Count > 0) due.Add(PushAsync(state, row, side.Token, targets, PushOptions.Scheduled, cancellationToken));
+        // A round without targets still notices an empty directory, for the nodes that return.
+        if (targets.Count == 0 && !standing.IsDue(row, _self, side.Token, LogIndex.None)) return;
+        standing.Begin(_self, side.Token, LogIndex.None);
+        due.Add(PushAsync(state, row, side.Token, targets, PushOptions.Scheduled, cancellationToken));
     }
 
     private Task<IReadOnlyList<PushResult>> PushToAllAsync(ClusterState state, ReplicationDefinition row, LogIndex token, PushOptions options, CancellationToken cancellationToken) =>
@@ -121,6 +124,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     {
         var standing = _rows.GetOrAdd(row.Name, _ => new RowState());
         var results = new List<PushResult>();
+        BestEffort.Do(() => _copies.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
         await UnderLeaseAsync(row.Name, token, "", PushAllAsync, cancellationToken);
         return results;
 
