@@ -42,7 +42,9 @@ module.exports = (scope) => {
   const downShare = `(${outageShare} unless on (cluster, slot) ${stopped})`;
   const slotAvailability = `clamp_min(1 - avg_over_time(${downShare}[$__range:$__interval]), 0)`;
 
-  const reportedHealth = `max by (cluster) (${drcm('health')} and on (cluster, instance) ${drcm('maintenance')})`;
+  // A node that only lacks its link to the leader calls the cluster critical. Nodes with a quorum come first.
+  const healthOf = (nodes) => `max by (cluster) (${drcm('health')} and on (cluster, instance) ${nodes})`;
+  const reportedHealth = `(${healthOf(`${drcm('quorum')} == 1`)} or ${healthOf(drcm('maintenance'))})`;
   const silent = constant(3, `${targets} unless on (cluster) ${drcm('quorum')}`);
   const uninformed = constant(2, `${drcm('quorum')} unless on (cluster) ${informed}`);
   const mayFail = `(${drcm('voters_may_fail')} or ${drcm('quorum_margin')})`;
