@@ -23,9 +23,13 @@ internal static class EventDelays
             ? age + state.Definition!.Timing.DeadAfter
             : default;
 
-    /// <summary>The time since so many voters have expired the node; zero: fewer have.</summary>
-    private static TimeSpan ExpiredFor(ClusterState state, LeaderView view, NodeState node, int voters) =>
-        state.Level < FeatureLevel.Fifth ? default : Suspicion.Of(state, view, node).By
-            .Select(voter => view.Reports[voter].Report.Expiries.First(expiry => expiry.Node == node.Id).Age)
-            .OrderDescending().ElementAtOrDefault(voters - 1);
+    /// <summary>The time since so many voters have expired the node; zero: fewer have. A voter that has started after
+    /// the fault knows no time, and the others decide.</summary>
+    private static TimeSpan ExpiredFor(ClusterState state, LeaderView view, NodeState node, int voters)
+    {
+        var by = Suspicion.Of(state, view, node).By;
+        if (state.Level < FeatureLevel.Fifth || by.Length < voters) return default;
+        return by.Select(voter => view.Reports[voter].Report.Expiries.First(expiry => expiry.Node == node.Id).Age)
+            .OfType<TimeSpan>().OrderDescending().Take(voters).LastOrDefault();
+    }
 }

@@ -119,7 +119,7 @@ internal static class MessageFields
     private static Expiry Expiry(ref StoredFields f, Expiry e) =>
         new(f.Node(e.Node), f.Index(e.Round), f.Flag(e.IsHeard))
         {
-            Age = f.HasMore(e.Age > TimeSpan.Zero) ? f.Span(e.Age) : default,
+            Age = f.HasValue(e.Age is not null) ? f.Span(e.Age) : null,
         };
 
     private static CrontabReport Crontab(ref StoredFields f, CrontabReport? c) => new(

@@ -222,8 +222,8 @@ public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int
 /// <param name="IsHeard">The voter receives the node's keep-alives again: the suspicion may be closed.</param>
 public readonly record struct Expiry(NodeId Node, LogIndex Round, bool IsHeard)
 {
-    /// <summary>How long ago the voter made it; zero: unknown. Only the length of outages uses it.</summary>
-    public TimeSpan Age { get; init; }
+    /// <summary>How long ago the voter made it; null: unknown. Only the length of outages uses it.</summary>
+    public TimeSpan? Age { get; init; }
 
     /// <summary>An expiry that has only grown older is no news.</summary>
     public bool Equals(Expiry other) => (Node, Round, IsHeard) == (other.Node, other.Round, other.IsHeard);

@@ -63,7 +63,7 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 
     public bool WasHeardInExpiry { get; set; }
 
-    /// <summary>When this run of the voter last expired it; null: it has not.</summary>
+    /// <summary>When this run of the voter last expired it; null: it has not, or has never heard it.</summary>
     public TimeSpan? ExpiredAt { get; set; }
 
     private long _reportSequence;

@@ -115,7 +115,7 @@ internal class Voter(LeaseView view)
         promise.ExpiredInRound is { } round && view.Promises.Stored.Promises.GetValueOrDefault(id).ExpiredInRound == round
             ? new Expiry(id, round, view.Peers.TryGetValue(id, out var peer) && IsHeard(now, peer))
             {
-                Age = now - (peer?.ExpiredAt ?? now),
+                Age = now - peer?.ExpiredAt,
             }
             : null;
 
@@ -165,7 +165,7 @@ internal class Voter(LeaseView view)
         var round = view.State.Nodes.GetValueOrDefault(peer.Id)?.Round ?? LogIndex.None;
         view.Promises.Make(peer.Id, view.Promises.Of(peer.Id) with { ExpiredInRound = round });
         peer.WasHeardInExpiry = false;
-        peer.ExpiredAt = now;
+        peer.ExpiredAt = peer.HeardAt is null ? null : now;
         view.Counters.Expired++;
         var silence = (now - peer.LastAcknowledged).TotalSeconds;
         var heard = peer.HeardAt is { } at ? $"last heard {(now - at).TotalSeconds:0.###} s ago" : "never heard";

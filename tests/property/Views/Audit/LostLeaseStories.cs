@@ -42,6 +42,18 @@ public sealed class LostLeaseStories
     }
 
     [Fact]
+    public void Outage_QuorumReturnsWithAHostThatBoots_CountsFromTheFault()
+    {
+        var (off, owner) = (TimeSpan.FromSeconds(28), _world.Hosts[Address.Owner!.Value]);
+        owner.PowerOff(10 * off);
+        _world.Hosts.Values.First(host => host != owner).PowerOff(off);
+
+        var outages = Record(off).Tables.Lost.Values.Where(outage => outage.Slot == Address.Id);
+
+        Assert.InRange(outages.Max(outage => outage.Silence), off, off + (3 * _world.Definition.Timing.DeadAfter));
+    }
+
+    [Fact]
     public void Stop_AfterAPauseOfTheOwner_NamesThePause()
     {
         var owner = _world.Hosts[Address.Owner!.Value];
