@@ -172,6 +172,7 @@ internal static class DaemonAssembly
             loggers.CreateLogger<NodeLoop>());
         floating.Disturbed = address => loop.Notice((host, now) => host.Disturbed(now, address));
         floating.Noticed = (address, trouble, detail) => loop.Notice((host, now) => host.AddressNoticed(now, address, trouble, detail));
+        floating.GateChanged = isStuck => loop.Notice((host, now) => host.GateSeen(now, isStuck));
         floating.OwnAddressesSeen = addresses => loop.Notice((host, _) => host.OwnAddressesSeen(addresses));
         mounts.Changed = (configuredAt, seen) => loop.Notice((host, now) => host.MountsSeen(now, configuredAt, seen));
         links.Changed = seen => loop.Notice((host, now) => host.LinksSeen(now, seen));

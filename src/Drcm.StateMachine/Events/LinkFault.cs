@@ -16,6 +16,9 @@ public enum LinkFault
 
     /// <summary>None of the neighbours in <c>link_check</c> answers.</summary>
     Silent,
+
+    /// <summary>The kernel gate cannot be opened although the node has a lease. Needs feature level 5.</summary>
+    GateStuck,
 }
 
 /// <summary>Descriptions of link faults and their remedies, for people.</summary>
@@ -31,6 +34,7 @@ public static class LinkFaults
             $"{node} has no address in the network of {address}",
         LinkFault.Missing => $"{node} has no interface {link}",
         LinkFault.Silent => $"{Name(node, link)} reaches none of its neighbours in link_check",
+        LinkFault.GateStuck => $"{Name(node, link)} is blocked, because drcm cannot update its rules in nftables",
     };
 
     /// <summary>What ends the fault: a clause.</summary>
@@ -44,6 +48,7 @@ public static class LinkFaults
         LinkFault.Off => $"on {node}: ip link set {link} up",
         LinkFault.Missing => $"create it on {node}, or correct its rows in [CM_IPADDRS]",
         LinkFault.Silent => "check the switch and these neighbours",
+        LinkFault.GateStuck => $"on {node}, nft monitor shows whether a program changes nftables all the time",
     };
 
     private static string Name(NodeId node, string link) => IpAddressDefinition.AddressIn(link) is { } address

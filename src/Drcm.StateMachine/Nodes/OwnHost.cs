@@ -82,6 +82,9 @@ public sealed class OwnHost
     /// <summary>The present state of all interfaces for this node's floating addresses.</summary>
     public void LinksSeen(TimeSpan now, ImmutableArray<SeenLink> links) => Links.See(now, links);
 
+    /// <summary>The kernel gate cannot be opened although the node has a lease, or it works again.</summary>
+    public void GateSeen(TimeSpan now, bool isStuck) => Links.SeeGate(now, isStuck);
+
     /// <summary>The present state of this host's copies of DRBD resources.</summary>
     /// <param name="unfit">Copies that nobody may use.</param>
     public void DisksSeen(ImmutableArray<DiskReport> disks, ImmutableArray<UnfitReport> unfit)

@@ -22,6 +22,8 @@ internal sealed class OwnLinks
     internal static readonly TimeSpan GoodAfterMax = TimeSpan.FromMinutes(5);
 
     private readonly SortedDictionary<string, Link> _links = new(StringComparer.Ordinal);
+    private ImmutableArray<SeenLink> _seen = [];
+    private bool _isGateStuck;
 
     /// <summary>When <see cref="Reports"/> may change without new input.</summary>
     public TimeSpan NextWake { get; private set; } = TimeSpan.MaxValue;
@@ -36,8 +38,10 @@ internal sealed class OwnLinks
     public void See(TimeSpan now, ImmutableArray<SeenLink> links)
     {
         foreach (var gone in _links.Keys.Where(k => !links.Any(l => l.Link == k)).ToArray()) _links.Remove(gone);
-        foreach (var (name, fault) in links)
+        _seen = links;
+        foreach (var (name, ofLink) in links)
         {
+            var fault = ofLink ?? (_isGateStuck ? LinkFault.GateStuck : null);
             if (_links.TryGetValue(name, out var link)) link.See(now, fault);
             // A link that works when the daemon starts counts as working at once.
             else _links.Add(name, new Link(now, fault));
@@ -46,6 +50,17 @@ internal sealed class OwnLinks
         if (!missing.AsSpan().SequenceEqual(Missing.AsSpan())) Missing = missing;
         Step(now);
     }
+
+    /// <summary>Takes a gate that is stuck as a fault of every link, because clients reach no address.</summary>
+    public void SeeGate(TimeSpan now, bool isStuck)
+    {
+        _isGateStuck = isStuck;
+        See(now, _seen);
+    }
+
+    /// <summary>The reports that all nodes of that feature level can read.</summary>
+    public ImmutableArray<LinkReport> ReportsAt(int level) =>
+        level >= FeatureLevel.Fifth ? Reports : Reports.RemoveAll(report => report.Fault == LinkFault.GateStuck);
 
     public void Step(TimeSpan now)
     {
@@ -68,7 +83,13 @@ internal sealed class OwnLinks
         private TimeSpan _goodAfter = GoodAfter;
 
         /// <summary>End of the waiting time: when the present fault counts, or when the link is trusted again.</summary>
-        public TimeSpan ChangesAt => _seen is null ? _trustedAt : _lostAt + LostAfter;
+        public TimeSpan ChangesAt => _seen switch
+        {
+            null => _trustedAt,
+            // The gate has waited before it reports.
+            LinkFault.GateStuck => _lostAt,
+            _ => _lostAt + LostAfter,
+        };
 
         public LinkFault? At(TimeSpan now) => _seen is { } fault && now >= ChangesAt ? fault : now < ChangesAt ? LinkFault.Unsettled : null;
 

@@ -1,3 +1,4 @@
+using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Nodes;
@@ -80,5 +81,19 @@ public sealed class OwnLinksTests
     {
         _links.Step(_now += time);
         return LinkReport.Of(_links.Reports, "eth1");
+    }
+
+    [Fact]
+    public void SeeGate_Stuck_CountsAtOnceUnlessAnOlderNodeReads()
+    {
+        See(null);
+        _links.SeeGate(_now, isStuck: true);
+        Assert.Equal(LinkFault.GateStuck, See(null));
+        Assert.Single(_links.ReportsAt(FeatureLevel.Fifth));
+        Assert.Empty(_links.ReportsAt(FeatureLevel.Fourth));
+
+        _links.SeeGate(_now, isStuck: false);
+        Assert.Equal(LinkFault.Unsettled, After(Moment));
+        Assert.Null(After(OwnLinks.GoodAfter));
     }
 }

@@ -14,13 +14,17 @@ internal sealed record GateOrder(ImmutableArray<ScopedAddress> Gated, ImmutableA
     /// <summary>Some addresses are gated only on one interface.</summary>
     public bool HasZones => Gated.Any(a => a.Zone.Length > 0);
 
+    /// <summary>Whether all of these addresses are among the open ones.</summary>
+    public bool Opens(ImmutableArray<ScopedAddress> addresses) =>
+        addresses == Open || addresses.SequenceEqual(Open) || !addresses.Except(Open).Any();
+
     /// <summary>Both orders let nothing pass, and gate the same addresses.</summary>
     public bool IsAsClosedAs(GateOrder other) => Open.IsEmpty && other.Open.IsEmpty && Until is null == other.Until is null && Gated.SequenceEqual(other.Gated);
 }
 
 /// <summary>The kernel gate (O18): floating addresses pass only while an element in a set of nftables has not timed out, and each renewal of the lease moves that moment.
 /// The gate closes even if no process runs any more. A separate thread carries out the newest order, because other users of nftables may hold the kernel's lock for a while.
-/// A late renewal only closes the gate early.</summary>
+/// A late renewal only closes the gate early. Renewals continue while a <see cref="TableWriter"/> repairs the tables.</summary>
 internal sealed partial class KernelGate : IDisposable
 {
     /// <summary>Time between two orders that let nothing pass. The second one has an effect only if somebody has changed the kernel's ruleset.</summary>
@@ -33,10 +37,13 @@ internal sealed partial class KernelGate : IDisposable
     private static readonly TimeSpan RepairInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Longest time without a look at the ruleset. With the default timing, the orders of an owner come more often.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(900);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(900);
 
     /// <summary>The tables of thousands of addresses take long. Their repairs get one part in so many of the time.</summary>
     private const int RepairShare = 20;
+
+    /// <summary>Longest time between two repairs, even after one that has hung.</summary>
+    private static readonly TimeSpan RepairPauseMax = TimeSpan.FromSeconds(30);
 
     private readonly RulesetWatch _ruleset = new();
     private readonly Lock _lock = new();
@@ -44,17 +51,17 @@ internal sealed partial class KernelGate : IDisposable
     private readonly string _table;
     private readonly ILogger _logger;
     private readonly Thread _thread;
-    private readonly StringBuilder _text = new();
+    private readonly GateStall _stall = new();
     private readonly LeaseRenewal _renewal;
-    private byte[] _bytes = new byte[4096];
     private GateOrder? _order;
-    private GateOrder? _newest;
+    private volatile GateOrder? _newest;
     private TimeSpan _newestAt;
     private TimeSpan _repairAt;
-    private bool _isEnding;
-    private ImmutableArray<ScopedAddress> _gated;
-    private ImmutableArray<ScopedAddress> _open;
-    private Nftables? _nft;
+    private volatile bool _isEnding;
+
+    /// <summary>The order whose addresses are in the kernel; null: the gate has no tables.</summary>
+    private GateOrder? _written;
+    private TableWriter? _writer;
     private bool _isUnusable;
     private volatile string? _lastProblem = "it is not set up yet";
     private volatile FrozenSet<ScopedAddress> _covered = [];
@@ -77,21 +84,34 @@ internal sealed partial class KernelGate : IDisposable
     /// <summary>Whether the kernel blocks this address when the lease has ended, even if this process does not run. On any thread.</summary>
     public bool Covers(ScopedAddress address) => _covered.Contains(address);
 
+    /// <summary>Called before each use of libnftables, on the thread that uses it. Tests block there.</summary>
+    internal Action? Writing { get; set; }
+
     public void Start() => _thread.Start();
 
     /// <summary>Replaces an order that has not been carried out yet.</summary>
-    public void Order(GateOrder order)
+    /// <returns>For how long the gate has been unable to open; null: the order is nothing new.</returns>
+    public TimeSpan? Order(GateOrder order)
     {
+        TimeSpan stalled;
         lock (_lock)
         {
             var now = MonotonicClock.Now;
-            if (_newest is { } newest && order.IsAsClosedAs(newest) && (order.Gated.IsEmpty || now - _newestAt < ClosedInterval)) return;
+            var isRepeated = _newest is { } newest && order.IsAsClosedAs(newest);
+            if (isRepeated && (order.Gated.IsEmpty || now - _newestAt < ClosedInterval))
+            {
+                _stall.Extend(now, order.Until);
+                return null;
+            }
             (_newest, _newestAt, _order) = (order, now, order);
+            stalled = _stall.Ordered(now, order.Until);
         }
         _changed.Set();
+        return stalled;
     }
 
-    /// <summary>Removes the tables. Call when this daemon holds nothing and ends in order. Otherwise they stay, and close by themselves.</summary>
+    /// <summary>Removes the tables. Call when this daemon holds nothing and ends in order. Otherwise they stay, and
+    /// close by themselves.</summary>
     public void Remove() => Order(new GateOrder([], [], null));
 
     public void Dispose()
@@ -112,100 +132,142 @@ internal sealed partial class KernelGate : IDisposable
             if (order is not null)
             {
                 var isDone = CarryOut(last = order);
+                // A gate that could not be set up blocks nothing.
+                if (isDone || _written is null) _stall.End();
                 Done?.Invoke(isDone);
             }
             else if (_isEnding) break;
-            else if (last is null || _gated.IsDefaultOrEmpty) _changed.WaitOne();
-            else if (!_changed.WaitOne(LookInterval) && _ruleset.HasChanged()) _ = CarryOut(last);
+            else if (last is null || _written is null) _changed.WaitOne();
+            else if (!_changed.WaitOne(CheckInterval) && _ruleset.HasChanged()) _ = CarryOut(last);
         }
         _renewal.Dispose();
         _ruleset.Dispose();
-        _nft?.Dispose();
+        _writer?.Dispose();
     }
 
     private bool CarryOut(GateOrder order)
     {
-        if (order.Gated.IsEmpty && (_gated.IsDefaultOrEmpty || order.Until is null)) return RemoveTables();
-        if (_nft is null && !TryOpen()) return false;
+        if (order.Gated.IsEmpty && (_written is null || _written.Gated.IsEmpty || order.Until is null))
+            return RemoveTables();
+        if (_writer is null && !TryOpen()) return false;
         var started = MonotonicClock.Now;
-        var isToRepair = started >= _repairAt && !_gated.IsDefault && _ruleset.HasChanged();
+        var hasTables = _lastProblem is null && _written is not null && AreSame(order.Gated, _written.Gated);
+        var isToRepair = hasTables && started >= _repairAt && _ruleset.HasChanged();
         // After a flush of the whole ruleset, the renewal fails.
-        var problem = AreSame(order.Gated, _gated) && !isToRepair ? Open(order, isNew: false) : "new";
-        if (problem is not null) problem = Open(order, isNew: true);
-        if (isToRepair) _repairAt = started + TimeSpan.FromTicks(Math.Max(RepairInterval.Ticks, RepairShare * (MonotonicClock.Now - started).Ticks));
+        var isRenewed = TryRenew(order) && AreSame(order.Open, _written!.Open);
+        var isDone = hasTables && !isToRepair && (isRenewed || Write(order, isWhole: false) is null);
+        var problem = isDone ? null : Write(order, isWhole: true);
+        if (isToRepair)
+        {
+            var ticks = RepairShare * (MonotonicClock.Now - started).Ticks;
+            _repairAt = started + TimeSpan.FromTicks(Math.Clamp(ticks, RepairInterval.Ticks, RepairPauseMax.Ticks));
+        }
         if (problem is not null) _covered = [];
-        else if (!AreSame(order.Gated, _gated)) _covered = order.Gated.ToFrozenSet();
-        (_gated, _open) = problem is null ? (order.Gated, order.Open) : default;
+        else if (!hasTables) _covered = order.Gated.ToFrozenSet();
+        if (problem is not null && !_renewal.HasTables) _written = null;
         Tell(problem);
-        if (problem is null && order.Until is { } until) CloseInTime(order, until, started);
         return problem is null;
     }
 
-    /// <summary>The kernel counts from the moment of the change. If this thread was delayed after it had read the clock, the gate would close that much too late.</summary>
-    private void CloseInTime(GateOrder order, TimeSpan until, TimeSpan started)
+    /// <summary>Moves the end of the gate's lease, without libnftables. The lease applies to all open addresses, so
+    /// it is not extended while one of them has to close.</summary>
+    private bool TryRenew(GateOrder order)
     {
-        var allowed = Tolerance;
-        while (MonotonicClock.Now - started is var taken && taken > allowed)
+        if (_written is null || (order.Until is not null && !order.Opens(_written.Open))) return false;
+        // The kernel counts from the moment of the change. After a delay, the gate would close that much too late.
+        for (var delay = TimeSpan.Zero; ;)
         {
-            (allowed, started) = (taken, MonotonicClock.Now);
-            _ = Open(order with { Until = until - taken }, isNew: false);
+            var (generation, started) = (_ruleset.Generation(), MonotonicClock.Now);
+            if (!_renewal.TryRenew((order.Until - started - delay) ?? TimeSpan.Zero)) return false;
+            _ruleset.CountOwn(generation);
+            var taken = MonotonicClock.Now - started;
+            if (taken <= delay + Tolerance) break;
+            delay = taken;
         }
+        if (!order.Open.IsEmpty && _written.Opens(order.Open)) _stall.End();
+        return true;
     }
 
-    /// <summary>Opens the library once, and only when there is something to gate, because it needs memory that a witness can save.</summary>
+    /// <summary>Writes the open addresses and the lease, or the whole tables.</summary>
+    /// <returns>The error; null: it is done.</returns>
+    private string? Write(GateOrder order, bool isWhole, TimeSpan delay = default)
+    {
+        if (isWhole) _ruleset.Reset();
+        var (generation, started) = (_ruleset.Generation(), MonotonicClock.Now);
+        var early = order with { Until = order.Until - delay };
+        if (Call(nft => nft.Run(CommandsOf(nft, early, isWhole)), order.Open) is { } error) return error;
+        _ruleset.CountOwn(generation);
+        _written = order;
+        var taken = MonotonicClock.Now - started;
+        var isInTime = taken <= delay + Tolerance || TryRenew(_newest!) || TryRenew(order);
+        return isInTime ? null : Write(order, isWhole: false, taken);
+    }
+
+    /// <summary>Waits for a call of libnftables, and renews the lease with each order that arrives meanwhile.</summary>
+    /// <param name="opening">The addresses that the call may open at any moment.</param>
+    private string? Call(Func<Nftables, string?> call, ImmutableArray<ScopedAddress> opening)
+    {
+        _writer!.Begin(nft =>
+        {
+            Writing?.Invoke();
+            return call(nft);
+        });
+        GateOrder? renewed = null;
+        while (_writer.IsBusy)
+        {
+            GateOrder? order;
+            lock (_lock) order = _order;
+            if (order is not null && !ReferenceEquals(order, renewed) && (order.Until is null || order.Opens(opening)))
+                _ = TryRenew(renewed = order);
+            _changed.WaitOne();
+        }
+        return _writer.Error;
+    }
+
+    private byte[] CommandsOf(Nftables nft, GateOrder order, bool isWhole)
+    {
+        var text = new StringBuilder();
+        if (isWhole)
+        {
+            // A ruleset that was saved on another node, or before a rename, would block the addresses here.
+            foreach (var table in GateText.OfOtherNodes(nft.ListTables(), _table)) GateText.AppendRemoval(text, table);
+            GateText.AppendTables(text, _table, order.Gated, order.HasZones);
+        }
+        GateText.AppendOpen(text, _table, order);
+        GateText.AppendLease(text, _table, (order.Until - MonotonicClock.Now) ?? TimeSpan.Zero);
+        return BytesOf(text);
+    }
+
+    private static byte[] BytesOf(StringBuilder text) => Encoding.ASCII.GetBytes(text.Append('\0').ToString());
+
+    /// <summary>Opens the library once, and only when there is something to gate, because it needs memory that a
+    /// witness can save.</summary>
     private bool TryOpen()
     {
         if (_isUnusable) return false;
-        _nft = Nftables.TryOpen(out var whyNot);
-        if (_nft is not null) return true;
+        if (Nftables.TryOpen(out var whyNot) is { } nft)
+        {
+            _writer = new TableWriter(nft, () => _changed.Set());
+            return true;
+        }
         _isUnusable = true;
         LogNoGate(_lastProblem = whyNot);
         return false;
     }
 
-    private string? Open(GateOrder order, bool isNew) => _ruleset.Own(() => Write(order, isNew), isWhole: isNew);
-
-    private string? Write(GateOrder order, bool isNew)
-    {
-        if (!isNew && AreSame(order.Open, _open)
-            && order.Until - MonotonicClock.Now is { TotalMilliseconds: >= 1 } rest && _renewal.TryRenew(rest))
-            return null;
-        _text.Clear();
-        if (isNew)
-        {
-            // A ruleset that was saved on another node, or before a rename, would block the addresses here.
-            foreach (var table in GateText.OfOtherNodes(_nft!.ListTables(), _table))
-                GateText.AppendRemoval(_text, table);
-            GateText.AppendTables(_text, _table, order.Gated, order.HasZones);
-        }
-        if (isNew || !AreSame(order.Open, _open)) GateText.AppendOpen(_text, _table, order);
-        GateText.AppendLease(_text, _table, order.Until is { } until ? until - MonotonicClock.Now : TimeSpan.Zero);
-        return Submit();
-    }
-
     /// <summary>A renewal usually has the same array, for which the first comparison is enough.</summary>
     private static bool AreSame(ImmutableArray<ScopedAddress> one, ImmutableArray<ScopedAddress> other) =>
-        one == other || (!one.IsDefault && !other.IsDefault && one.SequenceEqual(other));
+        one == other || one.SequenceEqual(other);
 
     private bool RemoveTables()
     {
-        if (_gated.IsDefault) return true;
-        _gated = default;
-        _covered = [];
-        _text.Clear();
-        GateText.AppendRemoval(_text, _table);
-        var problem = Submit();
+        if (_written is null) return true;
+        (_written, _covered) = (null, []);
+        var text = new StringBuilder();
+        GateText.AppendRemoval(text, _table);
+        var problem = Call(nft => nft.Run(BytesOf(text)), []);
         if (problem is not null) Tell(problem);
         return problem is null;
-    }
-
-    private string? Submit()
-    {
-        _text.Append('\0');
-        if (_bytes.Length < _text.Length) _bytes = new byte[2 * _text.Length];
-        var count = 0;
-        foreach (var chunk in _text.GetChunks()) count += Encoding.ASCII.GetBytes(chunk.Span, _bytes.AsSpan(count));
-        return _nft!.Run(_bytes.AsSpan(0, count));
     }
 
     private void Tell(string? problem)

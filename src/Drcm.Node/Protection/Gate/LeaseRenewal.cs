@@ -29,20 +29,26 @@ internal sealed class LeaseRenewal(string table) : IDisposable
 
     private NetlinkSocket? _socket;
 
+    /// <summary>Whether the last renewal has found the tables of the gate.</summary>
+    public bool HasTables { get; private set; }
+
     /// <summary>Restarts the timeout of all elements of the sets <c>lease</c>, in one transaction.</summary>
+    /// <param name="time">Less than a millisecond closes the gate.</param>
     /// <returns>False: nothing was changed, for example because somebody has flushed the ruleset.</returns>
     public bool TryRenew(TimeSpan time)
     {
         try
         {
             _socket ??= NetlinkSocket.Open(protocol: NetlinkNetfilter);
-            byte[][] changes =
-            [
-                Change(DeleteElements, Inet), Change(AddElements, Inet, Element(IpV4Packets, time), Element(IpV6Packets, time)),
-                Change(DeleteElements, Arp), Change(AddElements, Arp, Element(ArpPackets, time)),
-            ];
+            List<byte[]> changes = [Change(DeleteElements, Inet), Change(DeleteElements, Arp)];
+            // An element with a timeout of 0 would stay for good.
+            if (time.TotalMilliseconds >= 1)
+            {
+                changes.Add(Change(AddElements, Inet, Element(IpV4Packets, time), Element(IpV6Packets, time)));
+                changes.Add(Change(AddElements, Arp, Element(ArpPackets, time)));
+            }
             var first = _socket.Send(Joined([Message(BatchBegin, NetlinkRequest.Request, 0), .. changes, Message(BatchEnd, NetlinkRequest.Request, 0)]));
-            return AreDone(first, changes.Length);
+            return HasTables = AreDone(first, changes.Count);
         }
         catch (IOException)
         {

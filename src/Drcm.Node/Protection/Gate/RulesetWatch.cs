@@ -15,21 +15,18 @@ internal sealed class RulesetWatch : IDisposable
 
     private NetlinkSocket? _socket;
     private uint _known;
-    private bool _isChanged;
 
-    /// <summary>Whether another program has changed anything since the gate last wrote its whole tables.</summary>
-    public bool HasChanged() => _isChanged |= Generation() != _known;
+    /// <summary>Whether another program has changed anything since <see cref="Reset"/>.</summary>
+    public bool HasChanged() => Generation() is not 0 and var generation && generation != _known;
 
-    /// <summary>Runs one transaction of the gate.</summary>
-    /// <param name="isWhole">The transaction writes the whole tables.</param>
-    /// <returns>The result of the transaction.</returns>
-    public T Own<T>(Func<T> transaction, bool isWhole)
+    /// <summary>Forgets earlier changes. Call it before the gate writes its whole tables.</summary>
+    public void Reset() => _known = Generation();
+
+    /// <summary>Counts a transaction of the gate that has succeeded. The kernel does not count an empty one.</summary>
+    /// <param name="before">The <see cref="Generation"/> before the transaction.</param>
+    public void CountOwn(uint before)
     {
-        var before = Generation();
-        var result = transaction();
-        var after = Generation();
-        (_isChanged, _known) = (after - before > 1 || (!isWhole && (_isChanged || before != _known)), after);
-        return result;
+        if (Generation() != before) _known++;
     }
 
     public void Dispose()
@@ -38,8 +35,8 @@ internal sealed class RulesetWatch : IDisposable
         _socket = null;
     }
 
-    /// <returns>0: the kernel does not say.</returns>
-    private uint Generation()
+    /// <summary>The number of transactions so far; 0: the kernel does not say.</summary>
+    public uint Generation()
     {
         try
         {

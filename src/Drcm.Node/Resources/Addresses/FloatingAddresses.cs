@@ -22,6 +22,9 @@ internal sealed class FloatingAddresses : IDisposable
     /// <summary>This interface has no neighbours. A cluster on one machine uses it.</summary>
     private const string Loopback = "lo";
 
+    /// <summary>Least time until a gate counts as stuck. With a fast timing, a normal write may outlast D.</summary>
+    private static readonly TimeSpan GateStallMin = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
     private readonly NodeId _self;
     private readonly AddressHolder _holder;
@@ -35,6 +38,8 @@ internal sealed class FloatingAddresses : IDisposable
     private TimeSpan? _leaseEnd;
     private TimeSpan? _orderedFor;
     private TimeSpan _stopBudget;
+    private TimeSpan _deadAfter;
+    private bool _isGateStuck;
     private Rows _held = Rows.None;
 
     /// <summary>The addresses that the log has assigned to this node. Others may be left of an earlier life: until they are removed, they are neither
@@ -71,6 +76,9 @@ internal sealed class FloatingAddresses : IDisposable
 
     /// <summary>Receives all floating addresses that this host has as its own, whenever they have changed; on any thread.</summary>
     public Action<ImmutableArray<AddressReport>>? OwnAddressesSeen { get; set; }
+
+    /// <summary>Receives whether the gate is stuck: it has not opened for D under a lease. On any thread.</summary>
+    public Action<bool>? GateChanged { get; set; }
 
     /// <summary>Whether this node has an address to gate.</summary>
     public bool NeedsGate
@@ -135,6 +143,7 @@ internal sealed class FloatingAddresses : IDisposable
         lock (_lock)
         {
             _stopBudget = definition.Timing.StopBudget;
+            _deadAfter = definition.Timing.DeadAfter;
             _holder.Probe.Follow(definition.Timing.KeepAliveInterval);
             _listed = new Rows(definition.Resources.OfType<IpAddressDefinition>().Where(ip => mine.Contains(ip.Id)));
             _interfaces.Record(_listed.All.Select(ip => ip.Row));
@@ -202,7 +211,10 @@ internal sealed class FloatingAddresses : IDisposable
     {
         if (_isRemoved) return;
         _orderedFor = _leaseEnd;
-        _gate.Order(new GateOrder(_gated, _open, _leaseEnd is { } end ? ReleaseSchedule.Deadline(end, _stopBudget) : null));
+        TimeSpan? until = _leaseEnd is { } end ? ReleaseSchedule.Deadline(end, _stopBudget) : null;
+        if (_gate.Order(new GateOrder(_gated, _open, until)) is not { } stalled) return;
+        var isStuck = stalled >= _deadAfter && stalled >= GateStallMin;
+        if (isStuck != _isGateStuck) GateChanged?.Invoke(_isGateStuck = isStuck);
     }
 
     private void Removed(InterfaceAddress gone)

@@ -136,6 +136,49 @@ public sealed class KernelGateTests
     }
 
     [Fact]
+    public async Task Order_RepairHangs_IsRenewedUntilItNeedsOtherAddresses()
+    {
+        await using var network = await CreateAsync();
+        using var mayWrite = new ManualResetEventSlim();
+        using var isWriting = new ManualResetEventSlim();
+        using var gate = Start(network, out var done);
+        Order(gate, done, Long);
+        gate.Writing = () =>
+        {
+            isWriting.Set();
+            mayWrite.Wait(CancellationToken.None);
+        };
+        try
+        {
+            await network.Hosts[0].RunAsync(["nft", "add", "table", "inet", "firewall"], Test);
+            isWriting.Wait(Test);
+
+            OpenFor(2.5, Four, Six);
+            await UntilLeaseAsync("timeout 2h");
+            await AssertReachableAsync(network);
+
+            // The address that has to close must not get a longer lease.
+            await Wait.UntilAsync(() => OpenFor(3.5, Four) > TimeSpan.FromSeconds(1), Test);
+            Assert.Contains("timeout 2h", await LeaseAsync(), StringComparison.Ordinal);
+        }
+        finally
+        {
+            mayWrite.Set();
+        }
+        await UntilLeaseAsync("timeout 3h");
+        await Wait.UntilAsync(() => OpenFor(3.5, Four) == TimeSpan.Zero, Test);
+
+        TimeSpan? OpenFor(double hours, params ImmutableArray<ScopedAddress> open) =>
+            gate.Order(new GateOrder([Four, Six], open, MonotonicClock.Now + TimeSpan.FromHours(hours)));
+
+        async Task<string> LeaseAsync() =>
+            (await network.Hosts[0].RunAsync(["nft", "list", "set", "arp", Table, "lease"], Test)).Output;
+
+        Task UntilLeaseAsync(string text) =>
+            Wait.UntilAsync(text, async _ => (await LeaseAsync()).Contains(text, StringComparison.Ordinal), Test);
+    }
+
+    [Fact]
     public async Task Order_NobodyElseChangesAnything_TheTablesStay()
     {
         await using var network = await CreateAsync();
