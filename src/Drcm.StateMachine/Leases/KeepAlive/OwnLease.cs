@@ -67,6 +67,9 @@ internal class OwnLease(LeaseView view)
     public void HeedRefusal(TimeSpan now, Peer peer, AnswerMessage answer, SentKeepAlive sent, LeaseOutputs o)
     {
         if (!view.Voters.Contains(peer.Id) || !IsCurrent(peer, answer, sent)) return;
+        // Every node that returns from a cut has expired the others. That says nothing against this lease: if a
+        // majority had done so, one of its voters would be among those that the lease rests on.
+        if (answer.Kind == AnswerKind.RefusedExpired && !(now - peer.AcknowledgedUs < view.Timing.Lease)) return;
         var wasHeld = IsHeld(now);
         peer.AcknowledgedUs = null;
         if (!(AcknowledgedByMajority < _doubt?.Refused)) _doubt = new Doubt(sent.At, now + (view.Timing.KeepAliveInterval * ConfirmationIntervals));

@@ -61,6 +61,21 @@ public sealed class LeaseRuleTests
         Assert.Equal(held, bench.Core.HoldsLease(bench.Now + (Interval * 2)));
     }
 
+    /// <summary>Such a refusal once left two intervals of the lease, so that a pause of 0.4 s was a death.</summary>
+    [Fact]
+    public void Lease_RefusedByAVoterThatWasCutOff_KeepsItsLength()
+    {
+        var bench = Holding(ProtocolRules.All);
+        bench.Pass(Lease);
+        bench.Hear(bench.Answer(Cluster3.N2, bench.NextKeepAlive(Cluster3.N2), AnswerKind.Acknowledged));
+        var end = bench.Core.LeaseEnd;
+
+        bench.Hear(Refusal(bench, bench.NextKeepAlive(Cluster3.N3)));
+
+        Assert.True(end > bench.Now + (Interval * 2));
+        Assert.Equal(end, bench.Core.LeaseEnd);
+    }
+
     [Theory]
     [InlineData(AnswerKind.RefusedExpired)]
     [InlineData(AnswerKind.RefusedEpoch)]
@@ -191,6 +206,8 @@ public sealed class LeaseRuleTests
     {
         var bench = new Bench(Cluster3.N1, rules);
         bench.Hear(bench.Answer(Cluster3.N2, bench.NextKeepAlive(Cluster3.N2), AnswerKind.Acknowledged));
+        var toThird = bench.Sent.OfType<KeepAliveMessage>().Last(m => m.To == Cluster3.N3);
+        bench.Hear(bench.Answer(Cluster3.N3, toThird, AnswerKind.Acknowledged));
         Assert.True(bench.Core.HoldsLease(bench.Now));
         return bench;
     }
