@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
@@ -167,7 +168,16 @@ public partial class NodeCore
     /// then set aside.</summary>
     private Decision DecideInOwnHistory(Command command) => NewerHistory is { } newer
         ? new Decision([], [new Refusal(RefusalCode.NotYet, $"{newer.Owner} has begun a newer history of the cluster; this node joins it when it reaches {newer.Owner}")])
+        : WhyNotEndPair(command) is { } why ? new Decision([], [new Refusal(RefusalCode.NotYet, why)])
         : _watch.Checked(State, Decide(command));
+
+    /// <summary>Refuses the removal of the other node while this one may be the one that is cut off. As the only
+    /// voter, it would have a lease without the arbitrator.</summary>
+    private string? WhyNotEndPair(Command command) =>
+        command is Configure configure && _pair.Source == LeaseSource.Solo && _lastStep is { } now
+        && DefinitionText.Read(configure.Definition, out _) is { } next && Pairs.IsOnlyVoter(State, next)
+            ? WhyNotAlone(now)
+            : null;
 
     private void GoAlone(bool hasWatched) => _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
 
@@ -235,7 +245,7 @@ public partial class NodeCore
             IsForeignOpen = _reconciler.IsForeignOpen,
             Foreign = _reconciler.Foreign,
             Triggers = _reconciler.Triggers,
-            Links = _host.Links.Reports,
+            Links = _host.Links.ReportsAt(State.Level),
             Unfit = State.Level >= FeatureLevel.Third
                 ? _host.Unfit(State, State.Nodes.GetValueOrDefault(_options.Self))
                 : [],

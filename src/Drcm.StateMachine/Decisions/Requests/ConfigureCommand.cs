@@ -4,6 +4,7 @@ using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model.Uses;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Requests;
 
@@ -43,6 +44,7 @@ internal static class ConfigureCommand
             + string.Concat(logged.Select(c => $"; {c}")));
         if (state.Definition is { } former) FailureCounts.BeginAnew(plan, former);
         if (plan.State.ConfiguredAt == state.ConfiguredAt) return;
+        EndSolo(plan, definition);
         foreach (var kind in Replication.All) kind.AfterConfigure(plan, state);
     }
 
@@ -57,17 +59,36 @@ internal static class ConfigureCommand
         if (AssumedUses.Contradicted(definition) is { } user)
             return $"{user} would never start: it counts as a user of a file system that starts after it; add {user}, with=none to [CM_OPTIONS]";
         if (state.Definition is not { } current) return null;
-        if (state.Pair is { IsSolo: true } pair && !Topology.Of(definition).WantedVoters.SetEquals(Topology.Of(current).WantedVoters))
-        {
-            return $"{pair.Generation.Owner} is alone: the voters cannot change until the other node is back (or a new machine with the same nodename); "
-                + "apply the file then";
-        }
+        if (WhyNotWhileSolo(state, definition, isEdit: !editedOn.IsDefaultOrEmpty) is { } solo) return solo;
         var isMoving = !editedOn.IsDefaultOrEmpty && !NodePlaces.AreSame(current, definition);
         return (isMoving ? WhyNotMove(current, definition, editedOn) : DefinitionChanges.WhyNotWhileRunning(current, definition, state.Level))
             ?? MaintenanceCommands.WhyNotUnlisted(state, Topology.Of(definition))
             ?? (command.Upgraded is null ? WhyNotForData(state, definition) : null)
             ?? WhyNotUnmount(state, Topology.Of(current), Topology.Of(definition))
             ?? Originals.WhyNotUnlisted(state, definition);
+    }
+
+    /// <summary>Refuses other voters while one node of two is alone, except the removal of the dead one.</summary>
+    private static string? WhyNotWhileSolo(ClusterState state, ClusterDefinition next, bool isEdit)
+    {
+        var voters = Topology.Of(state.Definition!).WantedVoters;
+        if (state.Pair is not { IsSolo: true } pair || Topology.Of(next).WantedVoters.SetEquals(voters)) return null;
+        var isRemoval = !isEdit && Pairs.IsOnlyVoter(state, next) && voters.Remove(pair.Generation.Owner).All(IsGone);
+        return isRemoval ? null
+            : $"{pair.Generation.Owner} is alone: the voters cannot change until the other node is back (or a new "
+            + "machine with the same nodename); apply the file then"
+            + (state.Level < FeatureLevel.Fifth ? "" : ". If that node is lost for good, use drcm node remove first");
+
+        bool IsGone(NodeId node) =>
+            state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Down && !next.Nodes.Any(n => n.Id == node);
+    }
+
+    private static void EndSolo(Plan plan, ClusterDefinition definition)
+    {
+        if (plan.State.Pair is not { IsSolo: true } pair || !Pairs.IsOnlyVoter(plan.State, definition)) return;
+        var node = pair.Generation.Owner;
+        plan.Note($"{node} no longer checks for the other host: keep that one off, or disable drcm there");
+        plan.Emit(new QuorumSoloLeft(node), $"an operator removed the other node: {node} is the only voter");
     }
 
     private static bool IsInForce(ClusterState state, Configure command) => state.Definition is not null

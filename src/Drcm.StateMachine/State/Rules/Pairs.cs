@@ -11,6 +11,11 @@ internal static class Pairs
     /// <summary>True if the configuration defines a pair.</summary>
     public static bool IsWanted(ClusterState state) => state.Definition is { IsPair: true };
 
+    /// <summary>True if one node votes, and the definition wants no other. That ends a pair.</summary>
+    public static bool IsOnlyVoter(ClusterState state, ClusterDefinition definition) =>
+        state is { Level: >= FeatureLevel.Fifth, Voters.Count: 1 }
+        && Topology.Of(definition).WantedVoters.SetEquals(state.Voters);
+
     /// <summary>An operator has given up the rows of the other node since this generation began. That node may have a generation with the same number,
     /// which must not count if it returns.</summary>
     public static bool HasNewLoss(ClusterState state) => state.Databases.Values.Any(d => d.IsLossAccepted && d.TakeoverAt > state.VotersAt);
@@ -86,7 +91,7 @@ internal static class Pairs
     public static Outcome Left(ClusterState state, QuorumSoloLeft e)
     {
         if (state.Pair is not { IsSolo: true } pair || pair.Generation.Owner != e.Node) return $"{e.Node} is not solo";
-        return IsArmed(state)
+        return IsArmed(state) || IsOnlyVoter(state, state.Definition!)
             ? state with { Pair = pair with { IsSolo = false } }
             : "the other node does not vote again, or has not read of it";
     }

@@ -40,6 +40,45 @@ public sealed class AloneStories
         Assert.Contains("operator ada", survivor.LastAnswer!.Value.Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void DeadNodeIsRemoved_TheOtherKeepsItsResourcesWithoutTheRouter()
+    {
+        var world = AloneOnN1();
+        var tokens = world.Truth.Slots.Values.Where(s => s.Id.Home == N1).Select(s => s.Token).ToArray();
+
+        RemoveN2(world);
+        world.Network.StopGateway(Long);
+        world.RunFor(Soon);
+
+        Assert.Equal(("", false), (world.Violation, world.Truth.Pair!.IsSolo));
+        Assert.Equal(tokens, world.Truth.Slots.Values.Select(s => s.Token));
+        Assert.True(RunsHome(world, world.Hosts[N1]), world.Story);
+    }
+
+    [Fact]
+    public void DeadNodeIsRemoved_TheOtherMayBeCutOff_IsRefused()
+    {
+        var world = AloneOnN1();
+        world.Network.StopGateway(Long);
+        Assert.True(world.RunUntil(() => RunsNothingExclusive(world, world.Hosts[N1]), Soon), world.Story);
+
+        RemoveN2(world);
+
+        Assert.Contains("drcm node confirm-down n2", world.Hosts[N1].LastAnswer!.Value.Text, StringComparison.Ordinal);
+        Assert.True(RunsNothingExclusive(world, world.Hosts[N1]), world.Story);
+    }
+
+    [Fact]
+    public void SpoolOfOneIsLost_TheOtherNamesTheSteps()
+    {
+        var world = Pair("plain-pair");
+        world.Hosts[N1].Wipe(World.Step);
+        world.RunFor(Soon);
+
+        var other = world.Hosts[N2];
+        Assert.Contains("drcm node confirm-down n1 on n2", other.Core!.WhyNotAlone(other.Clock), StringComparison.Ordinal);
+    }
+
     /// <summary>T4. Without an arbitrator, the success of the fence agent allows the takeover, and also frees slots that need proof.</summary>
     [Fact]
     public void NobodyArbitrates_OtherNodeDead_FencedAndTakenOver()
@@ -228,6 +267,21 @@ public sealed class AloneStories
         }
         Assert.True(world.RunUntil(() => world.Log.Members.ContainsKey(N2), Soon + Soon), world.Story);
         return world;
+    }
+
+    private static World AloneOnN1()
+    {
+        var world = Pair("plain-pair");
+        world.Hosts[N2].PowerOff(Long);
+        Assert.True(world.RunUntil(() => RunsAll(world, world.Hosts[N1]), Soon), world.Story);
+        return world;
+    }
+
+    private static void RemoveN2(World world)
+    {
+        var rest = world.InForce with { Nodes = [world.InForce.Nodes[0] with { Backups = [] }] };
+        world.Hosts[N1].Submit(WorldCluster.Configure(rest));
+        world.RunFor(TimeSpan.FromSeconds(2));
     }
 
     private static bool IsAloneIn(World world, long generation) =>

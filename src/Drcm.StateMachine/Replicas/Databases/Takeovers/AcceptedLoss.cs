@@ -63,15 +63,24 @@ internal static class AcceptedLoss
     /// <summary>A clause that names the command; empty: it would be refused.</summary>
     public static string Remedy(DatabaseState database, DatabaseView view, string? lost = null)
     {
-        if (Best(view) is not { } best || WhyNeedless(database, view, []) is not null) return "";
         lost ??= view.Up.Contains(database.Last.Node) ? "that copy" : database.Last.Node.Value;
+        return Advice(database, view, best => $"if {lost} is lost for good, {best} can continue without them");
+    }
+
+    /// <summary>As <see cref="Remedy"/>, when no node is missing.</summary>
+    public static string Choice(DatabaseState database, DatabaseView view) =>
+        Advice(database, view, best => $"to continue with the newest known WAL, on {best}");
+
+    private static string Advice(DatabaseState database, DatabaseView view, Func<NodeId, string> lead)
+    {
+        if (Best(view) is not { } best || WhyNeedless(database, view, []) is not null) return "";
         // Its position says nothing, because it is on a timeline of its own.
         var stray = view.Copies.FirstOrDefault(c => c != best && c.Report.IsStray && WhyUnfit(view, c.Node) is null);
         var first = stray is null
             ? ""
             : $"; {stray.Node} has left the history, and may have them, so look there first; "
                 + $"to continue with its data: {Command(stray.Node)}";
-        return $"{first}; if {lost} is lost for good, {best.Node} can continue without them: {Command(best.Node)}";
+        return $"{first}; {lead(best.Node)}: {Command(best.Node)}";
 
         string Command(NodeId on) => database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {on}");
     }

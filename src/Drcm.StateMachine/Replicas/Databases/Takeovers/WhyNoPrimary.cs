@@ -42,6 +42,11 @@ internal static class WhyNoPrimary
         var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : LastWay(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
+            if (view.Up.Count > 1 && view.Up.All(node => view.Of(node) is not null))
+            {
+                return $"{name} waits for your choice: a node is back with a new spool or other data, so drcm cannot "
+                    + $"prove which copy has every acknowledged row{AcceptedLoss.Choice(database, view)}";
+            }
             return $"{name} waits for the other node, which may have continued alone with newer rows"
                 + AcceptedLoss.Remedy(database, view, "that node");
         }

@@ -1,4 +1,6 @@
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
 using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
@@ -122,7 +124,7 @@ internal static class ClusterFindings
                     Incidents = [Alone(status, self)],
                 },
             { Pair: { IsAlone: true, Owner: { } alone } } => new(Critical, "solo", [alone],
-                $"{alone} continues alone, and no node is left to take over from it", "bring the other node back")
+                $"{alone} continues alone, and no node is left to take over from it", EndOfSolo(status, alone))
             {
                 Because = NodesWith(status, node => node.Name != alone),
                 Incidents = [Alone(status, alone)],
@@ -130,6 +132,12 @@ internal static class ClusterFindings
             _ => null,
         };
     }
+
+    private static string EndOfSolo(ClusterStatus status, string alone) =>
+        status.Cluster.FeatureLevel >= FeatureLevel.Fifth
+        && status.Nodes.Where(node => node.Name != alone).ToArray() is [{ Status: NodeStatus.Down } other]
+            ? $"bring the other node back. If it is lost for good: drcm node remove {ShellWords.Quoted(other.Name)}"
+            : "bring the other node back";
 
     /// <summary>A majority sends keep-alives to this node, and something is known that may keep a leader away.
     /// </summary>
