@@ -175,6 +175,7 @@ public sealed class SetAsideStories
     [Theory]
     [InlineData($"mv {Www} {Www}.dead; mkdir {Www}")]
     [InlineData($"rm {Www}/a; {Push} || true")]
+    [InlineData($"mkdir {Www}/lost+found; mv {Www}/a {Www}/lost+found/12; {Push} || true")]
     public async Task Push_OwnerHasLostItsDirectoryAndBeginsANewOne_KeepsTheOnlyCopy(string loss)
     {
         await using var cluster = await SyncCluster.StartAsync(
@@ -182,6 +183,23 @@ public sealed class SetAsideStories
         await cluster.OnAsync(1, Push);
 
         await cluster.OnAsync(1, $"{loss}; touch {Www}/app.log; {Push}");
+
+        Assert.Equal("a=only", await cluster.AsideAsync(2, Www));
+    }
+
+    [Fact]
+    public async Task Push_DirectoryWasEmptyWhileThereWasNoReceiver_KeepsTheOnlyCopy()
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo only >{Www}/a", $"mkdir {Www}");
+        await cluster.OnAsync(1, Push);
+        // These daemons declare no node down, so cm.cfg takes the peer away.
+        await cluster.OnAsync(1, "cp /etc/drcm/cm.cfg /var/both; grep -v node_backup /var/both >/var/one");
+        await cluster.OnAsync(1, "drcm config apply /var/one");
+
+        await cluster.OnAsync(1, $"rm {Www}/a; {Push} || true; touch {Www}/app.log");
+        await cluster.OnAsync(1, "drcm config apply /var/both");
+        await cluster.UntilPushedAsync(1);
 
         Assert.Equal("a=only", await cluster.AsideAsync(2, Www));
     }
