@@ -9,6 +9,9 @@ namespace Drcm.Chaos;
 /// <param name="Progress">Receives one line for each step.</param>
 public sealed record ChaosOptions(TimeSpan Time, int Hosts, int Seed, bool IsFast = false, string? Broken = null, Action<string>? Progress = null)
 {
+    /// <summary>Status and outages are compared with a client. That depends on times, so tests leave it out.</summary>
+    public bool ChecksStatements { get; init; }
+
     /// <summary>The command that repeats this run.</summary>
     public string Replay =>
         FormattableString.Invariant($"dotnet run -c Release --project tests/chaos -- --minutes {Time.TotalMinutes:0.##} --hosts {Hosts} --seed {Seed}")

@@ -94,7 +94,22 @@ public sealed class ChaosRun : IAsyncDisposable
         var first = _file;
         var files = new FileSchedule(_options.Seed, first);
         var begun = _cluster.Network.Now;
-        while (_problems.Count == 0 && _cluster.Network.Now - begun < _options.Time) await StepAsync(schedule.Next(), files.Next(), asker, cancellationToken);
+        var statements = _options.ChecksStatements ? new StatementCheck(_cluster, asker, "ip:front") : null;
+        using var watch = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var watching = statements?.WatchAsync(watch.Token) ?? Task.CompletedTask;
+        while (_problems.Count == 0 && _cluster.Network.Now - begun < _options.Time)
+        {
+            var (since, step) = (_cluster.Network.Now, schedule.Next());
+            await StepAsync(step, files.Next(), asker, cancellationToken);
+            if (statements is null) continue;
+            var member = _cluster.Daemons.First(daemon => daemon.Host.Number != _file.Away);
+            await statements.CompareOutagesAsync(member, since, cancellationToken);
+            _problems.AddRange(statements.Untruths.Distinct().Select(untruth => $"{untruth}: {step}"));
+        }
+        await watch.CancelAsync();
+        await Task.WhenAny(watching);
+        if (watching.IsFaulted) await watching;
+        if (statements is not null) Tell($"-- {statements.Summary}");
         if (_problems.Count == 0)
         {
             // The first file has all nodes again, and each of them must have all events.

@@ -47,7 +47,7 @@ switch (args)
         return await CopiesProgram.RunAsync(rest, end.Token);
 }
 
-var options = new ChaosOptions(TimeSpan.FromMinutes(10), 3, Environment.TickCount & 0xffffff);
+var options = new ChaosOptions(TimeSpan.FromMinutes(10), 3, Environment.TickCount & 0xffffff) { ChecksStatements = true };
 var json = false;
 for (var i = 0; i < args.Length; i++)
 {

@@ -115,6 +115,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         var truth = World.Truth;
         if (truth.Definition is null || World.Log.Leader is null) return;
         if (truth.InMaintenance) World.Log.Ask(new LeaveMaintenance());
+        if (!truth.Maintained.IsEmpty) World.Log.Ask(new SwitchPartMaintenance([.. truth.Maintained.Keys], IsOn: false));
         if (_newer is not null && truth.Level == FeatureLevel.Newest && !CanonicalText.AreOfSameFile(truth.DefinitionText, _newer)) World.Log.Ask(new Configure(_newer));
         foreach (var node in truth.Nodes.Values)
         {

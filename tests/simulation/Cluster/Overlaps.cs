@@ -1,5 +1,6 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
@@ -8,13 +9,16 @@ namespace Drcm.Simulation.Cluster;
 internal sealed class Overlaps(World world)
 {
     private readonly SortedDictionary<string, TimeSpan> _open = new(StringComparer.Ordinal);
+    private ClusterState? _checked;
+    private bool _isGroupSplit;
 
     /// <summary>The longest documented overlap for each reason.</summary>
     public SortedDictionary<string, TimeSpan> NotCovered { get; } = new(StringComparer.Ordinal);
 
     public void Check(WorldHost[] hosts)
     {
-        foreach (var key in _open.Keys.ToArray()) Check(key, hosts);
+        foreach (var key in _open.Count == 0 ? [] : _open.Keys.ToArray()) Check(key, hosts);
+        var mayBeSplit = _isGroupSplit || !ReferenceEquals(_checked, world.Truth) || hosts.Any(h => h.IsTouched);
         foreach (var host in hosts)
         {
             if (!host.IsTouched) continue;
@@ -26,6 +30,8 @@ internal sealed class Overlaps(World world)
                 Check(row.Id.Nickname, hosts);
             }
         }
+        if (!mayBeSplit) return;
+        (_isGroupSplit, _checked) = (false, world.Truth);
         foreach (var group in world.InForce.Groups) CheckGroup(group, hosts);
     }
 
@@ -34,6 +40,7 @@ internal sealed class Overlaps(World world)
     {
         if (world.Truth.Slots.Values.Any(s => group.Members.Contains(s.Id.Resource) && s.Token <= world.Truth.ConfiguredAt)) return;
         var holders = hosts.Where(h => h.Machine.Present.Values.Any(r => r.IsExclusive && group.Members.Contains(r.Id) && h.IsActive(r))).ToArray();
+        _isGroupSplit |= holders.Length > 1;
         if (holders.Length < 2 || holders.Any(h => group.Members.Any(m => h.WhyNotCovered(m) is not null))) return;
         world.Fail($"{group.Name} is on {string.Join(" and ", holders.Select(h => h.Id))}");
     }

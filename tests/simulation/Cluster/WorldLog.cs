@@ -152,9 +152,21 @@ internal sealed class WorldLog
     }
 
     /// <summary>A majority of the members runs and reaches the node, both ways.</summary>
-    public bool IsConnected(WorldHost host) =>
-        host.IsTakingPart && Has(host) && _members.Keys.Select(m => _world.Hosts[m]).Count(o =>
-            o.IsTakingPart && !o.Disk.IsFull(_world.Now) && IsMember(o) && (o == host || (o.Key == host.Key && !_world.Network.IsCut(o.Id, host.Id) && !_world.Network.IsCut(host.Id, o.Id)))) * 2 > _members.Count;
+    public bool IsConnected(WorldHost host)
+    {
+        if (!host.IsTakingPart || !Has(host)) return false;
+        var missing = (_members.Count / 2) + 1;
+        foreach (var member in _members.Keys)
+        {
+            var other = _world.Hosts[member];
+            var votes = other.IsTakingPart && !other.Disk.IsFull(_world.Now) && IsMember(other);
+            if (votes && (other == host || AreLinked(host, other)) && --missing == 0) return true;
+        }
+        return false;
+    }
+
+    private bool AreLinked(WorldHost one, WorldHost other) =>
+        one.Key == other.Key && !_world.Network.IsCut(one.Id, other.Id) && !_world.Network.IsCut(other.Id, one.Id);
 
     /// <summary>A host is a member only with the spool with which it was added: a wiped spool has lost its vote.</summary>
     public bool IsMember(WorldHost host) => Has(host) && _members.TryGetValue(host.Id, out var identity) && identity == host.Identity;

@@ -77,6 +77,7 @@ internal sealed class FigureCollector(
             status.Cluster.HasQuorum, connected, needed, status.Protection, answerTime)
         {
             Status = status,
+            Replicas = ReplicaStatus.AllReadings(status, seen).ToLookup(reading => reading.Gauge),
             IsCurrent = !status.IsRemoved && _currency.IsCurrent(
                 MonotonicClock.Now, status.Cluster.HasQuorum, reachesMajority, definition.Timing.ElectionTimeout),
             LongestCollection = loop.Pauses.Longest,

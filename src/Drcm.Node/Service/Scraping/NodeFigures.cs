@@ -34,5 +34,5 @@ internal sealed record NodeFigures(
 
     /// <summary>The series of the gauges about replicated data.</summary>
     public ILookup<ReplicaGauge, ReplicaReading> Replicas { get; init; } =
-        ReplicaStatus.All.SelectMany(kind => kind.Readings(Seen.State, Seen.View)).ToLookup(reading => reading.Gauge);
+        Array.Empty<ReplicaReading>().ToLookup(reading => reading.Gauge);
 }

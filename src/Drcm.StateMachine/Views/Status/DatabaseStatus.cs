@@ -36,8 +36,9 @@ internal sealed class DatabaseStatus : ReplicaStatus
     public override ImmutableArray<ReplicaGauge> Gauges { get; } =
         [Primary, Ready, Awaited, Role, Behind, Delay, Archive];
 
-    public override IEnumerable<ReplicaReading> Readings(ClusterState state, LeaderView view) =>
-        ReplicatedDatabases.Outlooks(state, view).SelectMany(database => Readings(database, state));
+    public override IEnumerable<ReplicaReading> Readings(ClusterStatus status, ClusterState state, LeaderView view) =>
+        ReplicatedDatabases.Outlooks(state, view).Zip(status.Databases)
+            .SelectMany(database => Readings(database.First, database.Second, state));
 
     public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) => status with
     {
@@ -47,12 +48,12 @@ internal sealed class DatabaseStatus : ReplicaStatus
 
     internal override IEnumerable<Finding> Findings(ClusterStatus status) => DatabaseFindings.Of(status);
 
-    /// <summary>Copies whose node is down have no series, and neither has a value that is unknown.</summary>
-    internal static IEnumerable<ReplicaReading> Readings(DatabaseOutlook database, ClusterState state)
+    /// <summary>Copies whose node is down or silent have no series, and neither has a value that is unknown.</summary>
+    internal static IEnumerable<ReplicaReading> Readings(DatabaseOutlook database, DatabaseLine line, ClusterState state)
     {
         var name = ("database", database.Slot.Resource.Nickname);
-        yield return new(Primary, database.Primary is not null, [name]);
-        yield return new(Ready, database.Successors.Count(), [name]);
+        yield return new(Primary, line.Copies.Any(copy => copy.Node == line.Primary && copy.SilentMs is null), [name]);
+        yield return new(Ready, line.Successors.Length, [name]);
         yield return new(Awaited, database.State?.List.Copies.Count ?? 0, [name]);
         if (database.Primary is { } primary)
         {
@@ -60,13 +61,13 @@ internal sealed class DatabaseStatus : ReplicaStatus
             var isAtRisk = state.Nodes.GetValueOrDefault(primary)?.Unfit.ContainsKey(remark) == true;
             yield return new(Archive, isAtRisk, [name]);
         }
-        foreach (var copy in database.View.Copies.Where(database.View.IsUp))
+        foreach (var copy in line.Copies.Where(copy => copy is { Role: not null, SilentMs: null }))
         {
-            var node = ("node", copy.Node.Value);
-            var role = JsonNamingPolicy.SnakeCaseLower.ConvertName(copy.Report.Role.ToString());
+            var node = ("node", copy.Node);
+            var role = JsonNamingPolicy.SnakeCaseLower.ConvertName($"{copy.Role}");
             yield return new(Role, 1, [name, node, ("role", role)]);
-            if (database.BehindOf(copy.Node) is { } bytes) yield return new(Behind, bytes, [name, node]);
-            if (copy.Report.DelayMs is { } delay) yield return new(Delay, delay / 1000.0, [name, node]);
+            if (copy.Behind is { } bytes) yield return new(Behind, bytes, [name, node]);
+            if (copy.DelayMs is { } delay) yield return new(Delay, delay / 1000.0, [name, node]);
         }
     }
 }

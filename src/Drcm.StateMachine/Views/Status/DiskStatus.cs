@@ -21,8 +21,8 @@ internal sealed class DiskStatus : ReplicaStatus
 
     public override ImmutableArray<ReplicaGauge> Gauges { get; } = [SplitBrain, Ready, OutOfSync];
 
-    public override IEnumerable<ReplicaReading> Readings(ClusterState state, LeaderView view) =>
-        ReplicatedDisks.Outlooks(state, view).SelectMany(Readings);
+    public override IEnumerable<ReplicaReading> Readings(ClusterStatus status, ClusterState state, LeaderView view) =>
+        ReplicatedDisks.Outlooks(state, view).Zip(status.Disks, Readings).SelectMany(readings => readings);
 
     public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) => status with
     {
@@ -56,15 +56,15 @@ internal sealed class DiskStatus : ReplicaStatus
         && state.Disks.GetValueOrDefault(disk.Disk)?.GuardedFor != state.Slots[disk.Slot].Token
         && disk.Copies.Any(copy => copy.Node == disk.Owner && copy.Report is { IsPrimary: true, IsGuarded: false });
 
-    private static IEnumerable<ReplicaReading> Readings(DiskOutlook disk)
+    private static IEnumerable<ReplicaReading> Readings(DiskOutlook disk, DiskLine line)
     {
         var name = ("disk", disk.Disk);
         yield return new(SplitBrain, disk.SplitBrain is not null, [name]);
-        foreach (var copy in disk.Copies)
+        foreach (var (copy, shown) in disk.Copies.Zip(line.Copies))
         {
             var node = ("node", copy.Node.Value);
-            yield return new(Ready, copy.WhyNot is null, [name, node]);
-            if (copy.Report?.OutOfSync * DiskCopyLine.Kilo is { } bytes)
+            yield return new(Ready, shown.WhyNot is null, [name, node]);
+            if (shown.State is not null && copy.Report?.OutOfSync * DiskCopyLine.Kilo is { } bytes)
                 yield return new(OutOfSync, bytes, [name, node]);
         }
     }

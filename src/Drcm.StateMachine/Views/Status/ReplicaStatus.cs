@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Status;
@@ -9,11 +10,15 @@ public abstract class ReplicaStatus
     /// <summary>In the order in which their findings are shown.</summary>
     public static ImmutableArray<ReplicaStatus> All { get; } = [new DatabaseStatus(), new DiskStatus()];
 
+    /// <summary>The series of all kinds.</summary>
+    public static IEnumerable<ReplicaReading> AllReadings(ClusterStatus status, NodeSnapshot seen) =>
+        All.SelectMany(kind => kind.Readings(status, seen.State, seen.View));
+
     /// <summary>The rows of docs/metrics.md.</summary>
     public abstract ImmutableArray<ReplicaGauge> Gauges { get; }
 
-    /// <summary>The series of all its gauges.</summary>
-    public abstract IEnumerable<ReplicaReading> Readings(ClusterState state, LeaderView view);
+    /// <summary>The series of all its gauges. They promise no more than the status of the same moment.</summary>
+    public abstract IEnumerable<ReplicaReading> Readings(ClusterStatus status, ClusterState state, LeaderView view);
 
     /// <summary>Adds its lines to a status.</summary>
     public abstract ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view);

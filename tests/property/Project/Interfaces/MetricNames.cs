@@ -116,10 +116,14 @@ internal static partial class MetricNames
                 [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)], TimeSpan.Zero)
             {
                 Status = world.Status,
-                Replicas = DatabaseStatus.Readings(Shop(), world.State).ToLookup(reading => reading.Gauge),
+                Replicas = DatabaseStatus.Readings(Shop(), LineOf(Shop()), world.State).ToLookup(reading => reading.Gauge),
             };
         }
     }
+
+    private static DatabaseLine LineOf(DatabaseOutlook shop) => new(
+        "postgres:shop", shop.Primary?.Value, default, 1, 1, IsListInForce: true, [], 0, null, null,
+        [.. shop.View.Copies.Select(c => new CopyLine(c.Node.Value, "", c.Report.Role, true, "", 0, 0, 0, null, ""))]);
 
     /// <summary>A database with a copy in each role.</summary>
     private static DatabaseOutlook Shop()

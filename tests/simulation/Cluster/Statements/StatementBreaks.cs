@@ -20,8 +20,11 @@ internal static class StatementBreaks
                 Nodes = [.. status.Nodes.Select(node =>
                     node with { Status = NodeStatus.Up, Trouble = null, Standby = default, ExpiredBy = [] })],
             })),
-            ["old-reports-are-current"] = ("current", "link-between-sites", Databases(line =>
-                line with { Copies = [.. line.Copies.Select(copy => copy with { Behind = copy.Behind ?? 0 })] })),
+            ["old-reports-are-current"] = ("current", "link-between-sites", Databases(AsCurrent)),
+            ["metrics-of-old-reports"] = ("metric", "link-between-sites", new()
+            {
+                Metrics = (status, seen) => ReplicaStatus.AllReadings(Databases(AsCurrent).Status(status), seen),
+            }),
             ["always-in-doubt"] = ("in doubt", "wish-and-remedy", Databases(d => d with { IsUncertain = true })),
             ["margin-by-the-log"] = ("may fail now", "broken-link-and-loss", new()
             {
@@ -48,4 +51,7 @@ internal static class StatementBreaks
 
     private static StatementRules Databases(Func<DatabaseLine, DatabaseLine> change) =>
         Of(status => status with { Databases = [.. status.Databases.Select(change)] });
+
+    private static DatabaseLine AsCurrent(DatabaseLine line) =>
+        line with { Copies = [.. line.Copies.Select(copy => copy with { Behind = copy.Behind ?? 0 })] };
 }

@@ -1,4 +1,5 @@
 using Drcm.StateMachine;
+using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.Status;
 
@@ -10,6 +11,9 @@ internal sealed record StatementRules
     public static StatementRules All { get; } = new();
 
     public Func<ClusterStatus, ClusterStatus> Status { get; init; } = status => status;
+
+    public Func<ClusterStatus, NodeSnapshot, IEnumerable<ReplicaReading>> Metrics { get; init; } =
+        ReplicaStatus.AllReadings;
 
     public Func<ClusterStatus, int> MayFail { get; init; } = status => VoterMargin.Of(status).MayFail;
 

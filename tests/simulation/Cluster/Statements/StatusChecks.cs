@@ -1,4 +1,5 @@
 using Drcm.Simulation.Cluster.Hosts;
+using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Building;
@@ -92,13 +93,15 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
         {
             var id = new NodeId(node.Name);
             var isThere = Facts.AwayFor(id) <= Detection;
-            if (node.IsUp) Expect(isThere, "up", status, $"{id} has been away for {Words.Span(Facts.AwayFor(id))}");
+            if (node.IsUp || StateValues.Of(status, node) > NodeValue.Pending)
+                Expect(isThere, "up", status, $"{id} has been away for {Words.Span(Facts.AwayFor(id))}");
             var isWell = isThere && Facts.FullFor(id) <= Detection + TroubleTime;
             if (isHealthy) Expect(isWell, "healthy", status, $"{id} is away, or its disk is full");
         }
         foreach (var slot in status.Slots.Where(s => !Health.IsLeft(status, s)))
         {
-            if (slot.IsRunning || (isHealthy && slot.IsUnconfirmed)) CompareSlot(status, slot);
+            var isRunning = slot.IsRunning || StateValues.Of(slot) is SlotValue.AtHome or SlotValue.OnBackup;
+            if (isRunning || (isHealthy && slot.IsUnconfirmed)) CompareSlot(status, slot);
         }
         foreach (var line in status.Databases.Where(d => d.Primary is not null))
         {
@@ -107,6 +110,29 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
                 var time = Facts.BehindFor(new NodeId(copy.Node), new NodeId(line.Primary!));
                 Expect(time <= Detection + CopyLookTime, "current", status, $"{copy.Node} has long lacked rows");
             }
+            CompareMetrics(status, new NodeId(line.Primary!));
+        }
+    }
+
+    /// <summary>The series about replicated data. A node without a quorum exports none.</summary>
+    private ReplicaReading[] MetricsOf(ClusterStatus status)
+    {
+        var host = world.Hosts[new NodeId(status.Cluster.Node)];
+        return status.Cluster.HasQuorum ? [.. rules.Metrics(status, host.Core!.SnapshotAt(host.Clock))] : [];
+    }
+
+    private void CompareMetrics(ClusterStatus status, NodeId primary)
+    {
+        foreach (var (gauge, value, labels) in MetricsOf(status))
+        {
+            TimeSpan? falseFor = (gauge.Name, value) switch
+            {
+                ("drcm_database_primary", 1) => Facts.StoppedFor(primary, DatabaseCluster.Id),
+                ("drcm_database_behind", 0) => Facts.BehindFor(new NodeId(labels[1].Word), primary),
+                ("drcm_disk_ready", 1) => Facts.AwayFor(new NodeId(labels[1].Word)),
+                _ => null,
+            };
+            if (falseFor is { } time) Expect(time <= Detection + CopyLookTime, "metric", status, $"{gauge.Name} is old");
         }
     }
 
