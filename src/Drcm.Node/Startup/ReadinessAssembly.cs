@@ -31,7 +31,10 @@ internal static class ReadinessAssembly
             {
                 ofHost = await host.CheckAsync(cancellationToken) ?? ofHost;
                 // With a wrong hostname, the former file stays on purpose.
-                var ofFile = host.OfHostname(loop.State.Definition) is [_, ..] wrong ? wrong : UnappliedEdit.Of(loop.State, identity.ConfigFile, writer.Problem);
+                var state = loop.State;
+                var ofFile = host.OfHostname(state.Definition) is [_, ..] wrong ? wrong
+                    : writer.IsPending(state.ConfiguredAt) ? []
+                    : UnappliedEdit.Of(state, identity.ConfigFile, writer.Problem);
                 var ofPeers = await peers.CheckAsync(cancellationToken);
                 return [.. ofFile, .. ofHost, .. ofPeers, .. replicator.Failures(loop.State)];
             },

@@ -20,7 +20,8 @@ internal static class ForecastPage
     private static void Write(ForecastAnswer answer, TextWriter output)
     {
         foreach (var note in answer.Notes) output.WriteLine(note);
-        if (answer.Steps.IsEmpty) output.WriteLine("No resource would stop, start or move.");
+        if (answer.Steps.IsEmpty)
+            output.WriteLine($"No resource would {(answer.Outages.IsEmpty ? "stop, " : "")}start or move.");
         else
         {
             var steps = Tried(answer);

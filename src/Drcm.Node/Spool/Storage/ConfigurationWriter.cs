@@ -25,6 +25,12 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     /// <summary>Why cm.cfg is still the former one; null: it is not.</summary>
     public string? Problem => _refused?.Why;
 
+    /// <summary>Whether that configuration has yet to be written, so that the former cm.cfg is no edit.</summary>
+    public bool IsPending(LogIndex configuredAt)
+    {
+        lock (_lock) return _appliedAt < configuredAt && _refused is null;
+    }
+
     /// <summary>Called when there is a new <see cref="Problem"/>.</summary>
     public Action? Failed { get; set; }
 

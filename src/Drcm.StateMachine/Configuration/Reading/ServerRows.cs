@@ -39,7 +39,12 @@ internal static class ServerRows
                 bag.Error(text.At, $"{database.Text} has {Diagnostic.Shown(key.Item2)} twice (line {seen[key]})",
                     "remove one row");
             }
-            else yield return new ServerLine(section.Name, database.Text, section.Spelt(text.Text));
+            else
+            {
+                var row = resources.OfType<DatabaseDefinition>().First(r => r.Id.Nickname == database.Text);
+                if (section.Conflict(row, text.Text) is { } conflict) bag.Warn(text.At, conflict, "remove this row");
+                yield return new ServerLine(section.Name, database.Text, section.Spelt(text.Text));
+            }
         }
     }
 }

@@ -17,7 +17,9 @@ internal static class ReplicaDoubts
         ImmutableArray<string> successors = why is null ? [.. heard.Successors.Select(node => node.Value)] : [];
         why ??= silent.FirstOrDefault()?.Doubt;
         if (why is null) return line;
-        var isUncertain = line is { Primary: not null, WhyNoSuccessor: null } && successors.IsEmpty;
+        // "If the primary fails now" would claim that a silent one still works.
+        var isUncertain = line.Primary is not null && successors.IsEmpty
+            && (line.WhyNoSuccessor is null || primary is not null);
         return line with
         {
             Successors = successors,

@@ -73,9 +73,9 @@ public sealed partial class HealthTests
 
         var finding = Assert.Single(Health.About(status, "n2"));
 
-        Assert.Equal((HealthLevel.Degraded, "node-down", "1 node down: n2", "start its host and drcmd there"),
+        Assert.Equal((HealthLevel.Degraded, "node-down", "1 node down: n2", "start its host and drcmd there, or repair the network"),
             (finding.Severity, finding.Code, finding.Sentence, finding.Remedy));
-        Assert.Equal("1 node down: n2; start its host and drcmd there.", finding.Text);
+        Assert.Equal("1 node down: n2; start its host and drcmd there, or repair the network.", finding.Text);
         Assert.Empty(Health.About(status, "n1"));
     }
 
@@ -86,11 +86,11 @@ public sealed partial class HealthTests
     {
         var status = Good with { Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down, Standby = standby }, Node("n3") with { Status = NodeStatus.Down }] };
 
-        Assert.Equal([sentence, "1 node down: n3; start its host and drcmd there."], Health.Of(status).Findings.Where(f => f.Code == "node-down").Select(f => f.Text));
+        Assert.Equal([sentence, "1 node down: n3; start its host and drcmd there, or repair the network."], Health.Of(status).Findings.Where(f => f.Code == "node-down").Select(f => f.Text));
     }
 
     [Theory]
-    [InlineData(NodeStatus.Down, "1 node down: n2; start its host and drcmd there.")]
+    [InlineData(NodeStatus.Down, "1 node down: n2; start its host and drcmd there, or repair the network.")]
     [InlineData(NodeStatus.Pending, "1 node not yet up: n2; start drcmd there.")]
     [InlineData(NodeStatus.Up, "n2 has no vote yet; a node gets its vote when it has copied the log, one node at a time.")]
     public void Of_NodeLacksItsVote_SaysOnlyWhatHasToHappenNext(NodeStatus state, string sentence)

@@ -29,6 +29,9 @@ public sealed class ServerSection
     /// <summary>Returns what is wrong with a line; null if nothing is.</summary>
     public required Func<string, (string What, string Remedy)?> Fault { get; init; }
 
+    /// <summary>Finds what a valid row contradicts among the options of its database; null: nothing.</summary>
+    public Func<DatabaseDefinition, string, string?> Conflict { get; init; } = (_, _) => null;
+
     /// <summary>Returns a correct line in its one spelling.</summary>
     public required Func<string, string> Spelt { get; init; }
 

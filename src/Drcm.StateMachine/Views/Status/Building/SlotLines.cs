@@ -30,7 +30,12 @@ internal static class SlotLines
         {
             null => line,
             { Phase: RunPhase.Started } running => line with { Degraded = running.Degraded, Halted = running.Halt },
-            { IsFailing: true } failing => line with { IsFailing = true, WhyFailing = Secrets.Shown(failing.Detail) },
+            { IsFailing: true } failing => line with
+            {
+                IsFailing = true, WhyFailing = Secrets.Shown(failing.Detail),
+                // The log has the time of the start, and not that of the failure.
+                Since = slot.Phase == SlotPhase.Started ? null : line.Since,
+            },
             var waiting => line with
             {
                 Phase = SlotPhase.Assigned, WaitsFor = waiting.WaitsFor?.ToString(), Halted = waiting.Halt,

@@ -56,22 +56,24 @@ internal static class NodeFindings
     {
         StandbyKind.Shutdown => "drcmd was stopped there, so start it again",
         StandbyKind.Operator => "start drcmd there, and first the host if that is off",
-        _ => $"start {(nodes == 1 ? "its host" : "their hosts")} and drcmd there",
+        _ => $"start {(nodes == 1 ? "its host" : "their hosts")} and drcmd there, or repair the network",
     };
 
     /// <summary>What decides the remedy for a node that is down.</summary>
-    private static (StandbyKind Standby, string? Trouble) HowToReturn(NodeLine node) =>
-        (node.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? node.Standby : StandbyKind.None, node.Trouble);
+    private static (StandbyKind Standby, string? Trouble, bool Runs) HowToReturn(ClusterStatus status, NodeLine node) => (
+        node.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? node.Standby : StandbyKind.None, node.Trouble,
+        node.Standby != StandbyKind.Shutdown && node.HeardMs < status.Cluster.DeadAfterMs);
 
     private static IEnumerable<Finding> Presence(ClusterStatus status, HashSet<string> lost)
     {
         var self = status.Cluster.Node;
         var missed = status.Nodes.Where(n => IsActive(n) && n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name));
-        foreach (var alike in missed.GroupBy(HowToReturn))
+        foreach (var alike in missed.GroupBy(node => HowToReturn(status, node)))
         {
             ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
             var remedy = alike.Key.Trouble is { } trouble
                 ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
+                : alike.Key.Runs ? "drcmd runs there, so check the network to the other nodes if this lasts"
                 : HowToStart(alike.Key.Standby, down.Length);
             yield return Several("node-down", down, "down", remedy) with
             {

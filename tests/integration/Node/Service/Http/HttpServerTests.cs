@@ -11,7 +11,7 @@ public sealed class HttpServerTests
 
     [Theory]
     [InlineData("/", HttpStatusCode.OK, "<!doctype html>")]
-    [InlineData("/healthz", HttpStatusCode.OK, "ok\n1 node down: n3; start its host and drcmd there.\n")]
+    [InlineData("/healthz", HttpStatusCode.OK, "ok\n1 node down: n3; start its host and drcmd there, or repair the network.\n")]
     [InlineData("/readyz", HttpStatusCode.OK, "ok\n")]
     [InlineData("/readyz?format=json", HttpStatusCode.OK, "{\"node\":\"n1\",\"ok\":true,\"level\":\"good\",\"reasons\":[]}")]
     [InlineData("/api/v1/status", HttpStatusCode.OK, "{\"at\":\"1970-01-01T00:00:00+00:00\",\"cluster\":{\"node\":\"n1\"")]

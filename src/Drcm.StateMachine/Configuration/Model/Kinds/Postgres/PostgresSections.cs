@@ -44,6 +44,10 @@ public static partial class PostgresSections
         Example = "shop, work_mem = 64MB",
         Fault = FaultOfSetting, Spelt = line => $"{NameOf(line)} = {TypedValueOf(line)}", Subject = NameOf,
         Public = line => Plain().IsMatch(line) ? line : NameOf(line),
+        Conflict = (database, line) => database.KeepsLogicalSlots && NameOf(line) == "wal_level"
+            && !TypedValueOf(line).Trim('\'').Equals("logical", StringComparison.OrdinalIgnoreCase)
+                ? "logical_slots=yes has no effect without wal_level = logical"
+                : null,
     };
 
     public static ServerSection Access { get; } = new()
