@@ -8,6 +8,9 @@ namespace Drcm.StateMachine.Decisions.Steps;
 /// difference of two readings of one node's clock, so the clocks need not agree.</summary>
 internal static class EventDelays
 {
+    /// <summary>With the default timing, every voter sends a keep-alive within this time.</summary>
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromMilliseconds(600);
+
     public static TimeSpan OfStop(ClusterState state, SlotReport slot, NodeReport owner) =>
         state.Level >= FeatureLevel.Fifth && owner.Clock - slot.LeaseEndedAt is { Ticks: > 0 } age ? age : default;
 
@@ -17,11 +20,23 @@ internal static class EventDelays
             ? age
             : default;
 
-    /// <summary>The time since a node fell silent that is back after a reboot. It makes the majority itself.</summary>
-    public static TimeSpan OfReboot(ClusterState state, LeaderView view, NodeState node) =>
-        node.Status == NodeStatus.Up && ExpiredFor(state, view, node, state.Majority - 1) is { Ticks: > 0 } age
-            ? age + state.Definition!.Timing.DeadAfter
+    /// <summary>The time since a node fell silent that is back after a reboot. It makes the majority itself. If the
+    /// quorum has just returned, most voters may have been off too, so one is enough.</summary>
+    public static TimeSpan OfReboot(ClusterState state, LeaderView view, NodeState node)
+    {
+        var (deadAfter, voters) = (state.Definition!.Timing.DeadAfter, state.Majority - 1);
+        if (view.LeadingFor < deadAfter) voters = Math.Min(voters, Suspicion.Of(state, view, node).By.Length);
+        return node.Status == NodeStatus.Up && ExpiredFor(state, view, node, voters) is { Ticks: > 0 } age
+            ? age + deadAfter
             : default;
+    }
+
+    /// <summary>Whether a new leader still lacks a report that may date the reboot of this node. The node gets no
+    /// lease in that time anyway (O9).</summary>
+    public static bool AwaitsReports(ClusterState state, LeaderView view, NodeState node) =>
+        state.Level >= FeatureLevel.Fifth && node.Status == NodeStatus.Up && view.LeadingFor < ReportTimeout
+        && state.Voters.Any(voter =>
+            !view.Reports.ContainsKey(voter) && state.Nodes.GetValueOrDefault(voter)?.Status == NodeStatus.Up);
 
     /// <summary>The time since so many voters have expired the node; zero: fewer have. A voter that has started after
     /// the fault knows no time, and the others decide.</summary>

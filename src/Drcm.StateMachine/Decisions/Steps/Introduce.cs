@@ -21,6 +21,7 @@ internal static class Introduce
                 plan.Refuse($"{id} is refused: it runs drcm {heard.Report.Release}, and the cluster has features that this release does not know; upgrade drcm there", id);
                 continue;
             }
+            if (node.BootId != heard.Report.BootId && EventDelays.AwaitsReports(plan.State, view, node)) continue;
             var what = node.BootId.Length == 0 ? "for the first time"
                 : node.BootId == heard.Report.BootId
                     ? $"again; {Sentences.Unless(plan.State, id, "its resources stay assigned to it")}"

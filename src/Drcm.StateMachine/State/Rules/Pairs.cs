@@ -11,6 +11,10 @@ internal static class Pairs
     /// <summary>True if the configuration defines a pair.</summary>
     public static bool IsWanted(ClusterState state) => state.Definition is { IsPair: true };
 
+    /// <summary>False if only a fence agent could decide, and the node is in maintenance, so that none runs.</summary>
+    public static bool CanProveLoss(ClusterState state, NodeId node) =>
+        state.Definition is { GoesAlone: true } || !Maintenance.Covers(state, node);
+
     /// <summary>True if one node votes, and the definition wants no other. That ends a pair.</summary>
     public static bool IsOnlyVoter(ClusterState state, ClusterDefinition definition) =>
         state is { Level: >= FeatureLevel.Fifth, Voters.Count: 1 }

@@ -249,19 +249,24 @@ public sealed class Forecast
     /// more.</summary>
     private bool GoAlone()
     {
-        if (!Pairs.IsArmed(State) || _lostAt.Count != 1 || _now - _lostAt.Values.Max() < DeadAfter)
-            return false;
+        if (!MayGoAlone || _now - _lostAt.Values.Max() < DeadAfter) return false;
         _leader.GoAlone(_now, State.Voters.Single(v => !_lostAt.ContainsKey(v)));
         return true;
     }
+
+    private bool MayGoAlone =>
+        Pairs.IsArmed(State) && _lostAt.Count == 1 && Pairs.CanProveLoss(State, _lostAt.Keys.First());
+
+    /// <summary>Whether the remaining nodes have a lease. The arbitrator extends that of one of two (T2).</summary>
+    private bool HasLease => HasQuorum || (MayGoAlone && State.Definition!.GoesAlone);
 
     private TimeSpan DeadAfter => State.Definition!.Timing.DeadAfter;
 
     /// <returns>True: a step has begun, or a node has something new to report.</returns>
     private bool Act()
     {
-        var (isMoving, hasQuorum) = (false, HasQuorum);
-        var concerned = hasQuorum ? State.NotAtRest.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Started))
+        var (isMoving, hasLease) = (false, HasLease);
+        var concerned = hasLease ? State.NotAtRest.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Started))
             : State.Slots.Values.Where(s => s.Phase != SlotPhase.Free);
         foreach (var owner in concerned.Select(s => s.Owner!.Value).Distinct().ToArray()) NodeOf(owner);
         foreach (var (slot, node) in _stoppedByHand)
@@ -271,7 +276,7 @@ public sealed class Forecast
         foreach (var node in _nodes.Values.ToArray())
         {
             var before = node.ReportOn(State).Slots;
-            foreach (var begun in node.Step(_now, State, hasQuorum)) Note(node, begun);
+            foreach (var begun in node.Step(_now, State, hasLease)) Note(node, begun);
             isMoving |= !before.AsSpan().SequenceEqual(node.ReportOn(State).Slots.AsSpan());
         }
         return isMoving;

@@ -56,6 +56,7 @@ public sealed class LeaseRuleTests
     public void Lease_RefusedAndNotConfirmed_EndsAfterTwoIntervals(bool rule, bool held)
     {
         var bench = Holding(ProtocolRules.All with { RefusalReleases = rule });
+        bench.Hear(bench.Answer(Cluster3.N3, bench.NextKeepAlive(Cluster3.N3), AnswerKind.Acknowledged));
         bench.Hear(Refusal(bench, bench.NextKeepAlive(Cluster3.N3)));
         Assert.True(bench.Core.HoldsLease(bench.Now));
         Assert.Equal(held, bench.Core.HoldsLease(bench.Now + (Interval * 2)));
@@ -66,8 +67,6 @@ public sealed class LeaseRuleTests
     public void Lease_RefusedByAVoterThatWasCutOff_KeepsItsLength()
     {
         var bench = Holding(ProtocolRules.All);
-        bench.Pass(Lease);
-        bench.Hear(bench.Answer(Cluster3.N2, bench.NextKeepAlive(Cluster3.N2), AnswerKind.Acknowledged));
         var end = bench.Core.LeaseEnd;
 
         bench.Hear(Refusal(bench, bench.NextKeepAlive(Cluster3.N3)));
@@ -206,8 +205,6 @@ public sealed class LeaseRuleTests
     {
         var bench = new Bench(Cluster3.N1, rules);
         bench.Hear(bench.Answer(Cluster3.N2, bench.NextKeepAlive(Cluster3.N2), AnswerKind.Acknowledged));
-        var toThird = bench.Sent.OfType<KeepAliveMessage>().Last(m => m.To == Cluster3.N3);
-        bench.Hear(bench.Answer(Cluster3.N3, toThird, AnswerKind.Acknowledged));
         Assert.True(bench.Core.HoldsLease(bench.Now));
         return bench;
     }

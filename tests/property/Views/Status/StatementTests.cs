@@ -40,6 +40,13 @@ public sealed class StatementTests
     public void Run_SeedThatShowedAFalseStatement_Holds(int seed, bool isLasting, bool hasData) => Holds(
         new ClusterOptions { IsLasting = isLasting, HasDatabase = hasData, HasDisk = hasData }.StoryOf((ulong)seed));
 
+    [Theory]
+    [InlineData(19, false)] // The leader has rebooted, and lacks the report that dates the outage.
+    [InlineData(27, true)] // The survivor keeps its own resources.
+    [InlineData(105, true)] // No fence agent runs during a maintenance.
+    public void Run_LastingFaultThatShowedAFalseStatement_Holds(int seed, bool isPair) =>
+        Holds(new ClusterOptions { IsLasting = true, IsPair = isPair, HasDatabase = !isPair }.StoryOf((ulong)seed));
+
     [Fact]
     public void Run_WithAndWithoutTheChecks_IsTheSame()
     {

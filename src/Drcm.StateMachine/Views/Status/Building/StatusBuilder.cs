@@ -83,7 +83,8 @@ public static class StatusBuilder
         var isArmed = pair.ArmedAt > LogIndex.None && pair.ArmedAt == seen.State.VotersAt;
         return new PairLine(
             pair.Generation.Number, pair.Generation.IsFirst ? null : pair.Generation.Owner.Value, pair.IsSolo,
-            isArmed && (daemon.Definition.GoesAlone || daemon.DoAgentsEndHosts),
+            isArmed && (daemon.Definition.GoesAlone || daemon.DoAgentsEndHosts)
+                && seen.State.Voters.All(voter => Pairs.CanProveLoss(seen.State, voter)),
             daemon.Definition.ArbitratorWords, pair.Lost.IsFirst ? null : pair.Lost.Owner.Value)
         {
             WhyNotAlone = seen.WhyNotAlone,

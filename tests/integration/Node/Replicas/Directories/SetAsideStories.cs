@@ -193,9 +193,14 @@ public sealed class SetAsideStories
         await using var cluster = await SyncCluster.StartAsync(
             $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo only >{Www}/a", $"mkdir {Www}");
         await cluster.OnAsync(1, Push);
-        // These daemons declare no node down, so cm.cfg takes the peer away.
-        await cluster.OnAsync(1, "cp /etc/drcm/cm.cfg /var/both; grep -v node_backup /var/both >/var/one");
-        await cluster.OnAsync(1, "drcm config apply /var/one");
+        // These daemons declare no node down, so a host that is off becomes the only backup.
+        await cluster.OnAsync(1, """
+            cp /etc/drcm/cm.cfg /var/both
+            grep -v node_backup /var/both >/var/other
+            printf '%s\n' '[CM_NODE]' nodename=off hostname=off keep_alive_ip=10.88.0.14 voter=0 >>/var/other
+            grep node_backup /var/both >>/var/other
+            drcm config apply /var/other
+            """);
 
         await cluster.OnAsync(1, $"rm {Www}/a; {Push} || true; touch {Www}/app.log");
         await cluster.OnAsync(1, "drcm config apply /var/both");
