@@ -32,24 +32,8 @@ internal interface ICopyDriver : IAsyncDisposable
     /// <summary>The data may be elsewhere than where they were found.</summary>
     bool MayHaveMoved { get; }
 
-    /// <summary>Why the newest order is not carried out yet, and what helps; null: no problem is known.</summary>
-    string? Problem { get; }
-
-    /// <summary>What has to be corrected, also while an order is carried out: settings, or the cause of crashes. Null:
-    /// nothing.</summary>
-    string? Faults { get; }
-
-    /// <summary>Why backups are at risk; null: nothing is known, or this is no primary.</summary>
-    string? ArchiveProblem { get; }
-
-    /// <summary>What clients of the primary would miss here; null: nothing is known, or this is the primary.</summary>
-    string? SettingsProblem { get; }
-
-    /// <summary>Why a promotion has failed lately; null: none has.</summary>
-    string? PromotionProblem { get; }
-
-    /// <summary>Why the server runs without the settings of cm.cfg; null: it has not refused them.</summary>
-    string? WhySettingsRefused { get; }
+    /// <summary>All known problems of the replica, the most urgent first. Asks neither server nor disk.</summary>
+    IReadOnlyList<ReplicaProblem> Problems { get; }
 
     /// <summary>The settings have a lower limit than the server, which only a stop of the primary lowers.</summary>
     bool Lowers { get; }

@@ -80,7 +80,8 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <inheritdoc cref="LastingProblem.IsOld"/>
     public bool IsProblemOld => _problem.IsOld;
 
-    /// <summary>That or the faults of its settings, and what is wrong around the copy.</summary>
+    /// <summary>The problems that have lasted, as the leader receives them: at most one text for each subject.
+    /// </summary>
     public IEnumerable<UnfitReport> Unfit => (((string What, string? Why)[])
     [
         (Row.Id.ToString(), _ofCopy.Text),
@@ -164,7 +165,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// cm.cfg.</exception>
     public void CheckSettings()
     {
-        if (_driver?.WhySettingsRefused is { } why)
+        if (_driver?.Problems.TextFor(ProblemEffects.KeepsFormerSettings) is { } why)
             throw new ReplicaException($"it runs with its former settings, because {why}");
     }
 
@@ -255,7 +256,7 @@ internal sealed class OwnCopy : IAsyncDisposable
                 if (Report is { } last) Order(_driver, last);
                 var report = await _driver.ReportAsync(_end.Token);
                 Order(_driver, report);
-                problem = _driver.Problem;
+                problem = _driver.Problems.TextFor(ProblemEffects.HindersOrder);
                 See(report);
             }
             catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
@@ -267,7 +268,7 @@ internal sealed class OwnCopy : IAsyncDisposable
                 break;
             }
             Moves.See(IsPrimary);
-            Judge(problem);
+            TrackProblems(problem);
             Interlocked.Exchange(ref _looked, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
             Task news = _news.WaitAsync(Pace(), _end.Token);
             await news.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -336,15 +337,16 @@ internal sealed class OwnCopy : IAsyncDisposable
         _tell();
     }
 
-    private void Judge(string? problem)
+    private void TrackProblems(string? problem)
     {
         _ = _problem.See(problem);
+        var problems = _driver?.Problems ?? [];
         bool[] changes =
         [
-            _ofCopy.See(problem ?? _driver?.Faults),
-            _ofArchive.See(_driver?.ArchiveProblem),
-            _ofSettings.See(_driver?.SettingsProblem),
-            _ofPromotion.See(_driver?.PromotionProblem),
+            _ofCopy.See(problem ?? problems.TextFor(ProblemEffects.NeedsRepair)),
+            _ofArchive.See(problems.TextFor(ProblemEffects.BackupsAtRisk)),
+            _ofSettings.See(problems.TextFor(ProblemEffects.DiffersFromPrimary)),
+            _ofPromotion.See(problems.TextFor(ProblemEffects.PromotionAtRisk)),
             _ofClients.See(Moves.Problem),
         ];
         if (changes.Contains(true)) _tell();

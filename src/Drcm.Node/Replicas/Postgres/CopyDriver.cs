@@ -47,7 +47,7 @@ internal sealed class CopyDriver : ICopyDriver
     private readonly ReplayDelay _delay = new();
     private volatile CopyOrder? _done;
     private volatile bool _hasFailedToBegin;
-    private volatile bool _isFailureOfStart;
+    private volatile string? _whyDiskFull;
     private bool _isToRepeat;
     private TlsDemand? _tls;
     private long? _firstFailure;
@@ -95,25 +95,24 @@ internal sealed class CopyDriver : ICopyDriver
 
     public bool HasStopped => _order is null || (_order is StopCopy && _running.IsCompleted);
 
-    public string? Problem => _watch.IsHung
-        ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
-        : (_state.Progress.IsReturning ? null : _tablespace.Problem)
-            ?? WalRoom.WhyFull(_site.Files) ?? _idle.Problem ?? _state.Failure ?? _state.Trouble;
-
-    public string? Faults => _state.Faults ?? _crashes.Problem;
-
-    public string? ArchiveProblem => _order is Serve or HandOver ? _care.Archive.Trouble : null;
-
-    public string? SettingsProblem =>
-        _order is Follow ? _work.ReplayProblem ?? _care.Unlike ?? _care.Slots.Lacking : _care.Unlike;
-
-    public string? WhySettingsRefused => _site.Settings.Refused?.Why;
+    public IReadOnlyList<ReplicaProblem> Problems =>
+    [
+        .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, WhyHung),
+        .. ReplicaProblem.IfAny(ProblemCode.TablespaceMissing, ProblemEffects.HindersOrder, WhyTablespaceMissing),
+        .. ReplicaProblem.IfAny(ProblemCode.DiskFull, ProblemEffects.HindersOrder, _whyDiskFull),
+        .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _idle.Problem),
+        .. _state.Problems,
+        .. ReplicaProblem.IfAny(ProblemCode.ServerCrashes, ProblemEffects.NeedsRepair, _crashes.Problem),
+        .. ReplicaProblem.IfAny(
+            ProblemCode.Archive, ProblemEffects.BackupsAtRisk,
+            _order is Serve or HandOver ? _care.Archive.Problem : null),
+        .. DifferencesFromPrimary(isFollowing: _order is Follow),
+        .. ReplicaProblem.IfAny(ProblemCode.Settings, ProblemEffects.KeepsFormerSettings, _site.Settings.Refused?.Why),
+    ];
 
     public bool Lowers => _care.Shared.Report.Lowers;
 
     public bool IsAsking => _watch.IsAsking;
-
-    public string? PromotionProblem => _state.LastFailure.Reason;
 
     public bool IsBeginning => new FormerServer(_site).IsNoted;
 
@@ -193,6 +192,8 @@ internal sealed class CopyDriver : ICopyDriver
         else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = Stopwatch.GetTimestamp();
         var isPrimary = look is { IsPrimary: true };
         var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
+        // A disk that hangs or is missing is not asked for its free space.
+        _whyDiskFull = _watch.IsHung || WhyTablespaceMissing is not null ? null : WalRoom.WhyFull(_site.Files);
         // Without a primary, a standby shows only what it has replayed.
         var end = progress.Silent ?? look switch
         {
@@ -217,11 +218,12 @@ internal sealed class CopyDriver : ICopyDriver
             Flushed = answer?.Flushed ?? [],
             Stalled = isPrimary ? _watch.Stalled : [],
             Late = isPrimary ? _watch.Late : [],
-            IgnoresSettings = _care.IgnoresSettings,
-            FailsToStart = _isFailureOfStart && _state.Failure is not null,
-            RefusesReplicas = _care.RefusesReplicas,
+            IgnoresSettings = (_care.Effects & (ProblemEffects.IgnoresReloads | ProblemEffects.RefusesLogins))
+                != ProblemEffects.None,
+            FailsToStart = _state.Problems.AllEffects().HasFlag(ProblemEffects.FailsToStart),
+            RefusesReplicas = _care.Effects.HasFlag(ProblemEffects.RefusesReplicas),
             Settings = _care.Settings,
-            IsHasty = isPrimary && _care.IsHasty,
+            IsHasty = isPrimary && _care.Effects.HasFlag(ProblemEffects.AsynchronousCommits),
             SiteSlots = isPrimary ? _care.Slots.Left : "",
             HasGivenUp = HasGivenUp,
             Archive = _care.Archive.Mark,
@@ -252,6 +254,23 @@ internal sealed class CopyDriver : ICopyDriver
 
     /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that serves.</summary>
     private bool HasGivenUp => _hasFailedToBegin && _site.MayGiveUp();
+
+    private string? WhyHung => _watch.IsHung
+        ? $"PostgreSQL hangs: it has not answered for {_site.HungAfter().TotalSeconds:0} s (hang_timeout)"
+        : null;
+
+    private string? WhyTablespaceMissing => _state.Progress.IsReturning ? null : _tablespace.Problem;
+
+    private ReplicaProblem[] DifferencesFromPrimary(bool isFollowing)
+    {
+        const ProblemEffects differs = ProblemEffects.DiffersFromPrimary;
+        return
+        [
+            .. ReplicaProblem.IfAny(ProblemCode.ReplayStalled, differs, isFollowing ? _work.ReplayProblem : null),
+            .. ReplicaProblem.IfAny(ProblemCode.Settings, differs, _care.Unlike),
+            .. ReplicaProblem.IfAny(ProblemCode.ReplicationSlots, differs, isFollowing ? _care.Slots.Lacking : null),
+        ];
+    }
 
     private long? DelayOf(CopyProgress progress, ServerFacts standby) =>
         _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, standby), standby.Replayed) is { } delay
@@ -298,7 +317,7 @@ internal sealed class CopyDriver : ICopyDriver
     private async Task RunAsync(Task former, CopyOrder order, CancellationToken cancellationToken)
     {
         await former;
-        if (!HasGivenUp) _state.Failure = null;
+        if (!HasGivenUp) _state.LastError = null;
         var retry = RetryInterval;
         while (!cancellationToken.IsCancellationRequested)
         {
@@ -311,9 +330,9 @@ internal sealed class CopyDriver : ICopyDriver
             }
             catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
             {
-                _isFailureOfStart = e is DatabaseException { IsOfStart: true };
+                _state.IsErrorOfStart = e is DatabaseException { IsOfStart: true };
                 if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException) Fail(e.Message);
-                isCostly = _state.IsFailureCostly = e is DatabaseException { IsCostly: true };
+                isCostly = _state.IsErrorCostly = e is DatabaseException { IsCostly: true };
             }
             retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
             Progressed?.Invoke();
@@ -325,11 +344,11 @@ internal sealed class CopyDriver : ICopyDriver
     {
         if (!ReferenceEquals(_done, order) && await WhyHungAsync(order, cancellationToken) is { } why)
         {
-            (_state.Failure, _hasFailedToBegin) = (why, _idle.MayGiveUp);
+            (_state.LastError, _hasFailedToBegin) = (why, _idle.MayGiveUp);
             return;
         }
         _done = order;
-        _state.Failure = null;
+        _state.LastError = null;
         if (order is not (StopCopy or StayStopped)) await _work.LookAfterAsync(order, cancellationToken);
     }
 
@@ -344,7 +363,7 @@ internal sealed class CopyDriver : ICopyDriver
 
     private void Fail(string why)
     {
-        _state.Failure = why;
+        _state.LastError = why;
         _firstFailure = _idle.MayGiveUp ? _firstFailure ?? Stopwatch.GetTimestamp() : null;
         _hasFailedToBegin = _firstFailure is { } first && Stopwatch.GetElapsedTime(first) >= _site.BeginPatience;
     }

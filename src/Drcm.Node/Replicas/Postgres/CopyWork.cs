@@ -1,3 +1,4 @@
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Restores;
@@ -5,7 +6,6 @@ using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.Node.Replicas.Postgres;
 
@@ -43,7 +43,7 @@ internal sealed class CopyWork
     {
         _state.Progress = new CopyProgress(order.Entry) { Loss = order.Loss };
         if (order is Follow) (_state.FailedPromotion, _state.Pause) = (null, null);
-        _state.Trouble = _state.FailedPromotion;
+        _state.KeepOnlyFailedPromotion();
         await new RestoredExchange(_site).RunAsync(order, _hold, cancellationToken);
         if (order is StopCopy && _standby.Other.MayBeThere)
         {
@@ -108,21 +108,15 @@ internal sealed class CopyWork
         if (order is Serve or Follow)
             await _care.Shared.KeepAsync(order, await _local.GetAsync(cancellationToken), cancellationToken);
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
-        string?[] faults =
+        var lostFile = gone is null ? null : $"{gone}; {remedy} makes it again";
+        _state.SetCheckResult(
         [
-            gone is null ? null : $"{gone}; {remedy} makes it again", access,
+            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.None, lostFile),
+            .. ReplicaProblem.IfAny(ProblemCode.Logins, ProblemEffects.None, access),
             .. await _care.RunAsync(order, session, cancellationToken),
-        ];
-        (_state.Faults, _state.Trouble) = (Joined(faults), Joined([_state.FailedPromotion, .. faults]));
+        ]);
         await _care.TidyAsync(cancellationToken);
     }
-
-    /// <summary>As many as the log takes whole. The others appear when these are corrected.</summary>
-    private static string? Joined(string?[] faults) => faults.OfType<string>().Aggregate(
-        default(string),
-        (all, next) => all is null ? next
-            : $"{all}; {next}" is { Length: <= UnfitReport.DatabaseCharsMax } both ? both
-            : all);
 
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {
@@ -139,7 +133,7 @@ internal sealed class CopyWork
     /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the database again.</summary>
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        _state.Faults = null;
+        _state.ClearCheckResult();
         var isPrimary = _own.Server.Running is { IsPrimary: true };
         await _own.Server.StopAsync(cancellationToken);
         CopySlots.RemoveAll(_site.Files);

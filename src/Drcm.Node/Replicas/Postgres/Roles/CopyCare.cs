@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -40,14 +41,9 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     /// <summary>A standby: the newest report of its primary; null: none is known.</summary>
     public CopyReport? Primary { get; private set; }
 
-    /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
-    public bool IsHasty { get; private set; }
-
-    /// <summary>See <see cref="CopyReport.IgnoresSettings"/>.</summary>
-    public bool IgnoresSettings { get; private set; }
-
-    /// <summary>See <see cref="CopyReport.RefusesReplicas"/>.</summary>
-    public bool RefusesReplicas { get; private set; }
+    /// <summary>The effects of all problems that the last check has found. They include a refusal of TLS whose text
+    /// another problem hides.</summary>
+    public ProblemEffects Effects { get; private set; }
 
     public SiteSlots Slots { get; } = new(site);
 
@@ -71,7 +67,8 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
     /// <returns>What has to be corrected, each with its remedy.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     /// <exception cref="IOException">The disk refuses.</exception>
-    public async Task<string[]> RunAsync(CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    public async Task<ReplicaProblem[]> RunAsync(
+        CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (order is Serve serve)
         {
@@ -96,31 +93,39 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
             Settings = settings == CopySettings.None ? null : settings;
             await MaskAsync(cancellationToken);
         }
+        var problems = await FindProblemsAsync(order, session, cancellationToken);
+        var ofTls = _likeness.IsTlsRefused ? ProblemEffects.RefusesReplicas : ProblemEffects.None;
+        Effects = problems.AllEffects() | ofTls;
+        return problems;
+    }
+
+    private async Task<ReplicaProblem[]> FindProblemsAsync(
+        CopyOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
         var nodes = site.Nodes();
         var unwritable = order is Follow ? _settings.WhyNotWritable() : null;
         var address = nodes.IsEmpty ? null : site.Addresses(site.Self).Host;
-        ServerProblem[] problems =
+        ReplicaProblem[] ofSettings =
         [
             .. await SettingFaults.FindAsync(session, address, nodes.Length, cancellationToken),
             .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
         ];
-        string?[] found =
+        return
         [
-            unwritable,
-            Shared.Fault,
-            Slots.Fault,
-            new ServerFolders(site.Files).WhyNoLog(),
-            await TlsFiles.FindAsync(session, cancellationToken),
-            .. problems.Select(problem => problem.Text),
-            .. await UnusedSlots.FindAsync(session, cancellationToken), _closed,
-            .. order is Serve ? await FaultsOfPrimaryAsync(session, cancellationToken) : [],
+            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.IgnoresReloads, unwritable),
+            .. AsProblems(ProblemCode.Settings, [Shared.Fault]),
+            .. AsProblems(ProblemCode.ReplicationSlots, [Slots.Problem]),
+            .. AsProblems(ProblemCode.Files, [new ServerFolders(site.Files).WhyNoLog()]),
+            .. AsProblems(ProblemCode.Tls, [await TlsFiles.FindAsync(session, cancellationToken)]),
+            .. ofSettings,
+            .. AsProblems(ProblemCode.ReplicationSlots, [.. await UnusedSlots.FindAsync(session, cancellationToken)]),
+            .. AsProblems(ProblemCode.Logins, [_closed]),
+            .. order is Serve ? await FindProblemsOfPrimaryAsync(session, cancellationToken) : [],
         ];
-        IsHasty = problems.Any(p => p.Effect == ProblemEffect.AsynchronousCommits);
-        RefusesReplicas = _likeness.IsTlsRefused || problems.Any(p => p.Effect == ProblemEffect.RefusesReplicas);
-        IgnoresSettings = unwritable is not null
-            || problems.Any(p => p.Effect is ProblemEffect.IgnoresReloads or ProblemEffect.RefusesLogins);
-        return [.. found.OfType<string>()];
     }
+
+    private static IEnumerable<ReplicaProblem> AsProblems(ProblemCode code, string?[] texts) =>
+        texts.SelectMany(text => ReplicaProblem.IfAny(code, ProblemEffects.None, text));
 
     /// <summary>Sets restored data aside that nobody has asked for.</summary>
     public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
@@ -141,11 +146,14 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         await _slots.RemoveUnusedAsync(session, list, cancellationToken);
     }
 
-    private async Task<string?[]> FaultsOfPrimaryAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    private async Task<ReplicaProblem[]> FindProblemsOfPrimaryAsync(
+        DatabaseSession session, CancellationToken cancellationToken) =>
     [
-        .. UnreadableFiles.Find(site.Files),
-        await SettingFaults.OfPortAsync(session, site.Database, site.Files.Port, cancellationToken),
-        await _unapplied.FindAsync(session, cancellationToken),
+        .. AsProblems(ProblemCode.Files, [.. UnreadableFiles.Find(site.Files)]),
+        .. AsProblems(
+            ProblemCode.Settings,
+            [await SettingFaults.OfPortAsync(session, site.Database, site.Files.Port, cancellationToken)]),
+        .. AsProblems(ProblemCode.ReplayStalled, [await _unapplied.FindAsync(session, cancellationToken)]),
     ];
 
     /// <summary>A server that was stopped when the database began has not told its unit.</summary>

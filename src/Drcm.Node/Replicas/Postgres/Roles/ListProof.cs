@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.Node.Replicas.Postgres.Wal;
@@ -62,7 +63,7 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
             if (Stopwatch.GetElapsedTime(reloaded) < ReloadPatience) continue;
             // With a broken line in any file, PostgreSQL ignores a reload.
             var faults = await SettingFaults.FindAsync(session, null, 0, cancellationToken);
-            if (faults.FirstOrDefault(f => f.Effect == ProblemEffect.IgnoresReloads) is { } fault)
+            if (faults.FirstOrDefault(f => f.Effects.HasFlag(ProblemEffects.IgnoresReloads)) is { } fault)
                 throw new DatabaseException(fault.Text);
             await DatabaseSettings.ReloadAsync(session, cancellationToken);
             reloaded = Stopwatch.GetTimestamp();

@@ -48,8 +48,9 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         }
         catch (DatabaseException e)
         {
-            var reason = state.LastFailure.Reason = log.Reason() ?? e.Message;
-            state.Trouble = state.FailedPromotion = $"its promotion has failed: {reason}";
+            var reason = state.RecentPromotionFailure.Reason = log.Reason() ?? e.Message;
+            state.FailedPromotion = $"its promotion has failed: {reason}";
+            state.KeepOnlyFailedPromotion();
             site.Notice($"{site.Database}: {state.FailedPromotion}");
             state.Pause = (Stopwatch.GetTimestamp(), FailurePause);
             throw;
@@ -79,7 +80,8 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
     {
         if (!own.Running.IsPrimary) throw new DatabaseException(state.FailedPromotion ?? "PostgreSQL is no primary");
-        (state.Pause, state.FailedPromotion, state.Trouble, state.LastFailure.Reason) = (null, null, null, null);
+        (state.Pause, state.FailedPromotion, state.RecentPromotionFailure.Reason) = (null, null, null);
+        state.ClearOrderProblems();
         // A daemon that was killed during the promotion has not put the file back.
         if (own.Origin.LacksSignal) own.Server.StartsAsStandby();
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
@@ -90,7 +92,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         await ((Task)proof.WaitAsync(ProofPatience, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of standbys; see whether its checkpointer hangs on the disk");
         var since = await proof;
-        state.Trouble = null;
+        state.ClearOrderProblems();
         _former.Forget();
         // Failback waits for the proof of the list, and takes that report as complete.
         await care.Archive.CheckBacklogAsync(session, cancellationToken);

@@ -64,7 +64,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         hold.MayStart = false;
         await StreamAsync(order, cancellationToken);
         _former.Forget();
-        state.Trouble = null;
+        state.ClearOrderProblems();
         await removal.RunAsync(way.Complete, cancellationToken);
     }
 

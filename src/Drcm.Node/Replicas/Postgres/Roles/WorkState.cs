@@ -1,3 +1,4 @@
+using Drcm.Node.Replicas.Databases;
 using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -10,6 +11,8 @@ internal sealed class WorkState(Action progressed)
     public const string Interrupted = "the primary has changed or stopped meanwhile; repeat the command";
 
     private TaskCompletionSource<string?>? _replacement;
+    private volatile ReplicaProblem[] _ofOrder = [];
+    private volatile ReplicaProblem[] _ofCheck = [];
 
     /// <summary>Read by reports at any time.</summary>
     public CopyProgress Progress
@@ -22,18 +25,32 @@ internal sealed class WorkState(Action progressed)
         }
     } = new(LogIndex.None);
 
-    /// <summary>Why an order takes so long, or what has to be corrected, with the remedy; null: nothing is
-    /// known.</summary>
-    public string? Trouble { get; set; }
+    /// <summary>The problems that the work has met, the most urgent first.</summary>
+    public ReplicaProblem[] Problems
+    {
+        get
+        {
+            var ofOrder = _ofOrder;
+            var ofStart = IsErrorOfStart ? ProblemEffects.FailsToStart : ProblemEffects.None;
+            return
+            [
+                .. ReplicaProblem.IfAny(ProblemCode.OrderFailed, ProblemEffects.HindersOrder | ofStart, LastError),
+                .. ofOrder,
+                .. _ofCheck.Where(found => !ofOrder.Any(listed => listed == Hindering(found))),
+                .. ReplicaProblem.IfAny(
+                    ProblemCode.PromotionFailed, ProblemEffects.PromotionAtRisk, RecentPromotionFailure.Reason),
+            ];
+        }
+    }
 
-    /// <summary>Why the last try has failed; null: it has not, or the next one has come further.</summary>
-    public string? Failure { get; set; }
+    /// <summary>The error of the last attempt; null: there was none, or the next attempt has come further.</summary>
+    public string? LastError { get; set; }
 
-    /// <summary>That try has failed after long work, which the next one repeats.</summary>
-    public bool IsFailureCostly { get; set; }
+    /// <summary>The last error came after long work, which the next attempt repeats.</summary>
+    public bool IsErrorCostly { get; set; }
 
-    /// <summary>What the last look at the settings has found. Unlike <see cref="Trouble"/>, it lasts through the next order.</summary>
-    public string? Faults { get; set; }
+    /// <summary>The last error came from a start of the server.</summary>
+    public bool IsErrorOfStart { get; set; }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
     public double Copied { get; set; }
@@ -48,7 +65,7 @@ internal sealed class WorkState(Action progressed)
     /// connection the kernel has accepted would otherwise never learn that the server has ended.</summary>
     public Task PortClosed { get; set; } = Task.CompletedTask;
 
-    public PromotionFailure LastFailure { get; } = new();
+    public PromotionFailure RecentPromotionFailure { get; } = new();
 
     /// <summary>Another database is in the place of the copy, and nobody has agreed to its replacement.</summary>
     public bool HasOtherDatabase { get; set; }
@@ -67,13 +84,36 @@ internal sealed class WorkState(Action progressed)
     public void Copies(double part)
     {
         Copied = part;
-        if (part > 0 && !IsFailureCostly) Failure = null;
+        if (part > 0 && !IsErrorCostly) LastError = null;
     }
 
     /// <summary>The present try waits, so the failure of the one before is out of date.</summary>
     public void WaitsFor(string why)
     {
-        Trouble = why;
-        Failure = null;
+        _ofOrder = [new(ProblemCode.OrderWaits, ProblemEffects.HindersOrder, why)];
+        LastError = null;
     }
+
+    /// <summary>Forgets what has hindered the order.</summary>
+    public void ClearOrderProblems() => _ofOrder = [];
+
+    /// <summary>Forgets what has hindered the order, except for <see cref="FailedPromotion"/>.</summary>
+    public void KeepOnlyFailedPromotion() => _ofOrder = PromotionProblems();
+
+    /// <summary>Takes the result of the periodic check. Its problems hinder only the present order, but need repair
+    /// until a check no longer finds them.</summary>
+    public void SetCheckResult(ReplicaProblem[] found)
+    {
+        _ofCheck =
+            [.. found.Select(p => p with { Effects = p.Effects | ProblemEffects.NeedsRepair, IsFromCheck = true })];
+        _ofOrder = [.. PromotionProblems().Select(p => p with { IsFromCheck = true }), .. _ofCheck.Select(Hindering)];
+    }
+
+    public void ClearCheckResult() => _ofCheck = [];
+
+    private static ReplicaProblem Hindering(ReplicaProblem problem) =>
+        problem with { Effects = problem.Effects | ProblemEffects.HindersOrder };
+
+    private ReplicaProblem[] PromotionProblems() =>
+        ReplicaProblem.IfAny(ProblemCode.PromotionFailed, ProblemEffects.HindersOrder, FailedPromotion);
 }

@@ -1,3 +1,4 @@
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
@@ -97,20 +98,22 @@ internal static class SettingFaults
     /// <param name="address">Where the other nodes reach the server; null: they do not.</param>
     /// <param name="nodes">How many nodes have a copy.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<ImmutableArray<ServerProblem>> FindAsync(
+    public static async Task<ImmutableArray<ReplicaProblem>> FindAsync(
         DatabaseSession session, string? address, int nodes, CancellationToken cancellationToken)
     {
         // A base backup uses two senders.
         var found = (await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}")).ConvertAll(row =>
-            new ServerProblem(row[0]!, row[1] == "t" ? ProblemEffect.AsynchronousCommits : ProblemEffect.None));
+            new ReplicaProblem(
+                ProblemCode.Settings, row[1] == "t" ? ProblemEffects.AsynchronousCommits : ProblemEffects.None,
+                row[0]!));
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } locked)
-            found.Add(new(locked, ProblemEffect.RefusesLogins));
-        found.AddRange(await AskAsync(session, [BrokenSettings], ProblemEffect.IgnoresReloads, cancellationToken));
+            found.Add(new(ProblemCode.Logins, ProblemEffects.RefusesLogins, locked));
+        found.AddRange(await AskAsync(session, [BrokenSettings], ProblemEffects.IgnoresReloads, cancellationToken));
         found.AddRange(await AskAsync(
-            session, [BrokenAccess, Lowered, Overridden, Tablespaces], ProblemEffect.None, cancellationToken));
+            session, [BrokenAccess, Lowered, Overridden, Tablespaces], ProblemEffects.None, cancellationToken));
         if (address is not null
             && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoStandbys(address) is { } deaf)
-            found.Add(new(deaf, ProblemEffect.RefusesReplicas));
+            found.Add(new(ProblemCode.Settings, ProblemEffects.RefusesReplicas, deaf));
         return [.. found];
     }
 
@@ -127,19 +130,19 @@ internal static class SettingFaults
     /// <summary>Files, roles, databases and subscriptions whose commits do not wait for a standby. A site may want
     /// that, so <c>init</c> does not refuse them.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static Task<List<ServerProblem>> OfCommitsAsync(
+    public static Task<List<ReplicaProblem>> OfCommitsAsync(
         DatabaseSession session, CancellationToken cancellationToken) =>
         AskAsync(
-            session, [Hasty, HastyRoles, HastySubscriptions], ProblemEffect.AsynchronousCommits, cancellationToken);
+            session, [Hasty, HastyRoles, HastySubscriptions], ProblemEffects.AsynchronousCommits, cancellationToken);
 
-    private static async Task<List<ServerProblem>> AskAsync(
-        DatabaseSession session, string[] queries, ProblemEffect effect, CancellationToken cancellationToken)
+    private static async Task<List<ReplicaProblem>> AskAsync(
+        DatabaseSession session, string[] queries, ProblemEffects effect, CancellationToken cancellationToken)
     {
-        List<ServerProblem> found = [];
+        List<ReplicaProblem> found = [];
         foreach (var query in queries)
         {
             var texts = (await session.AskAsync(query, cancellationToken)).Select(row => row[0]).OfType<string>();
-            found.AddRange(texts.Select(text => new ServerProblem(text, effect)));
+            found.AddRange(texts.Select(text => new ReplicaProblem(ProblemCode.Settings, effect, text)));
         }
         return found;
     }

@@ -43,7 +43,7 @@ internal sealed class SiteSlots(CopySite site)
     public string? Lacking { get; private set; }
 
     /// <summary>With the remedy; null: there is none.</summary>
-    public string? Fault { get; private set; }
+    public string? Problem { get; private set; }
 
     /// <summary>Has logical consumers get only rows that each copy of the list has. The next primary might lack
     /// others. Comes before the proof of that list.</summary>
@@ -132,7 +132,7 @@ internal sealed class SiteSlots(CopySite site)
         {
             await work(wanted);
             foreach (var name in wanted.Physical) _ = await session.AskAsync(Create, cancellationToken, name);
-            Fault = wanted.IsTooOld
+            Problem = wanted.IsTooOld
                 ? $"remove logical_slots from cm.cfg: it needs PostgreSQL {WantedSlots.FirstWithLogical}"
                 : wanted.Logical && await session.OneAsync("show wal_level", cancellationToken) != "logical"
                     ? "logical_slots needs wal_level = logical, and a restart"
@@ -140,7 +140,7 @@ internal sealed class SiteSlots(CopySite site)
         }
         catch (Exception e) when (e is DatabaseException or IOException)
         {
-            Fault = $"the replication slots of cm.cfg are not kept: {e.Message}";
+            Problem = $"the replication slots of cm.cfg are not kept: {e.Message}";
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed class WalArchive(CopySite site)
     public ArchiveMark? Mark => _file.Mark;
 
     /// <summary>A primary: why backups are at risk, with the remedy; null: they are not.</summary>
-    public string? Trouble { get; private set; }
+    public string? Problem { get; private set; }
 
     /// <summary>See <see cref="CopyReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL until a move is done.</summary>
     public bool IsBehind { get; private set; }
@@ -53,7 +53,7 @@ internal sealed class WalArchive(CopySite site)
     /// <exception cref="IOException">Not stored.</exception>
     public async Task FollowAsync(CopyOrder order, CancellationToken cancellationToken)
     {
-        (Trouble, IsBehind) = (null, false);
+        (Problem, IsBehind) = (null, false);
         if (IsWithin(_stoppedAt, LastMarkTime) || await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
         _file.Store(mark);
         _ = _queue.RemoveArchived(mark);
@@ -79,7 +79,7 @@ internal sealed class WalArchive(CopySite site)
     {
         if (order.History is not [.., var own] || await session.AskAsync(Question, cancellationToken) is not [[var refused, { } kept]])
         {
-            (Trouble, IsBehind) = (null, false);
+            (Problem, IsBehind) = (null, false);
             return;
         }
         var heard = await HeardAsync(cancellationToken);
@@ -105,7 +105,7 @@ internal sealed class WalArchive(CopySite site)
         if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore)) mark = mark with { GapBefore = 0 };
         Store(mark with { Unsure = refused is null ? UnsureMax : 0 }, timeline);
         IsBehind = IsTooLong(kept);
-        Trouble = TroubleOf(Mark!, refused);
+        Problem = ProblemOf(Mark!, refused);
     }
 
     /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
@@ -172,7 +172,7 @@ internal sealed class WalArchive(CopySite site)
     }
 
     /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
-    private string? TroubleOf(ArchiveMark mark, string? refused) =>
+    private string? ProblemOf(ArchiveMark mark, string? refused) =>
         refused is not null ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
         : mark.GapBefore > 0 ? DatabaseRemarks.ArchiveGap
         : IsBehind ? DatabaseRemarks.ArchiveBehind

@@ -22,11 +22,11 @@ public sealed class CopyProblemTests
             "shop", database.Files, new CopyFile(database.Beside("copy"), new NodeId("n2")),
             _ => known.IsSet ? nobody : throw new DatabaseException(unknown), TimeSpan.FromSeconds(3), _ => { }));
         driver.Take(new Follow(new LogIndex(1), new NodeId("n1")));
-        await driver.UntilAsync(_ => driver.Problem == unknown);
+        await driver.UntilAsync(_ => driver.Problem() == unknown);
 
         known.Set();
 
         await driver.UntilAsync(
-            _ => driver.Problem?.StartsWith("the primary cannot be reached", StringComparison.Ordinal) == true);
+            _ => driver.Problem()?.StartsWith("the primary cannot be reached", StringComparison.Ordinal) == true);
     }
 }

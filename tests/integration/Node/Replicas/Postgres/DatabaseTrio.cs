@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Settings;
@@ -168,16 +169,16 @@ internal sealed class DatabaseTrio : IAsyncDisposable
             set => _driver!.IsMaintained = value;
         }
 
-        public string Problem => _driver?.Problem ?? "";
+        public string Problem => _driver?.Problem() ?? "";
 
         /// <summary>Why the copy has become stray, each time.</summary>
         public ConcurrentQueue<string> SetAside { get; } = [];
 
-        public string SettingsProblem => _driver?.SettingsProblem ?? "";
+        public string SettingsProblem => _driver?.Problems.TextFor(ProblemEffects.DiffersFromPrimary) ?? "";
 
-        public string? Faults => _driver?.Faults;
+        public string? Faults => _driver?.Problems.TextFor(ProblemEffects.NeedsRepair);
 
-        public string ArchiveProblem => _driver?.ArchiveProblem ?? "";
+        public string ArchiveProblem => _driver?.Problems.TextFor(ProblemEffects.BackupsAtRisk) ?? "";
 
         /// <summary>As <c>drcm postgres restart</c> does.</summary>
         public void EndServer() => _driver!.EndServer();

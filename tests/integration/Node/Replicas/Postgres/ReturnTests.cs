@@ -162,7 +162,7 @@ public sealed class ReturnTests
         await using var driver = DriverOf(old, next, memory, end);
 
         await driver.UntilAsync(
-            _ => driver.Problem?.StartsWith($"{backups} is a mount point", StringComparison.Ordinal) == true);
+            _ => driver.Problem()?.StartsWith($"{backups} is a mount point", StringComparison.Ordinal) == true);
 
         Assert.True(File.Exists(dump));
         await disk.DisposeAsync();

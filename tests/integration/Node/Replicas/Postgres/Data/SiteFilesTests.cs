@@ -147,7 +147,7 @@ public sealed class SiteFilesTests
 
         driver.Take(FollowOrder());
 
-        await driver.UntilAsync(_ => driver.Problem?.Contains("mount its disk", StringComparison.Ordinal) == true);
+        await driver.UntilAsync(_ => driver.Problem()?.Contains("mount its disk", StringComparison.Ordinal) == true);
         Assert.Empty(own.Siblings(BaseBackup.New).Concat(own.Siblings(KeptData.Replaced)));
     }
 

@@ -70,7 +70,7 @@ public sealed class TablespaceTests
         Directory.Move(location, own.Beside("away"));
 
         await driver.UntilAsync(r => r is { IsUnable: true, LacksTablespace: true } && driver.Server is null);
-        Assert.StartsWith($"the tablespace in {location} is missing; mount", driver.Problem, StringComparison.Ordinal);
+        Assert.StartsWith($"the tablespace in {location} is missing; mount", driver.Problem(), StringComparison.Ordinal);
         await Assert.ThrowsAsync<DatabaseException>(() => own.Server.StartAsync(Test));
         await primary.AskAsync("insert into fast values (2)");
         Directory.Move(own.Beside("away"), location);

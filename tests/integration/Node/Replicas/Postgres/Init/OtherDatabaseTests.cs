@@ -38,8 +38,8 @@ public sealed class OtherDatabaseTests
         {
             await using var driver = new CopyDriver(SiteOf(own, primary));
             driver.Take(order with { History = Order.History });
-            var report = await driver.UntilAsync(_ => driver is { HasOtherDatabase: true, Problem: not null });
-            Assert.Contains("run drcm postgres reinit shop n2", driver.Problem, StringComparison.Ordinal);
+            var report = await driver.UntilAsync(_ => driver.HasOtherDatabase && driver.Problem() is not null);
+            Assert.Contains("run drcm postgres reinit shop n2", driver.Problem(), StringComparison.Ordinal);
             Assert.Equal((CopyRole.Down, false), (report.Role, report.IsSilent));
             driver.Take(new StopCopy(LogIndex.None));
             await driver.UntilAsync(_ => driver.HasStopped);

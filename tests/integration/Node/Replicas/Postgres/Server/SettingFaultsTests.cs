@@ -1,3 +1,4 @@
+using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -25,9 +26,10 @@ public sealed class SettingFaultsTests
         await database.UntilAsync("show synchronous_standby_names", "mine");
 
         Assert.Equal(
-            new ServerProblem(
+            new ReplicaProblem(
+                ProblemCode.Settings, ProblemEffects.AsynchronousCommits,
                 "run ALTER SYSTEM RESET synchronous_standby_names: postgresql.auto.conf:3 overrides drcm, "
-                + "so a takeover loses rows", ProblemEffect.AsynchronousCommits),
+                + "so a takeover loses rows"),
             Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)));
     }
 
@@ -47,12 +49,12 @@ public sealed class SettingFaultsTests
 
         var faults = await SettingFaults.FindAsync(session, Own, 3, None);
 
-        var effect = isBroken ? ProblemEffect.IgnoresReloads
-            : line.StartsWith("listen_addresses", StringComparison.Ordinal) ? ProblemEffect.RefusesReplicas
-            : ProblemEffect.None;
+        var effect = isBroken ? ProblemEffects.IgnoresReloads
+            : line.StartsWith("listen_addresses", StringComparison.Ordinal) ? ProblemEffects.RefusesReplicas
+            : ProblemEffects.None;
         Assert.Contains(faults, f => f.Text.Contains(place, StringComparison.Ordinal)
             && f.Text.Contains(remedy, StringComparison.Ordinal)
-            && f.Effect == effect);
+            && f.Effects == effect);
     }
 
     [Fact]
@@ -68,7 +70,8 @@ public sealed class SettingFaultsTests
         var faults = await SettingFaults.FindAsync(session, null, 3, None);
 
         Assert.Equal(
-            ProblemEffect.None, Assert.Single(faults, f => f.Text.Contains(included, StringComparison.Ordinal)).Effect);
+            ProblemEffects.None,
+            Assert.Single(faults, f => f.Text.Contains(included, StringComparison.Ordinal)).Effects);
     }
 
     [Fact]

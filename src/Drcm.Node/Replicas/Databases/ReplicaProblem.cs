@@ -1,0 +1,74 @@
+namespace Drcm.Node.Replicas.Databases;
+
+/// <summary>Something that is wrong with this node's replica of a database.</summary>
+/// <param name="Text">A clause with the place and the remedy. It is only for people; code reads the effects.</param>
+internal sealed record ReplicaProblem(ProblemCode Code, ProblemEffects Effects, string Text)
+{
+    /// <summary>The periodic check of the server has listed the problem. The status shows such problems together.
+    /// </summary>
+    public bool IsFromCheck { get; init; }
+
+    /// <summary>A list with one problem, or an empty list if <paramref name="text"/> is null.</summary>
+    public static ReplicaProblem[] IfAny(ProblemCode code, ProblemEffects effects, string? text) =>
+        text is null ? [] : [new(code, effects, text)];
+}
+
+/// <summary>The kind of a <see cref="ReplicaProblem"/>. It is neither stored nor sent.</summary>
+internal enum ProblemCode
+{
+    ServerHangs,
+    ServerCrashes,
+    DiskFull,
+    TablespaceMissing,
+    OrderFailed,
+    OrderWaits,
+    PromotionFailed,
+    ReplayStalled,
+    Archive,
+    Files,
+    Logins,
+    ReplicationSlots,
+    Settings,
+    Tls,
+}
+
+/// <summary>The consequences of a <see cref="ReplicaProblem"/>, for the status and for drcm's decisions.</summary>
+[Flags]
+internal enum ProblemEffects
+{
+    None = 0,
+
+    /// <summary>The replica does not fully do what the newest order demands. Commands that wait for it give up.
+    /// </summary>
+    HindersOrder = 1 << 0,
+
+    /// <summary>An administrator has to correct the problem, whatever the order is.</summary>
+    NeedsRepair = 1 << 1,
+
+    /// <summary>A restore may lack WAL.</summary>
+    BackupsAtRisk = 1 << 2,
+
+    /// <summary>Clients of the primary would miss something after a failover to this replica.</summary>
+    DiffersFromPrimary = 1 << 3,
+
+    /// <summary>The next promotion may fail, because a recent one has.</summary>
+    PromotionAtRisk = 1 << 4,
+
+    /// <summary>The server runs without the newest settings of cm.cfg.</summary>
+    KeepsFormerSettings = 1 << 5,
+
+    /// <summary>Some commits do not wait for a replica.</summary>
+    AsynchronousCommits = 1 << 6,
+
+    /// <summary>A reload applies nothing, so drcm cannot change the server's settings.</summary>
+    IgnoresReloads = 1 << 7,
+
+    /// <summary>The server refuses drcm a new session.</summary>
+    RefusesLogins = 1 << 8,
+
+    /// <summary>No replica could connect to the server.</summary>
+    RefusesReplicas = 1 << 9,
+
+    /// <summary>The server does not start.</summary>
+    FailsToStart = 1 << 10,
+}
