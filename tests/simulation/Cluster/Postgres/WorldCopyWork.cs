@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
@@ -66,14 +67,33 @@ internal sealed class WorldCopyWork(World world, WorldDatabase database, WorldDa
         if (_hasEndedReceiver && data.Server.Role != CopyRole.Standby) Begin(order);
         if (RefusesStart) return Held;
         if (!data.HasSettings && !data.Reaches(primary)) return Unreachable;
-        if (!data.HasSettings && !data.WasStandby) return Replace(order, primary);
-        if (!_hasEndedReceiver) return ReachSilence(order);
-        if (!IsGivenUp(order) && _origin.WhyNotCompared(primary, IsMaintained) is { } why) return why;
-        if (!IsGivenUp(order)) _origin.CheckAhead(order);
-        if (IsGivenUp(order)) return Replace(order, primary);
-        if (Lineage.Contains(order.History, data.Server.End)) return Stream(order, primary);
-        return data.Memory.HasRunByHand || !order.History.Any(p => p.From.Timeline == data.Server.End.Timeline) ? Replace(order, primary) : Rewind(order, primary);
+        var step = RejoinRule.Decide(order, ReadFacts(order)).Step;
+        if (step == RejoinStep.AskPrimary)
+        {
+            if (!IsGivenUp(order) && _origin.WhyNotCompared(primary, IsMaintained) is { } why) return why;
+            if (!IsGivenUp(order)) _origin.CheckAhead(order);
+            step = RejoinRule.Decide(order, ReadFacts(order) with { HasAskedPrimary = true, IsCompared = true }).Step;
+        }
+        return step switch
+        {
+            RejoinStep.Detach => ReachSilence(order),
+            RejoinStep.Keep => Stream(order, primary),
+            RejoinStep.Rewind => Rewind(order, primary),
+            RejoinStep.Replace => Replace(order, primary),
+            _ => throw new InvalidOperationException($"the model has no step {step}"),
+        };
     }
+
+    /// <summary>The facts of the model, whose rewinds and base backups are never interrupted. Stray data that an
+    /// operator has chosen count as ordinary data here, so they may be rewound; the daemon replaces them.</summary>
+    private RejoinFacts ReadFacts(Follow order) => new()
+    {
+        IsForeign = !data.HasSettings,
+        IsReplicaOfPrimary = data.WasStandby,
+        IsGivenUp = IsGivenUp(order),
+        HasRunByHand = data.Memory.HasRunByHand,
+        End = _hasEndedReceiver ? data.Server.End : null,
+    };
 
     private string Rewind(Follow order, WorldData primary)
     {

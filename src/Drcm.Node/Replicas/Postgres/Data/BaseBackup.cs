@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Resources.Mounts;
+using Drcm.StateMachine.Replicas.Databases;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Replicas.Postgres.Data;

@@ -3,6 +3,7 @@ using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 

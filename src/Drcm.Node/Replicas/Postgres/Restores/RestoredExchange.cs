@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 

@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 

@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
@@ -10,8 +11,6 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 internal sealed class StandbyOrders(CopySite site, LocalSession local, MaintenanceHold hold, OwnServer own, WorkState state, DataRemoval removal)
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
-
-    private static readonly FormerData NoCopy = FormerData.Kept("they were no copy of this database");
 
     private readonly FormerServer _former = new(site);
 
@@ -23,38 +22,14 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         var primary = site.Addresses(order.Primary);
         var way = Return();
         if (own.Server.Running is null) hold.RefuseStart();
-        var asked = state.TakeReplacement();
-        if (asked is null) await RefuseWithoutTablespaceAsync(cancellationToken);
-        if (asked is not null)
+        if (state.TakeReplacement() is { } asked)
         {
             await ReplaceAsAskedAsync(order, asked, cancellationToken);
         }
-        else if (way.IsDamaged || (way.IsNew && IsGivenUp(order)))
+        else
         {
-            // A rewind keeps the position until it has ended, and an exchange forgets it first.
-            var wasRewinding = way.IsDamaged && site.Memory.Memory.Known != default;
-            await ReplaceAsync(order, Judge(order, wasRewinding), cancellationToken);
-        }
-        else if (way.IsForeign && !await way.IsStandbyOfAsync(primary, cancellationToken))
-        {
-            if (site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
-            await ReplaceAsync(order, NoCopy, cancellationToken);
-        }
-        else if (own.Rewound.IsSet)
-        {
-            BeginReturn();
-            // Its first start was interrupted. The WAL that it needs may be in the history of no later promotion.
-            await (own.Rewound.IsFor(order.Entry)
-                ? own.StopAtOnceAsync()
-                : ReplaceAsync(order, Judge(order, isCompared: true, DataFate.Older), cancellationToken));
-        }
-        else if (!way.IsNew && await ReachSilenceOrReplaceAsync(order, cancellationToken) is { } end)
-        {
-            if (!own.Running.IsReady) state.Progress = state.Progress with { Closed = ServerFacts.OfClosed(end) };
-            if (IsGivenUp(order)) await ReachPrimaryAsync(primary, cancellationToken);
-            else await CompareAsync(order, end, cancellationToken);
-            if (IsGivenUp(order) || !Lineage.Contains(order.History, end))
-                await ReturnAsync(order, end, cancellationToken);
+            await RefuseWithoutTablespaceAsync(cancellationToken);
+            await CarryOutAsync(order, await FindFactsAsync(order, primary, cancellationToken), cancellationToken);
         }
         site.Memory.Follow(order.Loss);
         site.Memory.SetRunByHand(false);
@@ -86,7 +61,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     {
         try
         {
-            await ReplaceAsync(order, Judge(order, own.Origin.IsCompared), cancellationToken);
+            await CarryOutAsync(order, ReadFacts(order, ReplaceReason.Reinit), cancellationToken);
             asked.SetResult(null);
         }
         catch (Exception e)
@@ -98,8 +73,8 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
 
     /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator asks for it, by removing the file
     /// of the copy from the spool. Data that have left the history are replaced in any case.</summary>
-    /// <returns>The end of the WAL; null: the server did not start or refuses drcm, and its data are replaced.</returns>
-    private async Task<WalEnd?> ReachSilenceOrReplaceAsync(Follow order, CancellationToken cancellationToken)
+    /// <returns>The end of the WAL; null: the server did not start or refuses drcm, and needs a base backup.</returns>
+    private async Task<WalEnd?> DetachAsync(Follow order, CancellationToken cancellationToken)
     {
         try
         {
@@ -121,24 +96,98 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
                     e);
             }
         }
-        await ReplaceAsync(order, Judge(order, isCompared: false), cancellationToken);
         return null;
     }
 
-    /// <summary>For a copy with WAL that the primary lacks. A rewind keeps nothing but that WAL.</summary>
-    private async Task ReturnAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
+    /// <summary>Finds the facts that <see cref="RejoinRule"/> asks for. Each step may change the files and the stored
+    /// state, so both are read again after it.</summary>
+    private async Task<RejoinFacts> FindFactsAsync(
+        Follow order, PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        // The comparison is left out while the primary has too many clients and WAL senders.
-        if (!IsGivenUp(order) && !own.Origin.IsCompared)
-            throw new DatabaseException("the primary has too many clients to be compared with this copy");
-        var former = Judge(order, own.Origin.IsCompared);
-        if (former.Fate != DataFate.SetAside)
+        var facts = ReadFacts(order);
+        while (true)
         {
-            BeginReturn();
-            var primary = site.Addresses(order.Primary);
-            if (await Return().RewindAsync(primary, order.History, end, former.Why, cancellationToken)) return;
+            switch (RejoinRule.Decide(order, facts).Step)
+            {
+                case RejoinStep.Identify:
+                    var isReplica = await Return().IsStandbyOfAsync(primary, cancellationToken);
+                    facts = ReadFacts(order) with { IsReplicaOfPrimary = isReplica };
+                    break;
+                case RejoinStep.Detach:
+                    if (await DetachAsync(order, cancellationToken) is not { } end)
+                        return ReadFacts(order, ReplaceReason.Unusable);
+                    if (!own.Running.IsReady)
+                        state.Progress = state.Progress with { Closed = ServerFacts.OfClosed(end) };
+                    facts = ReadFacts(order) with { End = end };
+                    break;
+                case RejoinStep.AskPrimary:
+                    if (facts.IsGivenUp) await ReachPrimaryAsync(primary, cancellationToken);
+                    else await CompareAsync(order, facts.End!.Value, cancellationToken);
+                    facts = ReadFacts(order) with { End = facts.End, HasAskedPrimary = true };
+                    break;
+                default:
+                    return facts;
+            }
         }
-        await ReplaceAsync(order, former, cancellationToken);
+    }
+
+    /// <summary>Reads what the files and the stored state show. Asks no server.</summary>
+    private RejoinFacts ReadFacts(Follow order, ReplaceReason? demand = null)
+    {
+        var (data, stored) = (Return(), site.Memory.Memory);
+        var isDamaged = data.IsDamaged;
+        return new RejoinFacts
+        {
+            Demand = demand,
+            IsDamaged = isDamaged,
+            HasKnownPosition = stored.Known != default,
+            IsUnstarted = data.IsNew,
+            IsForeign = data.IsForeign,
+            IsRewound = own.Rewound.IsSet,
+            // A mark that cannot be read must not prevent a reinit.
+            IsRewoundForOrder = demand is null && own.Rewound.IsFor(order.Entry),
+            IsGivenUp = IsGivenUp(order),
+            IsStray = stored.IsStray,
+            HasRunByHand = stored.HasRunByHand || (own.Origin.HasRunByHand && !isDamaged),
+            IsCompared = own.Origin.IsCompared,
+        };
+    }
+
+    /// <summary>Keeps, rewinds or replaces the data, as <see cref="RejoinRule"/> decides from complete facts.</summary>
+    private async Task CarryOutAsync(Follow order, RejoinFacts facts, CancellationToken cancellationToken)
+    {
+        switch (RejoinRule.Decide(order, facts))
+        {
+            case { Step: RejoinStep.Keep }:
+                break;
+            case { Step: RejoinStep.Retry }:
+                // The comparison is left out while the primary has too many clients and WAL senders.
+                throw new DatabaseException("the primary has too many clients to be compared with this copy");
+            case { Step: RejoinStep.Restart }:
+                BeginReturn();
+                await own.StopAtOnceAsync();
+                break;
+            case { Step: RejoinStep.Rewind, Former: { } former } when facts.End is { } end:
+                BeginReturn();
+                var primary = site.Addresses(order.Primary);
+                if (!await Return().RewindAsync(primary, order.History, end, former.Why, cancellationToken))
+                    await ReplaceAsync(order, former, cancellationToken);
+                break;
+            case { Step: RejoinStep.Replace, Former: { } former, Reason: var reason }:
+                if (reason == ReplaceReason.Foreign) RefuseIfDataAreMissing();
+                // These data are known to be of this database, so the report need not wait for the primary's answer.
+                if (reason is ReplaceReason.StaleRewind or ReplaceReason.UnknownFork) BeginReturn();
+                await ReplaceAsync(order, former, cancellationToken);
+                break;
+            default:
+                throw new InvalidOperationException($"the facts are incomplete: {facts}");
+        }
+    }
+
+    /// <summary>Refuses foreign data where the node has had a replica. Its disk may just not be mounted.</summary>
+    private void RefuseIfDataAreMissing()
+    {
+        if (site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
     }
 
     /// <summary>All replacements of a standby's data come here.</summary>
@@ -149,21 +198,6 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         BeginReturn();
         await Return().ReplaceAsync(primary, former, cancellationToken);
     }
-
-    /// <summary>Rules 4 to 6 give each later primary every acknowledged commit of the log's history. That says
-    /// something about these data only if they are shown to belong to it.</summary>
-    /// <param name="isCompared">They were compared with a primary, and nobody else has run them since.</param>
-    /// <param name="shown">Their fate if that is shown.</param>
-    private FormerData Judge(Follow order, bool isCompared, DataFate shown = DataFate.Retired) =>
-        Return().IsForeign && !isCompared ? NoCopy
-        : site.Memory.Memory.HasRunByHand || (own.Origin.HasRunByHand && !Return().IsDamaged)
-            ? FormerData.Kept("somebody has run them as a primary, so they may have commits that no other node has")
-        : site.Memory.Memory.IsStray
-            ? FormerData.Kept("they had left the history of the database, and may have commits that no other node has")
-        : IsGivenUp(order)
-            ? FormerData.Kept("they are from before a restore or an accepted loss, and may have the lost commits")
-        : isCompared ? new(shown, $"{order.Primary} has every acknowledged commit")
-        : FormerData.Kept("drcm could not compare them with those of the primary");
 
     /// <summary>The server stays silent until the primary has answered.</summary>
     private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
@@ -208,7 +242,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
                 if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken)) break;
             }
             site.Notice($"{site.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
-            await ReplaceAsync(order, Judge(order, own.Origin.IsCompared, DataFate.Older), cancellationToken);
+            await CarryOutAsync(order, ReadFacts(order, ReplaceReason.WalRemoved), cancellationToken);
             own.Origin.IsCompared = true;
             await stream.StartAsync(primary, own.Server, cancellationToken);
         }
@@ -217,7 +251,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     public async Task FallSilentAsync(FallSilent order, CancellationToken cancellationToken)
     {
         if (own.Server.Running is null) hold.RefuseStart();
-        if (Return() is { IsForeign: true } && site.Memory.WhyMissing(site.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+        if (Return().IsForeign) RefuseIfDataAreMissing();
         // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
         if (Return().IsNew && site.Memory.Memory.Known != default) site.Memory.ReplaceRestored();
         if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true } || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken)))

@@ -4,6 +4,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
 using Drcm.TestHosts;
 using Xunit;
 

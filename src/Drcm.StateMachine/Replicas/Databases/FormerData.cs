@@ -1,15 +1,15 @@
-namespace Drcm.Node.Replicas.Postgres.Data;
+namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>What drcm knows about data that it replaces, and so what becomes of them.</summary>
 /// <param name="Why">A clause for events and the status: the reason or the evidence.</param>
-internal sealed record FormerData(DataFate Fate, string Why)
+public sealed record FormerData(DataFate Fate, string Why)
 {
     public static readonly FormerData Unused = new(DataFate.Unused, "nobody has stored anything in them");
 
     public static FormerData Kept(string reason) => new(DataFate.SetAside, reason);
 }
 
-internal enum DataFate
+public enum DataFate
 {
     /// <summary>They may exist only here. No timer deletes them.</summary>
     SetAside,
