@@ -57,7 +57,8 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
             : receiver.AskToBeginAsync(to.Id, question, cancellationToken));
         if (leave.WhyNot.Length > 0) return new(PushOutcome.Refused, leave.WhyNot);
         var limit = options.Limit is { } shorter && shorter < row.Timeout ? shorter : row.Timeout;
-        var transfer = new Transfer(row, to, leave, limit, RsyncAsync);
+        var transfer = new Transfer(
+            row, to, leave, limit, (words, left) => RsyncAsync(row, to, token, words, left, cancellationToken));
         var ending = await transfer.RunAsync(options.IsDryRun);
         if (options.IsDryRun || ending.Outcome != PushOutcome.Complete) return ending;
         var done = question with { IsDone = true, IsDirectoryDone = true };
@@ -69,25 +70,27 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
         return string.IsNullOrEmpty(aside)
             ? ending
             : ending with { Detail = $"{ending.Detail}; any files that it replaced are in {aside} on {to.Id}" };
+    }
 
-        async Task<ScriptResult> RsyncAsync(ImmutableArray<string> words, TimeSpan left)
+    private async Task<ScriptResult> RsyncAsync(
+        ReplicationDefinition row, NodeDefinition to, LogIndex token, ImmutableArray<string> words, TimeSpan left,
+        CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var call = new ScriptCall
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var call = new ScriptCall
-            {
-                Resource = row.Follows,
-                Action = ScriptAction.Push,
-                Context = new ScriptContext(self, token, $"push {row.Name} to {to.Id}"),
-                Words = words,
-                Timeout = left,
-                IsAcquirer = true,
-                OnStarted = group => groups.Remember(row.Follows, group),
-            };
-            var result = await runner.RunAsync(call, cancellationToken);
-            logs.Append(call, result);
-            groups.Tidy(row.Follows);
-            return result;
-        }
+            Resource = row.Follows,
+            Action = ScriptAction.Push,
+            Context = new ScriptContext(self, token, $"push {row.Name} to {to.Id}"),
+            Words = words,
+            Timeout = left,
+            IsAcquirer = true,
+            OnStarted = group => groups.Remember(row.Follows, group),
+        };
+        var result = await runner.RunAsync(call, cancellationToken);
+        logs.Append(call, result);
+        groups.Tidy(row.Follows);
+        return result;
     }
 
     private static string? WhyNoTools(ReplicationDefinition row)

@@ -41,6 +41,9 @@ internal sealed class CopyDriver : ICopyDriver
     private readonly MaintenanceHold _hold = new();
     private readonly DatabaseServer _server;
     private readonly Upgrader _upgrader;
+
+    /// <summary>The lock on the data directory. Either an order or <c>pg_upgrade</c> holds it.</summary>
+    private readonly SemaphoreSlim _dataLock = new(1);
     private volatile CopyOrder? _order;
     private CancellationTokenSource _cancel = new();
     private Task _running = Task.CompletedTask;
@@ -72,7 +75,8 @@ internal sealed class CopyDriver : ICopyDriver
         _lostPrimary = new LostPrimary(site);
         _server = new DatabaseServer(site.Files);
         _care = new CopyCare(site, _hold);
-        _upgrader = new Upgrader(site, () => _order is StayStopped && _done is StayStopped stop ? stop.Entry : null);
+        _upgrader = new Upgrader(
+            site, _dataLock, () => _order is StayStopped && _done is StayStopped stop ? stop.Entry : null);
         _state = new WorkState(() => Progressed?.Invoke());
         _work = new CopyWork(site, _workSession, _hold, _care, _state);
     }
@@ -176,17 +180,17 @@ internal sealed class CopyDriver : ICopyDriver
         if (_running.IsFaulted) await _running;
         // The memory is read first, because a promotion is in the progress before it is in the memory. Read the other way
         // round, a promotion could look like a stopped primary.
-        var before = _site.Memory.Memory;
+        var before = _site.Memory.Stored;
         // The name comes after the progress: what is said of a former copy must not count for its successor, nor the reverse.
         var progress = _state.Progress;
-        var copy = _site.Memory.Memory.Name;
+        var copy = _site.Memory.Stored.Name;
         var server = _server.Running is { } running && running.IsOwn(_site.Files) ? running : null;
         var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
         await _state.PortClosed;
         var look = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
         if (look is { IsPrimary: false }) await HearPrimaryAsync(cancellationToken);
         if (look is not null) _site.Memory.Know(copy, look.Known);
-        var memory = _site.Memory.Memory;
+        var memory = _site.Memory.Stored;
         if (look is { IsStreaming: true }) _unconnectedAt = 0;
         // A query that waits for a lock says nothing about the stream. The primary reports a standby that hangs.
         else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = Stopwatch.GetTimestamp();
@@ -194,44 +198,14 @@ internal sealed class CopyDriver : ICopyDriver
         var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
         // A disk that hangs or is missing is not asked for its free space.
         _whyDiskFull = _watch.IsHung || WhyTablespaceMissing is not null ? null : WalRoom.WhyFull(_site.Files);
-        // Without a primary, a standby shows only what it has replayed.
-        var end = progress.Silent ?? look switch
+        var report = new CopyReport(_site.Database, memory.Name, RoleOf(progress, look), EndOf(progress, look, memory))
         {
-            { End.Timeline: > 0 } => look.End,
-            null => memory.Known,
-            _ => BestEffort.Read(() => TimelineFile.Corrected(_site.Files, memory.Known), memory.Known),
-        };
-        return new CopyReport(_site.Database, memory.Name, RoleOf(progress, look), memory.Follows(progress.Loss) || memory.IsStray ? end : default)
-        {
-            Entry = progress.Entry,
             Used = memory.Name == before.Name ? before.Used : memory.Used,
-            IsSilent = progress.Silent is not null && !isPrimary,
-            IsUnable = _watch.IsHung || lacksTablespace || WalRoom.IsTooSmall(_site.Files, isPrimary),
-            LacksTablespace = lacksTablespace,
-            IsHung = _watch.IsHung,
-            IsLate = _watch.IsLate,
             IsStray = memory.IsStray,
-            Receipt = ReceiptOf(progress, look),
-            ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, look),
-            IsInForce = isPrimary && progress.InForceSince is not null,
-            InForceSince = isPrimary ? progress.InForceSince ?? 0 : 0,
             Flushed = answer?.Flushed ?? [],
-            Stalled = isPrimary ? _watch.Stalled : [],
-            Late = isPrimary ? _watch.Late : [],
-            IgnoresSettings = (_care.Effects & (ProblemEffects.IgnoresReloads | ProblemEffects.RefusesLogins))
-                != ProblemEffects.None,
-            FailsToStart = _state.Problems.AllEffects().HasFlag(ProblemEffects.FailsToStart),
-            RefusesReplicas = _care.Effects.HasFlag(ProblemEffects.RefusesReplicas),
-            Settings = _care.Settings,
-            IsHasty = isPrimary && _care.Effects.HasFlag(ProblemEffects.AsynchronousCommits),
-            SiteSlots = isPrimary ? _care.Slots.Left : "",
-            HasGivenUp = HasGivenUp,
-            Archive = _care.Archive.Mark,
-            IsArchiveBehind = isPrimary && _care.Archive.IsBehind,
-            Replayed = look?.Replayed ?? 0,
-            DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
-            Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
         };
+        report = WithProgress(WithHealth(report, isPrimary, lacksTablespace), progress, look);
+        return isPrimary ? WithPrimaryFacts(report, progress) : report;
     }
 
     public async Task StopServerAsync(CancellationToken cancellationToken)
@@ -271,6 +245,60 @@ internal sealed class CopyDriver : ICopyDriver
             .. ReplicaProblem.IfAny(ProblemCode.ReplicationSlots, differs, isFollowing ? _care.Slots.Lacking : null),
         ];
     }
+
+    /// <summary>The end of the WAL for the report. Data from before an accepted loss report none.</summary>
+    private WalEnd EndOf(CopyProgress progress, ServerFacts? look, CopyMemory memory)
+    {
+        // Without a primary, a standby shows only what it has replayed.
+        var end = progress.Silent ?? look switch
+        {
+            { End.Timeline: > 0 } => look.End,
+            null => memory.Known,
+            _ => BestEffort.Read(() => TimelineFile.Corrected(_site.Files, memory.Known), memory.Known),
+        };
+        return memory.Follows(progress.Loss) || memory.IsStray ? end : default;
+    }
+
+    private CopyReport WithHealth(CopyReport report, bool isPrimary, bool lacksTablespace)
+    {
+        var effects = _care.Effects;
+        return report with
+        {
+            IsUnable = _watch.IsHung || lacksTablespace || WalRoom.IsTooSmall(_site.Files, isPrimary),
+            LacksTablespace = lacksTablespace,
+            IsHung = _watch.IsHung,
+            IsLate = _watch.IsLate,
+            IgnoresSettings =
+                effects.HasFlag(ProblemEffects.IgnoresReloads) || effects.HasFlag(ProblemEffects.RefusesLogins),
+            FailsToStart = _state.Problems.AllEffects().HasFlag(ProblemEffects.FailsToStart),
+            RefusesReplicas = effects.HasFlag(ProblemEffects.RefusesReplicas),
+            IsHasty = isPrimary && effects.HasFlag(ProblemEffects.AsynchronousCommits),
+            Settings = _care.Settings,
+            HasGivenUp = HasGivenUp,
+            Archive = _care.Archive.Mark,
+        };
+    }
+
+    private CopyReport WithProgress(CopyReport report, CopyProgress progress, ServerFacts? look) => report with
+    {
+        Entry = progress.Entry,
+        IsSilent = progress.Silent is not null && look is not { IsPrimary: true },
+        Receipt = ReceiptOf(progress, look),
+        ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, look),
+        Replayed = look?.Replayed ?? 0,
+        DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
+        Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
+    };
+
+    private CopyReport WithPrimaryFacts(CopyReport report, CopyProgress progress) => report with
+    {
+        IsInForce = progress.InForceSince is not null,
+        InForceSince = progress.InForceSince ?? 0,
+        Stalled = _watch.Stalled,
+        Late = _watch.Late,
+        SiteSlots = _care.Slots.Left,
+        IsArchiveBehind = _care.Archive.IsBehind,
+    };
 
     private long? DelayOf(CopyProgress progress, ServerFacts standby) =>
         _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, standby), standby.Replayed) is { } delay
@@ -324,8 +352,7 @@ internal sealed class CopyDriver : ICopyDriver
             var isCostly = false;
             try
             {
-                if (!HasGivenUp || order is StopCopy)
-                    await _upgrader.InTurnAsync(order, () => StepAsync(order, cancellationToken), cancellationToken);
+                if (!HasGivenUp || order is StopCopy) await StepUnderLockAsync(order, cancellationToken);
                 if (order is StopCopy) return;
             }
             catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
@@ -340,11 +367,29 @@ internal sealed class CopyDriver : ICopyDriver
         }
     }
 
+    private async Task StepUnderLockAsync(CopyOrder order, CancellationToken cancellationToken)
+    {
+        // An upgrade needs a stopped database. Any other order shows that the log continues with the former version.
+        var endsUpgrade = order is not StayStopped;
+        if (endsUpgrade) await _upgrader.CancelAsync();
+        await _dataLock.WaitAsync(cancellationToken);
+        try
+        {
+            if (endsUpgrade) await _upgrader.UndoAsync();
+            await StepAsync(order, cancellationToken);
+        }
+        finally
+        {
+            _dataLock.Release();
+        }
+        await _upgrader.RemoveObsoleteAsync(order);
+    }
+
     private async Task StepAsync(CopyOrder order, CancellationToken cancellationToken)
     {
-        if (!ReferenceEquals(_done, order) && await WhyHungAsync(order, cancellationToken) is { } why)
+        if (!ReferenceEquals(_done, order) && await CarryOutAsync(order, cancellationToken) is { } whyHung)
         {
-            (_state.LastError, _hasFailedToBegin) = (why, _idle.MayGiveUp);
+            (_state.LastError, _hasFailedToBegin) = (whyHung, _idle.MayGiveUp);
             return;
         }
         _done = order;
@@ -352,8 +397,8 @@ internal sealed class CopyDriver : ICopyDriver
         if (order is not (StopCopy or StayStopped)) await _work.LookAfterAsync(order, cancellationToken);
     }
 
-    /// <returns>Null: the order is carried out.</returns>
-    private async Task<string?> WhyHungAsync(CopyOrder order, CancellationToken cancellationToken)
+    /// <returns>Why the order was abandoned as hung; null: it is carried out.</returns>
+    private async Task<string?> CarryOutAsync(CopyOrder order, CancellationToken cancellationToken)
     {
         if (order is Promote or FallSilent)
             return await _idle.RunAsync(end => _work.RunAsync(order, end), cancellationToken);

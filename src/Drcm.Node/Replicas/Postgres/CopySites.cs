@@ -69,6 +69,13 @@ internal sealed class CopySites(
         Safety.Release(files.Data);
         if (isJoining && Agreement.NameOf(files) is { } data)
             AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
+        return Describe(row, files);
+    }
+
+    /// <summary>Connects the files of a database with the configuration and the rest of the daemon.</summary>
+    private CopySite Describe(PostgresDefinition row, DatabaseFiles files)
+    {
+        var name = row.Id.Nickname;
         WantedSlots Slots() => WantedSlots.Of(Present(row), files.Version);
         return new CopySite(
             name, files, Memory(name), node => AddressOf(node, Present(row), files.Port), configured().Timing.DeadAfter,

@@ -51,16 +51,7 @@ internal sealed class CopyWork
             return;
         }
         if (order is not StopCopy) await _standby.Other.BeforeOrderAsync(order, cancellationToken);
-        if (_own.Server.Running is { } server)
-        {
-            // A daemon that was killed during a planned move has left the server closed.
-            DatabaseServer.LetClientsIn(server.Id);
-            // One that was killed during a trial may have left it with settings that let no session in.
-            if (!_hasRun && server.IsOwn(_site.Files) && BestEffort.Read(_own.Settings.WriteIncluded, false))
-                _own.Server.Reload();
-            // In maintenance, the order may be refused before it asks for the session.
-            if (server.IsStopping) await _local.DisposeAsync();
-        }
+        if (_own.Server.Running is { } server) await PrepareRunningServerAsync(server);
         else _own.Origin.IsCompared = false;
         _hasRun = true;
         await new ForeignServer(_site, _own.Server, _hold).EndAsync(order, cancellationToken);
@@ -118,13 +109,25 @@ internal sealed class CopyWork
         await _care.TidyAsync(cancellationToken);
     }
 
+    /// <summary>Clears what an interrupted order has left on a running server.</summary>
+    private async Task PrepareRunningServerAsync(Postmaster server)
+    {
+        // A daemon that was killed during a planned move has left the server closed.
+        DatabaseServer.LetClientsIn(server.Id);
+        // One that was killed during a trial may have left it with settings that let no session in.
+        if (!_hasRun && server.IsOwn(_site.Files) && BestEffort.Read(_own.Settings.WriteIncluded, false))
+            _own.Server.Reload();
+        // In maintenance, the order may be refused before it asks for the session.
+        if (server.IsStopping) await _local.DisposeAsync();
+    }
+
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {
         if (_hold.IsOn || _own.Server.Running is not { } server) return;
         await _own.Server.StopAsync(cancellationToken);
         // Rule 11: the last look at the primary may have missed its last rows.
         if (server.IsPrimary && ControlFile.Of(_site.Files) is { IsStoppedPrimary: true } control
-            && _site.Memory.Memory is { Known.Timeline: > 0 } memory)
+            && _site.Memory.Stored is { Known.Timeline: > 0 } memory)
             _site.Memory.Know(memory.Name, memory.Known with { Position = control.Checkpoint });
         if (server.IsPrimary && _care.Shared.Report.Lowers) await LimitLowering.RunAsync(_site);
         _care.Archive.NoteStop();

@@ -26,7 +26,7 @@ public sealed class StoredReplicaTests : IDisposable
 
         foreach (var node in _sample.Nodes)
         {
-            var memory = new CopyFile(PathOf(node, "shop"), new NodeId(node)).Memory;
+            var memory = new CopyFile(PathOf(node, "shop"), new NodeId(node)).Stored;
 
             Assert.Equal((copies[node], false, false), (memory.Name, memory.IsStray, memory.HasRunByHand));
             Assert.Equal(node != "n3", memory.Used > LogIndex.None);

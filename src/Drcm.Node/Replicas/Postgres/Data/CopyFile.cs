@@ -43,8 +43,9 @@ internal sealed class CopyFile(string path, NodeId node)
 
     public string Path => path;
 
+    /// <summary>The content of the file. The first use creates a missing file, with a new name.</summary>
     /// <exception cref="IOException">The file cannot be read, or a new one cannot be stored.</exception>
-    public CopyMemory Memory
+    public CopyMemory Stored
     {
         get
         {
@@ -55,7 +56,7 @@ internal sealed class CopyFile(string path, NodeId node)
     /// <summary>Why the node does not copy all data into a directory without its copy; null: it may. The disk may just not be mounted, and then a copy
     /// would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
-    public string? WhyMissing(string data, string state) => File.Exists(path) && Memory.Known != default
+    public string? WhyMissing(string data, string state) => File.Exists(path) && Stored.Known != default
         ? $"{data} {state}: mount its disk, or run drcm postgres reinit (restore, if no node has the data), "
             + $"or remove {path} for a new copy"
         : null;
@@ -122,7 +123,7 @@ internal sealed class CopyFile(string path, NodeId node)
     {
         lock (_lock)
         {
-            var memory = change(Memory);
+            var memory = change(Stored);
             if (memory != _memory) Store(memory);
         }
     }

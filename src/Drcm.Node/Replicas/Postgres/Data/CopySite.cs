@@ -101,7 +101,7 @@ internal sealed record CopySite(
     public Func<bool> HasSlots { get; init; } = () => false;
 
     /// <summary>The copy has to reconnect, through a slot.</summary>
-    public bool LacksSlot => HasSlots() && !CopyName.HasSlot(Memory.Memory.Name);
+    public bool LacksSlot => HasSlots() && !CopyName.HasSlot(Memory.Stored.Name);
 
     private void Tell(OwnFolder folder)
     {

@@ -32,7 +32,7 @@ internal sealed class RestoredExchange(CopySite site)
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task RunAsync(CopyOrder order, MaintenanceHold hold, CancellationToken cancellationToken)
     {
-        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || site.Memory.Memory.Name == name) return;
+        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || site.Memory.Stored.Name == name) return;
         if ((await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var offered, var line]) return;
         if (offered != name || OwnFolder.Parse(line) is not { } restored) return;
         hold.RefuseChange();

@@ -84,7 +84,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
 
     public async Task CheckAsync(string folder, CancellationToken cancellationToken)
     {
-        if (!File.Exists(_files.OwnSettings) && site.Memory.Memory.Known == default
+        if (!File.Exists(_files.OwnSettings) && site.Memory.Stored.Known == default
             && Agreement.NameOf(_files) is not null)
         {
             throw new DatabaseException(

@@ -27,7 +27,7 @@ internal sealed class ClosedReceipt(CopySite site, OwnServer own, WorkState stat
     {
         // The primary still shows the connection from before a power cut.
         if (!Postmaster.Named(site.Files, "walreceiver").Any()
-            || await session.AskAsync(Question, cancellationToken, site.Memory.Memory.Name) is not [[var timeline, var flushed, var replayed, var written]])
+            || await session.AskAsync(Question, cancellationToken, site.Memory.Stored.Name) is not [[var timeline, var flushed, var replayed, var written]])
         {
             return await own.Closed.NeededAsync(cancellationToken);
         }

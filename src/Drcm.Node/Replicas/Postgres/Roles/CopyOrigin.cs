@@ -22,7 +22,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
     public bool LacksSignal => File.Exists(site.Files.OwnSettings) && !File.Exists(site.Files.StandbySignal) && !IsUnstarted;
 
     /// <summary>That was not drcm's promotion.</summary>
-    public bool HasRunByHand => LacksSignal && !site.Memory.Memory.IsPromoting;
+    public bool HasRunByHand => LacksSignal && !site.Memory.Stored.IsPromoting;
 
     private bool IsUnstarted => File.Exists(site.Files.BackupLabel) || new RewindMark(site.Files).IsSet;
 
@@ -34,7 +34,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         // In doubt, the copy may have been promoted in the history that the other node has given up (rule 8).
         if (!HasRunByHand && (Control.IsStandby || order.IsInDoubt)) return;
         var timeline = TimelineFile.Newest(site.Files);
-        var memory = site.Memory.Memory;
+        var memory = site.Memory.Stored;
         if (!ParentsOf(timeline).Any(parent => Lineage.HasPromoted(order.History, memory.Name, memory.Used, timeline, parent)))
             SetAside(HasRunByHand ? $"has run as a primary without an order of the cluster{Archived(timeline)}" : "was a primary in a history that the cluster does not continue");
     }
@@ -52,7 +52,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckLength(WalEnd end)
     {
-        if (site.Memory.Memory is not { IsStray: false, Known: var known } || end >= known) return;
+        if (site.Memory.Stored is not { IsStray: false, Known: var known } || end >= known) return;
         site.Memory.ReplaceRestored();
         site.Notice($"{site.Database}: the data of this node were set back: their WAL ends at {end}, and has reached "
             + $"{known} before. They count as a new copy");
@@ -94,14 +94,14 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
         var facts = (await session.AskAsync(OfPrimary, cancellationToken))[0];
         var (own, other) = (TimelineFile.ForksOf(site.Files, end.Timeline), TimelineFile.Parse(facts[1] ?? ""));
         var isOfSame = facts[0] == $"{unchecked((long)Control.System)}";
-        if (!site.Memory.Memory.IsStray && !(isOfSame && other.AsSpan().StartsWith(own.AsSpan())))
+        if (!site.Memory.Stored.IsStray && !(isOfSame && other.AsSpan().StartsWith(own.AsSpan())))
         {
             // Somebody may have restored a backup there. Then this copy is the one with the rows.
             if (facts[2] == "t" || hold.IsOn || (isOfSame && own.AsSpan().StartsWith(other.AsSpan())))
                 throw new DatabaseException($"the server at {primary.Host} does not have the history of this copy");
             SetAside(isOfSame ? $"has another timeline {end.Timeline} than the primary" : "is another database than the primary");
         }
-        else if (!site.Memory.Memory.IsStray && IsFromBefore(order, end))
+        else if (!site.Memory.Stored.IsStray && IsFromBefore(order, end))
         {
             // The log does not know where the database began on this timeline. That may have been a backup from before the end of this copy.
             if (other.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork]) throw new DatabaseException("it is not promoted yet");
@@ -127,7 +127,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
     private ControlFile Control => ControlFile.Of(site.Files) is { System: not 0 } control ? control : throw new IOException($"{site.Files.Data}/global/pg_control cannot be read");
 
     /// <summary>A server that somebody has started has the site's command for the archive.</summary>
-    private string Archived(int timeline) => timeline > site.Memory.Memory.Known.Timeline && new ArchiveQueue(site.Files).HasArchived(new WalEnd(timeline, 0))
+    private string Archived(int timeline) => timeline > site.Memory.Stored.Known.Timeline && new ArchiveQueue(site.Files).HasArchived(new WalEnd(timeline, 0))
         ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, and take a new backup)"
         : "";
 
@@ -135,7 +135,7 @@ internal sealed class CopyOrigin(CopySite site, MaintenanceHold hold)
 
     private void SetAside(string why)
     {
-        if (site.Memory.Memory.IsStray) return;
+        if (site.Memory.Stored.IsStray) return;
         site.Memory.MarkStray();
         site.SetAside(why);
         site.Notice($"{site.Database}: the copy of this node {why}. It counts for nothing, and is replaced; its data will be kept");

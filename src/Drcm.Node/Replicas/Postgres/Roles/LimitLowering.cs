@@ -39,7 +39,7 @@ internal static class LimitLowering
             "postgres",
         ];
         // After a power cut, the missing file must not look like a start by hand (rule 9).
-        memory.Use(memory.Memory.Used);
+        memory.Use(memory.Stored.Used);
         var said = new StringBuilder();
         try
         {

@@ -56,7 +56,7 @@ internal sealed class OtherDatabase(CopySite site, WorkState state)
 
     /// <summary>The log has chosen these data, and drcm has not run them yet.</summary>
     private bool BeginsHere(CopyOrder order) => order is Promote or Serve or HandOver
-        || (site.Memory.Memory is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
+        || (site.Memory.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
 
     /// <summary>A clone has the same identifier, but was a primary without drcm.</summary>
     private async Task<bool> IsOtherAsync(PrimaryAddress primary, CancellationToken cancellationToken)
@@ -80,7 +80,7 @@ internal sealed class OtherDatabase(CopySite site, WorkState state)
         (_refused, state.HasOtherDatabase) = ((data, order.Entry), true);
         var name = ShellWords.Quoted(site.Database);
         var why = $"{site.Files.Data} has another database, which drcm leaves alone; "
-            + (site.Memory.Memory.Known == default ? "" : "if a disk is missing, mount it; ")
+            + (site.Memory.Stored.Known == default ? "" : "if a disk is missing, mount it; ")
             + $"to set that database aside and copy {name}, run drcm postgres reinit {name} {site.Self}; "
             + $"to keep it, take {site.Self} out of the nodes of {name}";
         // A request with a yes has arrived after the look at it. The next try takes that one.

@@ -76,7 +76,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
             site.Memory.SetRunByHand(true);
         }
         // The server may have become a primary although an answer is missing.
-        if (site.Memory.Memory.IsPromoting || Origin.LacksSignal || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
+        if (site.Memory.Stored.IsPromoting || Origin.LacksSignal || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
         var isStartedSilent = Server.Running is null;
         if (isStartedSilent)
         {

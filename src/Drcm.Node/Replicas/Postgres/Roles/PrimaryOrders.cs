@@ -28,9 +28,9 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
     /// <summary>Is not cancelled, because PostgreSQL does not stop a promotion either.</summary>
     public async Task PromoteAsync(Promote order)
     {
-        if (site.Memory.Memory.Used == order.Entry) return;
+        if (site.Memory.Stored.Used == order.Entry) return;
         if (own.Server.Running is not { IsPrimary: false } || own.Origin.LacksSignal) _ = await own.ReachSilenceAsync(order, CancellationToken.None);
-        if (order.History is [.., var promoted] && promoted.Copy != site.Memory.Memory.Name) return;
+        if (order.History is [.., var promoted] && promoted.Copy != site.Memory.Stored.Name) return;
         state.Progress = state.Progress with { IsPromoting = true };
         var log = new ServerLog(site.Files);
         try
@@ -98,7 +98,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         await care.Archive.CheckBacklogAsync(session, cancellationToken);
         state.Progress = state.Progress with { List = order.List, InForceSince = since };
         // A second promotion in this segment would rename it, and a consumer that still needs it could never go on.
-        if (site.Memory.Memory.IsPromoting && !site.Slots().Physical.IsEmpty)
+        if (site.Memory.Stored.IsPromoting && !site.Slots().Physical.IsEmpty)
             await session.AskAsync("select pg_switch_wal()", cancellationToken);
         site.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.

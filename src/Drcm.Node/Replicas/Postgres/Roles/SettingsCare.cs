@@ -98,7 +98,7 @@ internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
         if (digest.Length > 0 && known.Any(s => s.Refused == digest)) return false;
         if (known.Any(s => s.Used == digest)) return true;
         if (order is Serve) return site.IsOnlyCopy();
-        var before = others.Count(c => IsStandby(c) && string.CompareOrdinal(c.Copy, site.Memory.Memory.Name) < 0);
+        var before = others.Count(c => IsStandby(c) && string.CompareOrdinal(c.Copy, site.Memory.Stored.Name) < 0);
         return now - _wanted.Since >= before * Turn;
     }
 
@@ -121,5 +121,5 @@ internal sealed class SettingsCare(CopySite site, MaintenanceHold hold)
     }
 
     private async Task<CopyReport[]> OthersAsync(CancellationToken cancellationToken) =>
-        [.. (await site.HeardCopies().WaitAsync(cancellationToken)).Where(c => c.Copy != site.Memory.Memory.Name)];
+        [.. (await site.HeardCopies().WaitAsync(cancellationToken)).Where(c => c.Copy != site.Memory.Stored.Name)];
 }

@@ -88,7 +88,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         {
             if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
                 throw new DatabaseException($"{e.Message}; correct {site.Files.Access}", e);
-            if (File.Exists(site.Memory.Path) && !(site.Memory.Memory.IsStray && IsGivenUp(order)))
+            if (File.Exists(site.Memory.Path) && !(site.Memory.Stored.IsStray && IsGivenUp(order)))
             {
                 throw new DatabaseException(
                     $"{e.Message}; correct that. Only if the data are damaged, "
@@ -134,7 +134,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     /// <summary>Reads what the files and the stored state show. Asks no server.</summary>
     private RejoinFacts ReadFacts(Follow order, ReplaceReason? demand = null)
     {
-        var (data, stored) = (Return(), site.Memory.Memory);
+        var (data, stored) = (Return(), site.Memory.Stored);
         var isDamaged = data.IsDamaged;
         return new RejoinFacts
         {
@@ -223,7 +223,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     private CopyReturn Return() => new(site, own.Server, hold, state.Copies) { Removal = removal.Ended };
 
     /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
-    private bool IsGivenUp(CopyOrder order) => site.Memory.Memory is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);
+    private bool IsGivenUp(CopyOrder order) => site.Memory.Stored is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);
 
     /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have changed.</summary>
     public async Task StreamAsync(Follow order, CancellationToken cancellationToken)
@@ -253,7 +253,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         if (own.Server.Running is null) hold.RefuseStart();
         if (Return().IsForeign) RefuseIfDataAreMissing();
         // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
-        if (Return().IsNew && site.Memory.Memory.Known != default) site.Memory.ReplaceRestored();
+        if (Return().IsNew && site.Memory.Stored.Known != default) site.Memory.ReplaceRestored();
         if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true } || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken)))
             throw new DatabaseException(OwnServer.Incomplete);
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
@@ -263,7 +263,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         var end = await ReachSilenceOrRestartAsync(order, cancellationToken);
         if (IsGivenUp(order))
         {
-            throw new DatabaseException(site.Memory.Memory.IsStray
+            throw new DatabaseException(site.Memory.Stored.IsStray
                 ? "this copy has left the history of the database; it needs a primary to copy from"
                 : "an operator has given up the rows of this copy; it needs a primary to copy from");
         }

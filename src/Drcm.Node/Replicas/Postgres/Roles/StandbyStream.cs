@@ -38,7 +38,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
           and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
         """;
 
-    private string Slot => CopySlots.Of(site.Memory.Memory.Name);
+    private string Slot => CopySlots.Of(site.Memory.Stored.Name);
 
     /// <summary>Starts the server as a standby of that primary. A rewound copy accepts no session before it has received WAL, so
     /// it needs its slot during the start.</summary>
@@ -114,7 +114,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     public async Task KeepFromArchiveAsync(PrimaryAddress primary, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (await session.OneAsync(Archiver, cancellationToken) is not { } setting) return;
-        settings.Follow(primary, site.Memory.Memory.Name, Slot, setting);
+        settings.Follow(primary, site.Memory.Stored.Name, Slot, setting);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
     }
 
@@ -122,7 +122,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     {
         site.Memory.TakePlainName();
         if (site.LacksSlot) site.Memory.TakeSlot();
-        settings.Follow(primary, site.Memory.Memory.Name, Slot);
+        settings.Follow(primary, site.Memory.Stored.Name, Slot);
     }
 
     private async Task AskForSlotAsync(

@@ -11,9 +11,11 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
-/// <summary>Upgrades PostgreSQL with <c>pg_upgrade</c>, in turn with the orders of the log. Thread-safe.</summary>
+/// <summary>Upgrades PostgreSQL with <c>pg_upgrade</c>. Thread-safe.</summary>
+/// <param name="dataLock">The lock on the data directory, which the orders of the log take too.</param>
 /// <param name="stoppedAfter">The last promotion, if the order to stop is the newest one and is done.</param>
-internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IUpgrader, IAsyncDisposable
+internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIndex?> stoppedAfter)
+    : IUpgrader, IAsyncDisposable
 {
     /// <summary>The node of the job may have read of the stop before this one.</summary>
     private static readonly TimeSpan StopPatience = TimeSpan.FromMinutes(1);
@@ -25,9 +27,6 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
     private readonly DatabaseFiles _files = site.Files;
     private readonly UpgradeMemory _memory = new(site.Memory);
     private readonly CancellationTokenSource _end = new();
-
-    /// <summary>For the data in use: an order, or <c>pg_upgrade</c>.</summary>
-    private readonly SemaphoreSlim _turn = new(1);
 
     /// <summary>For the new cluster. No order waits for it.</summary>
     private readonly SemaphoreSlim _making = new(1);
@@ -68,42 +67,32 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
         var began = Stopwatch.GetTimestamp();
         while (stoppedAfter() is null && Stopwatch.GetElapsedTime(began) < StopPatience)
             await Task.Delay(LookInterval, running.Token);
-        await _turn.WaitAsync(running.Token);
+        await dataLock.WaitAsync(running.Token);
         try
         {
-            if (stoppedAfter()?.Value != goal.After || site.Memory.Memory.Used.Value != goal.After)
+            if (stoppedAfter()?.Value != goal.After || site.Memory.Stored.Used.Value != goal.After)
                 throw new DatabaseException("the database is not stopped, or has had another primary");
             if (!ControlFile.Of(_files).IsStoppedPrimary) throw new DatabaseException("it has not stopped in order");
             // Rule 7: somebody has put older data in their place since the stop.
-            if (ControlFile.Of(_files).Checkpoint < site.Memory.Memory.Known.Position)
+            if (ControlFile.Of(_files).Checkpoint < site.Memory.Stored.Known.Position)
                 throw new DatabaseException("its data are older than those with which it has served");
             return await UpgradeAsync(prepared, note with { Copy = site.Memory.NewName() }, running.Token);
         }
         finally
         {
             _running = null;
-            _turn.Release();
+            dataLock.Release();
         }
     });
 
     public Task DiscardAsync() => MakingAsync(RemoveAsync);
 
-    /// <summary>Carries out an order. Each but the one to stay stopped shows that the log has started the former
-    /// version, so that no upgrade from before it can count any more.</summary>
-    /// <exception cref="IOException">The former data are not back; it may be repeated.</exception>
-    public async Task InTurnAsync(CopyOrder order, Func<Task> work, CancellationToken cancellationToken)
+    /// <summary>Cancels a running upgrade, so that it releases the lock on the data directory.</summary>
+    public Task CancelAsync() => _running?.CancelAsync() ?? Task.CompletedTask;
+
+    /// <summary>Removes the new cluster of an upgrade that the completed order has made obsolete.</summary>
+    public async Task RemoveObsoleteAsync(CopyOrder order)
     {
-        if (order is not StayStopped && _running is { } running) await running.CancelAsync();
-        await _turn.WaitAsync(cancellationToken);
-        try
-        {
-            if (order is not StayStopped) await UndoAsync();
-            await work();
-        }
-        finally
-        {
-            _turn.Release();
-        }
         // A takeover must not wait for the deletion.
         if (order is StopCopy) await TidyAsync(long.MaxValue);
         else if (order is (Serve or Follow) and { History: [.., var last] } && _memory.Note?.After < last.At.Value)
@@ -144,7 +133,7 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
         try
         {
             // After a power cut, the missing file must not look like a start by hand (rule 9).
-            site.Memory.Use(site.Memory.Memory.Used);
+            site.Memory.Use(site.Memory.Stored.Used);
             _files.Owner.Do(() => File.Delete(_files.StandbySignal));
             NewCluster.WriteSettings(site, files);
             await prepared.Program.RunAsync(token);
@@ -166,8 +155,10 @@ internal sealed class Upgrader(CopySite site, Func<LogIndex?> stoppedAfter) : IU
         return new UpgradeFacts(note.Cluster, [], tasks, note.Copy, ControlFile.Of(files).Checkpoint);
     }
 
-    /// <summary>Both clusters have the same files, so the new one is made unusable first.</summary>
-    private async Task UndoAsync()
+    /// <summary>Undoes an upgrade that the log has not accepted, if there is one. The caller holds the lock on the data
+    /// directory. Both clusters have the same files, so the new one is made unusable first.</summary>
+    /// <exception cref="IOException">The former data are not back; it may be repeated.</exception>
+    public async Task UndoAsync()
     {
         if (_memory.Note is not { Copy.Length: > 0 } note || note.FormerData != _files.Data) return;
         await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));

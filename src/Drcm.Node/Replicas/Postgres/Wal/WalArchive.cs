@@ -111,7 +111,7 @@ internal sealed class WalArchive(CopySite site)
     /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
     public void NoteStop()
     {
-        if (Mark is not { } mark || mark.At != site.Memory.Memory.Used || ControlFile.Of(site.Files) is not { System: not 0, IsStandby: false }) return;
+        if (Mark is not { } mark || mark.At != site.Memory.Stored.Used || ControlFile.Of(site.Files) is not { System: not 0, IsStandby: false }) return;
         _stoppedAt = Stopwatch.GetTimestamp();
         _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(site.Files)));
     }

@@ -37,9 +37,9 @@ public sealed class CopySitesTests
         await using var database = await TestDatabase.MakeAsync();
         using var directory = new TemporaryDirectory();
 
-        var name = (await FindAsync(database, directory, 1)).Memory.Memory.Name;
+        var name = (await FindAsync(database, directory, 1)).Memory.Stored.Name;
 
-        Assert.Equal(name, (await FindAsync(database, directory, 1)).Memory.Memory.Name);
+        Assert.Equal(name, (await FindAsync(database, directory, 1)).Memory.Stored.Name);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class CopySitesTests
         await using var database = await TestDatabase.MakeAsync();
         using var directory = new TemporaryDirectory();
         var site = await FindAsync(database, directory, 1);
-        site.Memory.Know(site.Memory.Memory.Name, new WalEnd(1, 5));
+        site.Memory.Know(site.Memory.Stored.Name, new WalEnd(1, 5));
         Directory.Delete(database.Files.Data, recursive: true);
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1));
@@ -76,7 +76,7 @@ public sealed class CopySitesTests
         await using var database = await TestDatabase.MakeAsync();
         using var directory = new TemporaryDirectory();
         var site = await FindAsync(database, directory, 1);
-        site.Memory.Know(site.Memory.Memory.Name, new WalEnd(1, 5));
+        site.Memory.Know(site.Memory.Stored.Name, new WalEnd(1, 5));
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1, "99/main"));
 

@@ -71,7 +71,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     }
 
     /// <summary>The primary is to hand over to the node.</summary>
-    public void MoveTo(NodeId node) => State = State with { Move = new PlannedMove(Next(), node, _nodes[node].Memory.Memory.Name) };
+    public void MoveTo(NodeId node) => State = State with { Move = new PlannedMove(Next(), node, _nodes[node].Memory.Stored.Name) };
 
     public LogIndex BeginTakeover()
     {
@@ -90,7 +90,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     public void PromoteTo(NodeId node, WalEnd from, SyncList list, bool isLoss = false)
     {
         var at = Next();
-        var copy = _nodes[node].Memory.Memory.Name;
+        var copy = _nodes[node].Memory.Stored.Name;
         var promotion = new Promotion(at, node, copy, from);
         State = State with
         {

@@ -175,7 +175,7 @@ public sealed class OwnCopyTests
         new("shop", database.Files, new CopyFile(database.Beside("copy"), Self), _ => database.Address, TimeSpan.FromSeconds(3), _ => { }) { Self = Self };
 
     private static DatabaseState Begun(CopySite site) =>
-        new("shop") { Promotions = [new(new LogIndex(1), Self, site.Memory.Memory.Name, new WalEnd(1, long.MaxValue))], ListAt = new LogIndex(1) };
+        new("shop") { Promotions = [new(new LogIndex(1), Self, site.Memory.Stored.Name, new WalEnd(1, long.MaxValue))], ListAt = new LogIndex(1) };
 
     private static MoveCommands NoCommands() => new(Self, TimeProvider.System, _ => { });
 

@@ -29,7 +29,7 @@ public sealed class ReturnTests
         await using var next = await old.MakeStandbyAsync();
         var end = await ForkAsync(old, next);
         var memory = MemoryOf(old);
-        var name = memory.Memory.Name;
+        var name = memory.Stored.Name;
         await next.AskAsync("checkpoint");
         string[] own = ["server.crt", "server.key", "conf.d/host.conf"];
         old.Files.Owner.Do(() =>
@@ -47,7 +47,7 @@ public sealed class ReturnTests
         await FollowAsync(old, next, memory, end);
 
         await old.UntilAsync(Rows, "1 3");
-        Assert.Equal(name, memory.Memory.Name);
+        Assert.Equal(name, memory.Stored.Name);
         var folder = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(old.Files.Data)!, "data.diverged-*"));
         Assert.NotEmpty(Directory.GetFiles(folder));
         Assert.NotNull(Assert.Single(old.Kept(), item => item.Path == folder).Until);
@@ -111,12 +111,12 @@ public sealed class ReturnTests
         if (hasLater) await next.AskAsync($"create tablespace later location '{next.Beside("later")}'");
         await next.AskAsync("checkpoint");
         var memory = MemoryOf(old);
-        var name = memory.Memory.Name;
+        var name = memory.Stored.Name;
 
         await FollowAsync(old, next, memory, end);
 
         await old.UntilAsync(Rows, "1 3");
-        Assert.Equal(hasLater, name != memory.Memory.Name);
+        Assert.Equal(hasLater, name != memory.Stored.Name);
         Assert.Equal(hasLater, TablespaceLink.In(old.Files.Data).All(link => link.Location != location));
     }
 
@@ -130,7 +130,7 @@ public sealed class ReturnTests
         await using var disk = await old.MountAsync(old.Files.Data, old.Files.Data);
         var dump = WriteDump(old);
         var memory = MemoryOf(old);
-        var name = memory.Memory.Name;
+        var name = memory.Stored.Name;
         await next.AskAsync("checkpoint");
 
         try
@@ -138,7 +138,7 @@ public sealed class ReturnTests
             await FollowAsync(old, next, memory, end);
 
             await old.UntilAsync(Rows, "1 3");
-            Assert.Equal((name, DumpBytes), (memory.Memory.Name, new FileInfo(dump).Length));
+            Assert.Equal((name, DumpBytes), (memory.Stored.Name, new FileInfo(dump).Length));
             Assert.Empty(old.Siblings("drcm").Concat(Directory.GetDirectories(old.Files.Data, "drcm*")));
         }
         finally
@@ -191,12 +191,12 @@ public sealed class ReturnTests
         await ForkAsync(old, next);
         await File.AppendAllTextAsync(old.Files.Settings, "work_mem = '5MB' # of this node\n");
         var memory = MemoryOf(old);
-        var name = memory.Memory.Name;
+        var name = memory.Stored.Name;
 
         var copied = await FollowAsync(old, next, memory, new WalEnd(7, 0));
 
         await old.UntilAsync(Rows, "1 3");
-        Assert.NotEqual(name, memory.Memory.Name);
+        Assert.NotEqual(name, memory.Stored.Name);
         Assert.Equal("5MB", await old.AskAsync("show work_mem"));
         Assert.Equal(1, copied);
         Assert.Equal(old.Siblings(KeptData.Replaced), old.Kept().Select(item => item.Path));
@@ -208,7 +208,7 @@ public sealed class ReturnTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         var memory = MemoryOf(primary);
-        var name = memory.Memory.Name;
+        var name = memory.Stored.Name;
         memory.Know(name, new WalEnd(2, long.MaxValue));
         await using var driver = new CopyDriver(SiteOf(primary, primary, memory));
 
@@ -264,7 +264,7 @@ public sealed class ReturnTests
         var driver = new CopyDriver(SiteOf(old, next, memory));
         driver.Take(new Follow(Second, new NodeId("next"))
         {
-            History = [new Promotion(First, new NodeId("old"), memory.Memory.Name, new WalEnd(1, long.MaxValue)), new Promotion(Second, new NodeId("next"), "copy", fork)],
+            History = [new Promotion(First, new NodeId("old"), memory.Stored.Name, new WalEnd(1, long.MaxValue)), new Promotion(Second, new NodeId("next"), "copy", fork)],
         });
         return driver;
     }

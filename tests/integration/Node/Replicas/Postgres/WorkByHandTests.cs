@@ -128,7 +128,7 @@ public sealed class WorkByHandTests
         await trio[C].Database.StartPlainAsync();
         await trio[C].Database.AskAsync("create table t as select 2 as i");
         await trio[A].Database.AskAsync("create table t as select 1 as i");
-        var name = trio[C].Memory.Memory.Name;
+        var name = trio[C].Memory.Stored.Name;
 
         trio.Boot(C);
 
@@ -165,7 +165,7 @@ public sealed class WorkByHandTests
     public async Task Takeover_BackupWasRestoredOnThePrimary_IsAnotherCopy()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        var name = trio[A].Memory.Memory.Name;
+        var name = trio[A].Memory.Stored.Name;
         await trio.CutAsync(A);
         await File.WriteAllTextAsync(trio[A].Database.Files.BackupLabel, "LABEL: nightly\n", Test);
 
@@ -242,7 +242,7 @@ public sealed class WorkByHandTests
         const int freeze = 19, thaw = 18;
         await using var trio = await DatabaseTrio.StartAsync();
         var receiver = int.Parse((await trio[B].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
-        var copy = trio[B].Memory.Memory.Name;
+        var copy = trio[B].Memory.Stored.Name;
         _ = Posix.Kill(receiver, freeze);
         await trio[A].Database.AskAsync("create table t as select 1 as i");
 

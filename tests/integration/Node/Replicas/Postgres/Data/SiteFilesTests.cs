@@ -142,7 +142,7 @@ public sealed class SiteFilesTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = await TestDatabase.MakeAsync();
         var site = SiteOf(own, primary);
-        site.Memory.Know(site.Memory.Memory.Name, new WalEnd(2, 5));
+        site.Memory.Know(site.Memory.Stored.Name, new WalEnd(2, 5));
         await using var driver = new CopyDriver(site);
 
         driver.Take(FollowOrder());

@@ -26,7 +26,7 @@ public sealed class ClosedStandbyTests
     {
         await using var trio = await DatabaseTrio.StartAsync();
         await using var batch = await BeginBatchAsync(trio);
-        string[] names = [.. DatabaseTrio.Names.Select(n => trio[n].Memory.Memory.Name)];
+        string[] names = [.. DatabaseTrio.Names.Select(n => trio[n].Memory.Stored.Name)];
         foreach (var node in DatabaseTrio.Names) await trio.CutAsync(node);
 
         trio.BeginTakeover();
@@ -38,7 +38,7 @@ public sealed class ClosedStandbyTests
         await trio.UntilAsync(A, r => r.IsInForce);
         foreach (var node in DatabaseTrio.Names[1..]) await trio.UntilAsync(node, r => r is { Receipt: WalReceipt.Streaming, Replayed: > 0 });
         foreach (var node in DatabaseTrio.Names) await trio[node].Database.UntilAsync("select string_agg(i::text, ' ') from t", "1");
-        Assert.Equal(names, DatabaseTrio.Names.Select(n => trio[n].Memory.Memory.Name));
+        Assert.Equal(names, DatabaseTrio.Names.Select(n => trio[n].Memory.Stored.Name));
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class ClosedStandbyTests
         var locked = (await rewrite.OneAsync("select pg_switch_wal()", Test))!;
         const string Replayed = "select count(*) from pg_stat_get_wal_senders() where replay_lsn >= $1::pg_lsn";
         await Wait.UntilAsync("both have it", async t => await rewrite.OneAsync(Replayed, t, locked) == "2", Test);
-        var name = trio[C].Memory.Memory.Name;
+        var name = trio[C].Memory.Stored.Name;
 
         await trio.CutAsync(A);
         trio.BeginTakeover();
@@ -84,7 +84,7 @@ public sealed class ClosedStandbyTests
         await trio[B].Database.AskAsync("insert into t values (2)");
         await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, Replayed: > 0 });
         await trio[C].Database.UntilAsync("select count(*) from t", "2");
-        Assert.Equal(name, trio[C].Memory.Memory.Name);
+        Assert.Equal(name, trio[C].Memory.Stored.Name);
     }
 
     /// <summary>Sessions need this catalog only for some queries, so none waits yet.</summary>
