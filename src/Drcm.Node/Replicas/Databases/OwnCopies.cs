@@ -23,6 +23,8 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     private LogIndex _removedAt = LogIndex.None;
     private bool _isDiscarded;
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Never completes, but is faulted by a mistake in the program.</summary>
     public Task Failed => _failed.Task;
 
@@ -127,7 +129,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
     {
         OwnCopy[] copies;
         lock (_lock) copies = [.. _copies.Values];
-        using var patience = new CancellationTokenSource(ShutdownPatience);
+        using var patience = new CancellationTokenSource(ShutdownPatience, Time);
         await Task.WhenAll(copies.Select(c => c.ShutDownAsync(patience.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -142,7 +144,7 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
             _copies.Clear();
         }
         var ended = Task.WhenAll(ending);
-        await ended.WaitAsync(ShutdownPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ended.WaitAsync(ShutdownPatience, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (Watch is { } watch) await watch.DisposeAsync();
         if (ended.IsCompleted) await ended;
         else Notice("drcm ends, although its work on a database is not finished; see whether the server has stopped");
@@ -166,13 +168,13 @@ internal sealed class OwnCopies(NodeId self, Incarnation incarnation) : IAsyncDi
         }
         foreach (var row in rows.Values.Where(r => !_copies.ContainsKey(r.Id)))
         {
-            var moves = new MoveCommands(self, TimeProvider.System, Notice);
+            var moves = new MoveCommands(self, Time, Notice);
             // The first order may be a handover.
             moves.Follow(MoveScene.Of(_state, row.Id, self));
             var copy = new OwnCopy(
                 self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname),
                 Maintenance.Covers(_state, row.Id, self), Servers[row.Id.Kind], Tell,
-                server => Running?.Invoke(row.Id, server), moves, upgraded.GetValueOrDefault(row.Id), Watch);
+                server => Running?.Invoke(row.Id, server), moves, upgraded.GetValueOrDefault(row.Id), Watch, Time);
             copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
             _copies.Add(row.Id, copy);
             _ = copy.Ended.ContinueWith(

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
@@ -31,12 +30,12 @@ internal sealed class OwnCopy : IAsyncDisposable
     private readonly IPrimaryWatch? _watch;
     private readonly SemaphoreSlim _news = new(0);
     private readonly CancellationTokenSource _end = new();
-    private readonly LastingProblem _problem = new(TimeProvider.System);
-    private readonly LastingProblem _ofCopy = new(TimeProvider.System);
-    private readonly LastingProblem _ofArchive = new(TimeProvider.System);
-    private readonly LastingProblem _ofSettings = new(TimeProvider.System);
-    private readonly LastingProblem _ofPromotion = new(TimeProvider.System);
-    private readonly LastingProblem _ofClients = new(TimeProvider.System);
+    private readonly LastingProblem _problem;
+    private readonly LastingProblem _ofCopy;
+    private readonly LastingProblem _ofArchive;
+    private readonly LastingProblem _ofSettings;
+    private readonly LastingProblem _ofPromotion;
+    private readonly LastingProblem _ofClients;
     private readonly Task _running;
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
@@ -46,7 +45,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     private volatile TaskCompletionSource _looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ICopyDriver? _driver;
 
-    private long _changedAt = Stopwatch.GetTimestamp();
+    private long _changedAt;
     private int _server;
 
     /// <param name="tell">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
@@ -55,8 +54,13 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <param name="watch">Null: a primary runs on without a lease.</param>
     public OwnCopy(
         NodeId self, DatabaseDefinition row, DatabaseState? database, bool isMaintained, IDatabaseServers servers,
-        Action tell, Action<int> isRunning, MoveCommands moves, Task? former = null, IPrimaryWatch? watch = null)
+        Action tell, Action<int> isRunning, MoveCommands moves, Task? former = null, IPrimaryWatch? watch = null,
+        TimeProvider? time = null)
     {
+        Time = time ?? TimeProvider.System;
+        _changedAt = Time.GetTimestamp();
+        (_problem, _ofCopy, _ofArchive) = (new(Time), new(Time), new(Time));
+        (_ofSettings, _ofPromotion, _ofClients) = (new(Time), new(Time), new(Time));
         (Moves, _watch) = (moves, watch);
         (_self, Row, _servers, _tell, _isRunning) = (self, row, servers, tell, isRunning);
         (_database, _isMaintained) = (database, isMaintained);
@@ -64,6 +68,8 @@ internal sealed class OwnCopy : IAsyncDisposable
     }
 
     public DatabaseDefinition Row { get; }
+
+    public TimeProvider Time { get; }
 
     /// <summary>They end with the copy.</summary>
     public MoveCommands Moves { get; }
@@ -80,8 +86,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     /// <inheritdoc cref="LastingProblem.IsOld"/>
     public bool IsProblemOld => _problem.IsOld;
 
-    /// <summary>The problems that have lasted, as the leader receives them: at most one text for each subject.
-    /// </summary>
+    /// <summary>The problems that have lasted, as the leader receives them: at most one text per subject.</summary>
     public IEnumerable<UnfitReport> Unfit => (((string What, string? Why)[])
     [
         (Row.Id.ToString(), _ofCopy.Text),
@@ -155,7 +160,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     public async Task ReloadAsync(CancellationToken cancellationToken)
     {
         var reloaded = Ordered().ReloadAsync();
-        await ((Task)reloaded.WaitAsync(ReloadPatience, cancellationToken))
+        await ((Task)reloaded.WaitAsync(ReloadPatience, Time, cancellationToken))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!reloaded.IsCompleted) throw new ReplicaException(Problem ?? "its server is not ready");
         if (await reloaded is { } why) throw new ReplicaException($"it keeps its former settings: {why}");
@@ -212,15 +217,15 @@ internal sealed class OwnCopy : IAsyncDisposable
 
     private async Task UntilStreamingAsync(Func<bool> isNew, CancellationToken cancellationToken)
     {
-        var seen = Stopwatch.GetTimestamp();
+        var seen = Time.GetTimestamp();
         while (!isNew() || Report is not { Receipt: WalReceipt.Streaming })
         {
             if (IsStopWanted) throw new ReplicaException(WhyStopped);
             if (_running.IsCompleted) throw new ReplicaException($"{_self} no longer has a copy of {Row.Id}");
             if (IsPrimary) throw new ReplicaException($"{_self} has become the primary");
             var patience = _driver?.Server is null ? 2 * LastingProblem.Patience : ReloadPatience;
-            if (Report?.Copied is not null || Problem is not { } problem) seen = Stopwatch.GetTimestamp();
-            else if (Stopwatch.GetElapsedTime(seen) > patience) throw new ReplicaException(problem);
+            if (Report?.Copied is not null || Problem is not { } problem) seen = Time.GetTimestamp();
+            else if (Time.GetElapsedTime(seen) > patience) throw new ReplicaException(problem);
             await Task.WhenAny(NextLook, _running).WaitAsync(cancellationToken);
         }
     }
@@ -270,8 +275,8 @@ internal sealed class OwnCopy : IAsyncDisposable
             Moves.See(IsPrimary);
             TrackProblems(problem);
             Interlocked.Exchange(ref _looked, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
-            Task news = _news.WaitAsync(Pace(), _end.Token);
-            await news.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            using var timer = Time.CreateTimer(_ => LookAgain(), null, Pace(), Timeout.InfiniteTimeSpan);
+            await _news.WaitAsync(_end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -332,7 +337,7 @@ internal sealed class OwnCopy : IAsyncDisposable
         }
         if (report.Equals(Report)) return;
         // A server that is written to has a new position at each look.
-        if (Report is not { } former || !former.Steady().Equals(report.Steady())) _changedAt = Stopwatch.GetTimestamp();
+        if (Report is not { } former || !former.Steady().Equals(report.Steady())) _changedAt = Time.GetTimestamp();
         Report = report;
         _tell();
     }
@@ -356,7 +361,7 @@ internal sealed class OwnCopy : IAsyncDisposable
     {
         // The next look waits for the open answer itself.
         if (_driver is { IsAsking: true }) return LookIntervalMin;
-        var wait = Stopwatch.GetElapsedTime(_changedAt) * LookShare;
+        var wait = Time.GetElapsedTime(_changedAt) * LookShare;
         return wait < LookIntervalMin ? LookIntervalMin : wait > LookIntervalMax ? LookIntervalMax : wait;
     }
 }

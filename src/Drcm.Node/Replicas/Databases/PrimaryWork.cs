@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
@@ -34,10 +33,10 @@ internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : R
         copy.HasRole = action == ScriptAction.Start;
         if (action == ScriptAction.Stop) await AwaitEndAsync(copy, cancellationToken);
         // Otherwise a start right after a repair would count the old problem as a new failure.
-        var (began, grace) = (Stopwatch.GetTimestamp(), copy.IsProblemOld ? LastingProblem.Patience : TimeSpan.Zero);
+        var (began, grace) = (copy.Time.GetTimestamp(), copy.IsProblemOld ? LastingProblem.Patience : TimeSpan.Zero);
         while (copy is { HasRole: true, IsPrimary: false })
         {
-            if (copy.Problem is { } problem && Stopwatch.GetElapsedTime(began) >= grace) return new WorkStep(problem);
+            if (copy.Problem is { } problem && copy.Time.GetElapsedTime(began) >= grace) return new WorkStep(problem);
             // Otherwise the group would follow the primary only after the time limit of this start.
             if (copy.IsPassedOver) return new WorkStep($"another node has become the primary of {row.Id}");
             try
@@ -55,8 +54,8 @@ internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : R
     /// <summary>A long last checkpoint is no failed stop. The server goes on stopping by itself.</summary>
     private async Task AwaitEndAsync(OwnCopy copy, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(row.StopTimeout.Time * StopShare);
+        using var timeout = new CancellationTokenSource(row.StopTimeout.Time * StopShare, copy.Time);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         await copy.UntilPrimaryStoppedAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -66,7 +66,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
             for (var signal = Posix.SigTerm; EndAll(closed, signal); signal = MonotonicClock.Now - since < Grace ? 0 : Posix.SigKill)
             {
                 if (MonotonicClock.Now - since > DeathLimit) return false;
-                await Task.Delay(LookInterval, cancellationToken);
+                await Task.Delay(LookInterval, TimeProvider.System, cancellationToken);
             }
             return true;
         }

@@ -51,7 +51,7 @@ internal sealed partial class Replicator
 
         async Task PushAllAsync(CancellationToken ended)
         {
-            while (MonotonicClock.Now - began < StopsMax && !Moving(await _look(), pair).All(last.Stopped.ContainsKey)) await Task.Delay(StopsLookInterval, ended);
+            while (MonotonicClock.Now - began < StopsMax && !Moving(await _look(), pair).All(last.Stopped.ContainsKey)) await Task.Delay(StopsLookInterval, TimeProvider.System, ended);
             await Task.WhenAll(_lists.Where(l => l.Value.Pair == pair).Select(l => PushListAsync(l.Key, l.Value.User, ended)));
         }
 

@@ -47,8 +47,8 @@ internal sealed partial class Replicator
             if (side.Token != request.Token || !IsRevoked(state, row.Follows) || PushRule.WhyNotPush(side, _self, LeaseLeft) is not null) continue;
             // Without this record, the next push to this node sets files aside.
             BestEffort.Do(() => _copies.Records.Stopping(CopyPlace.Of(row), side.Token));
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            patience.CancelAfter(row.Handover);
+            using var timeout = new CancellationTokenSource(row.Handover, _time);
+            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
             await PushToAllAsync(state, row, side.Token, new PushOptions(Limit: row.Handover, IsHandover: true), patience.Token);
         }
         await HandOverListsAsync(state, request.Resource.Id, cancellationToken);

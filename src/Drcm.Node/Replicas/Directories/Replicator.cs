@@ -28,6 +28,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private readonly ILogger _logger;
     private readonly ConcurrentDictionary<string, RowState> _rows = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<PushLease, bool> _pushes = new();
+    private readonly TimeProvider _time;
     private readonly ITimer _leaseTimer;
     private readonly PushMeter _meter;
     private long _leaseEndTicks;
@@ -40,7 +41,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
     public Replicator(NodeId self, CopyHistory copies, PushGates gates, TimeProvider time, ILogger<Replicator> logger)
     {
-        (_self, _copies, _gates, _logger) = (self, copies, gates, logger);
+        (_self, _copies, _gates, _time, _logger) = (self, copies, gates, time, logger);
         _meter = new PushMeter(Results);
         _leaseTimer = time.CreateTimer(_ => LookAtLease(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }

@@ -28,6 +28,8 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     private long _dueLooks;
     private Task _telling = Task.CompletedTask;
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Time between two looks without an event of DRBD. They repeat reports, follow the log, and find what the events have missed.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
@@ -116,14 +118,14 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         // Throws if the former report has failed.
         await _telling;
         _telling = Tell(report, cancellationToken);
-        await _telling.WaitAsync(AnswerWithin, cancellationToken)
+        await _telling.WaitAsync(AnswerWithin, Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private DiskReport ReportOf(string disk, DrbdState seen)
     {
         var former = _reports.GetValueOrDefault(disk);
-        return _reports[disk] = seen.ToReport(disk, former?.OutOfSync == seen.OutOfSync ? former.ChangedAt : TimeProvider.System.GetUtcNow());
+        return _reports[disk] = seen.ToReport(disk, former?.OutOfSync == seen.OutOfSync ? former.ChangedAt : Time.GetUtcNow());
     }
 
     private DiskWatch WatchOf(string disk)

@@ -39,7 +39,7 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
 
     private async Task<string?> DemoteAsync(string disk, DrbdState seen)
     {
-        for (var left = DemotionsMax; ; left--, await Task.Delay(Pause))
+        for (var left = DemotionsMax; ; left--, await Task.Delay(Pause, monitor.Time))
         {
             var problem = await programs.DemoteAsync(disk, seen, CancellationToken.None);
             if (problem is null || left == 0) return problem;

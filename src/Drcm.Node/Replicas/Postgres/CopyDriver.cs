@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Databases;
@@ -71,13 +70,13 @@ internal sealed class CopyDriver : ICopyDriver
         _watch = new ServerWatch(site);
         _idle = new IdleWatch(site, _hold);
         _tablespace = new LackingTablespace(site.Files);
-        _crashes = new StandbyCrashes(TimeProvider.System, site.Files.Log);
+        _crashes = new StandbyCrashes(site.Time, site.Files.Log);
         _lostPrimary = new LostPrimary(site);
         _server = new DatabaseServer(site.Files);
         _care = new CopyCare(site, _hold);
         _upgrader = new Upgrader(
             site, _dataLock, () => _order is StayStopped && _done is StayStopped stop ? stop.Entry : null);
-        _state = new WorkState(() => Progressed?.Invoke());
+        _state = new WorkState(site.Time, () => Progressed?.Invoke());
         _work = new CopyWork(site, _workSession, _hold, _care, _state);
     }
 
@@ -193,7 +192,7 @@ internal sealed class CopyDriver : ICopyDriver
         var memory = _site.Memory.Stored;
         if (look is { IsStreaming: true }) _unconnectedAt = 0;
         // A query that waits for a lock says nothing about the stream. The primary reports a standby that hangs.
-        else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = Stopwatch.GetTimestamp();
+        else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = _site.Time.GetTimestamp();
         var isPrimary = look is { IsPrimary: true };
         var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
         // A disk that hangs or is missing is not asked for its free space.
@@ -338,7 +337,7 @@ internal sealed class CopyDriver : ICopyDriver
     {
         { IsStreaming: true } => WalReceipt.Streaming,
         _ when progress.IsReturning => WalReceipt.Lost,
-        _ when _unconnectedAt is not 0 and var at && Stopwatch.GetElapsedTime(at) >= _site.LostAfter => WalReceipt.Lost,
+        _ when _unconnectedAt is not 0 and var at && _site.Time.GetElapsedTime(at) >= _site.LostAfter => WalReceipt.Lost,
         _ => WalReceipt.Waiting,
     };
 
@@ -363,7 +362,8 @@ internal sealed class CopyDriver : ICopyDriver
             }
             retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
             Progressed?.Invoke();
-            await Task.Delay(ReferenceEquals(_done, order) && !isCostly ? CareInterval : retry, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
+            var pause = ReferenceEquals(_done, order) && !isCostly ? CareInterval : retry;
+            await Task.Delay(pause, _site.Time, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
         }
     }
 
@@ -409,7 +409,7 @@ internal sealed class CopyDriver : ICopyDriver
     private void Fail(string why)
     {
         _state.LastError = why;
-        _firstFailure = _idle.MayGiveUp ? _firstFailure ?? Stopwatch.GetTimestamp() : null;
-        _hasFailedToBegin = _firstFailure is { } first && Stopwatch.GetElapsedTime(first) >= _site.BeginPatience;
+        _firstFailure = _idle.MayGiveUp ? _firstFailure ?? _site.Time.GetTimestamp() : null;
+        _hasFailedToBegin = _firstFailure is { } first && _site.Time.GetElapsedTime(first) >= _site.BeginPatience;
     }
 }

@@ -30,6 +30,8 @@ internal sealed class CopySites(
     /// <summary>The data directory of each row that was found, by the row's value.</summary>
     private readonly ConcurrentDictionary<string, string> _found = new(StringComparer.Ordinal);
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>That of the daemon.</summary>
     public DataSafety Safety { get; init; } = new(spool);
 
@@ -69,7 +71,7 @@ internal sealed class CopySites(
         Safety.Release(files.Data);
         if (isJoining && Agreement.NameOf(files) is { } data)
             AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
-        return Describe(row, files);
+        return Describe(row, files with { Time = Time });
     }
 
     /// <summary>Connects the files of a database with the configuration and the rest of the daemon.</summary>
@@ -110,7 +112,7 @@ internal sealed class CopySites(
         foreach (var record in BestEffort.Read(() => Directory.GetFiles(folder, $"*{KeptData.OwnRecord}"), []))
         {
             _ = BestEffort.Do(
-                () => KeptData.Migrate(Safety, record, DateTimeOffset.UtcNow),
+                () => KeptData.Migrate(Safety, record, Time.GetUtcNow()),
                 why => notice($"the status does not name the folders in {record} yet: {why}"));
         }
         Safety.InUse.Add(path => KeptData.WhyNeeded(Safety, LiveData(), path));
@@ -121,7 +123,7 @@ internal sealed class CopySites(
         };
     }
 
-    public Agreement AgreementOf(string database) => new(PathOf(database));
+    public Agreement AgreementOf(string database) => new(PathOf(database), Time);
 
     private IEnumerable<string> LiveData() => configured().Resources.OfType<PostgresDefinition>()
         .Select(row => _found.GetValueOrDefault(row.Cluster)).OfType<string>();

@@ -121,6 +121,6 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     private static async Task PauseAsync(TimeSpan leased, CancellationToken end)
     {
         var ticks = Math.Clamp(leased.Ticks, PrimaryDeadline.ProbeInterval.Ticks, LookIntervalMax.Ticks);
-        await Task.Delay(new TimeSpan(ticks), end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(new TimeSpan(ticks), TimeProvider.System, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

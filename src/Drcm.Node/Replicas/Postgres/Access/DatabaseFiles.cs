@@ -24,6 +24,9 @@ internal sealed record DatabaseFiles(
     /// <summary>The administrator's <c>pg_hba.conf</c>, which drcm never changes.</summary>
     public string Access { get; init; } = "";
 
+    /// <summary>The clock for all waits and timeouts of the work on this cluster.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Port of the server.</summary>
     public int Port { get; init; }
 

@@ -12,7 +12,7 @@ internal sealed record Agreed(string Data, string Who, bool IsForReinit = false)
 
 /// <summary>Keeps that yes in the spool. It is for the data that the question has named, and for no others.</summary>
 /// <param name="memory">Path of the <see cref="CopyFile"/>.</param>
-internal sealed class Agreement(string memory)
+internal sealed class Agreement(string memory, TimeProvider time)
 {
     private const string Reinit = "reinit";
     private const int NameChars = 16;
@@ -58,7 +58,7 @@ internal sealed class Agreement(string memory)
         return isAgreed;
     }
 
-    private static string FreshText(string path) => DateTime.UtcNow - File.GetLastWriteTimeUtc(path) < AgeMax
+    private string FreshText(string path) => time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path) < AgeMax
         ? BestEffort.Read(() => File.ReadAllText(path), "")
         : "";
 }

@@ -37,7 +37,7 @@ internal sealed partial class BaseBackup(CopySite site)
         var spaces = await CheckAsync(primary, cancellationToken);
         // Somebody may have removed it. The new data take its place.
         _files.Owner.MakeFolder(_files.Data);
-        var ending = New + SiblingFolders.Now;
+        var ending = New + SiblingFolders.Timestamp(site.Time);
         var wal = WalDisk.Of(_files) is { } disk ? site.Folders.Make(disk.Beside(ending)) : null;
         var data = site.Folders.Make(SiblingFolders.Of(_files, ending));
         string[] folders = [.. spaces.Select(s => site.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}"))];
@@ -66,7 +66,7 @@ internal sealed partial class BaseBackup(CopySite site)
     /// <exception cref="IOException">Not all is done; the copy counts as damaged.</exception>
     public async Task UseAsync((string Data, string? Wal) copied, FormerData former)
     {
-        var ending = KeptData.Replaced + SiblingFolders.Now;
+        var ending = KeptData.Replaced + SiblingFolders.Timestamp(site.Time);
         var (disk, folder) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, ending)));
         // The site's files stay in the former data if they cannot be moved, or are between the WAL.
         var left = _settings.Save().FirstOrDefault() ?? (disk is { IsMountPoint: false } ? disk.SiteEntry : null);

@@ -18,6 +18,8 @@ internal sealed record CopySite(
 {
     public NodeId Self { get; init; }
 
+    public TimeProvider Time => Files.Time;
+
     /// <summary>As the row of cm.cfg has it.</summary>
     public string Cluster { get; init; } = "";
 
@@ -31,7 +33,7 @@ internal sealed record CopySite(
         init;
     }
 
-    public Agreement Agreement => new(Memory.Path);
+    public Agreement Agreement => new(Memory.Path, Time);
 
     /// <summary>The folders of the other rows of cm.cfg on this host.</summary>
     public Func<CancellationToken, Task<string[]>> OtherFolders { get; init; } = _ => Task.FromResult<string[]>([]);

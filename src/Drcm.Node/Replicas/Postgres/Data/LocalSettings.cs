@@ -43,7 +43,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
             if (target != saved) SiblingFolders.Move(target, saved);
             return [.. entries[false].Where(e => !TrySave(e, folder)).Select(e => e.FullName)];
         });
-        var aside = $"{OfFormat3}-{SiblingFolders.Now}";
+        var aside = $"{OfFormat3}-{SiblingFolders.Timestamp(files.Time)}";
         if (IsInterruptedAtFormat3) SiblingFolders.MoveOwned(files.Owner, OfFormat3, SiblingFolders.Unused(aside));
         return left;
     }

@@ -20,7 +20,8 @@ internal static partial class SiblingFolders
     public static string Of(DatabaseFiles files, string ending) => $"{files.Data}.{ending}";
 
     /// <summary>For the names of new folders.</summary>
-    public static string Now => DateTime.UtcNow.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
+    public static string Timestamp(TimeProvider time) =>
+        time.GetUtcNow().ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
 
     /// <summary>The path, with a number if something has that name.</summary>
     public static string Unused(string path) => Enumerable.Range(1, int.MaxValue).Select(n => n == 1 ? path : $"{path}-{n}")

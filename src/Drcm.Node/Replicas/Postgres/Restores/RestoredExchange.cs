@@ -56,7 +56,7 @@ internal sealed class RestoredExchange(CopySite site)
 
     private void Keep(string folder, FormerData former)
     {
-        var ending = KeptData.Replaced + SiblingFolders.Now;
+        var ending = KeptData.Replaced + SiblingFolders.Timestamp(site.Time);
         var kept = SiblingFolders.Unused(SiblingFolders.Of(_files, ending));
         SiblingFolders.MoveOwned(_files.Owner, folder, kept);
         // A folder that is the top of its disk also has the restored WAL.

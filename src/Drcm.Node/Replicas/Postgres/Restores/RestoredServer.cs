@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -91,9 +90,9 @@ internal sealed class RestoredServer
     /// <exception cref="DatabaseException">It does not get there.</exception>
     public async Task<string?> OpenAsync(Func<string, Task> say, CancellationToken cancellationToken)
     {
-        var (said, hasTarget) = (Stopwatch.GetTimestamp(), Recovery().Any(IsTarget));
+        var (said, hasTarget) = (_live.Time.GetTimestamp(), Recovery().Any(IsTarget));
         await using var local = new LocalSession(Files);
-        for (var starts = 0; ; await Task.Delay(LookInterval, cancellationToken))
+        for (var starts = 0; ; await Task.Delay(LookInterval, _live.Time, cancellationToken))
         {
             if (_server.Running is not { IsReady: true }) await StartAsync(starts++, cancellationToken);
             var session = await local.GetAsync(cancellationToken);
@@ -103,9 +102,9 @@ internal sealed class RestoredServer
             else if (isStandby == "f" || waits == "RecoveryPause") return newest;
             else if (waits == "RecoveryRetrieveRetryInterval")
                 return hasTarget ? throw new DatabaseException(WhyShort(newest)) : newest;
-            if (newest is null || Stopwatch.GetElapsedTime(said) < SayInterval) continue;
+            if (newest is null || _live.Time.GetElapsedTime(said) < SayInterval) continue;
             await say($"It has the commits up to {newest}.");
-            said = Stopwatch.GetTimestamp();
+            said = _live.Time.GetTimestamp();
         }
     }
 
@@ -127,7 +126,7 @@ internal sealed class RestoredServer
             var session = await local.GetAsync(cancellationToken);
             _ = await session.AskAsync("select pg_promote(false)", cancellationToken);
             while (await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "t")
-                await Task.Delay(LookInterval, cancellationToken);
+                await Task.Delay(LookInterval, _live.Time, cancellationToken);
         }
         await StopAsync(cancellationToken);
         if (!ControlFile.Of(Files).IsStoppedPrimary) throw new DatabaseException($"it has crashed; see {Files.Log}");
@@ -192,7 +191,7 @@ internal sealed class RestoredServer
     private async Task StartAsync(int starts, CancellationToken cancellationToken)
     {
         var log = new ServerLog(Files);
-        var (title, since) = ("", Stopwatch.GetTimestamp());
+        var (title, since) = ("", _live.Time.GetTimestamp());
         while (_server.Running is not { IsReady: true })
         {
             if (_server.Running is null)
@@ -204,10 +203,10 @@ internal sealed class RestoredServer
             }
             var now = string.Concat(Postmaster.Titles(Files).Where(t => t.Contains("startup", StringComparison.Ordinal))
                 .Select(t => t.Split(' ')[^1]));
-            if (now != title) (title, since) = (now, Stopwatch.GetTimestamp());
-            if (Stopwatch.GetElapsedTime(since) > FilePatience)
+            if (now != title) (title, since) = (now, _live.Time.GetTimestamp());
+            if (_live.Time.GetElapsedTime(since) > FilePatience)
                 throw new DatabaseException($"it waits for WAL, and accepts no session; see {Files.Log}");
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(LookInterval, _live.Time, cancellationToken);
         }
     }
 

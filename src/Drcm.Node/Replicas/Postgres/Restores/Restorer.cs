@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
@@ -32,7 +31,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
     public string OwnFolder => SiblingFolders.Of(_files, Ending);
 
     /// <summary>From then on, the status names restored data that are neither used nor discarded.</summary>
-    private static DateTimeOffset Until => DateTimeOffset.UtcNow + DataSafety.RetiredAge;
+    private DateTimeOffset Until => site.Time.GetUtcNow() + DataSafety.RetiredAge;
 
     private bool IsRecorded => site.Folders.All.Any(folder => folder.Path == OwnFolder);
 
@@ -57,9 +56,9 @@ internal sealed class Restorer(CopySite site) : IRestorer
         var session = await local.GetAsync(cancellationToken);
         _ = await session.AskAsync(Commit, cancellationToken);
         var file = await session.OneAsync("select pg_walfile_name(pg_switch_wal())", cancellationToken);
-        var (queue, began) = (new ArchiveQueue(_files), Stopwatch.GetTimestamp());
-        while (queue.Waits(file!) && Stopwatch.GetElapsedTime(began) < ArchivePatience)
-            await Task.Delay(LookInterval, cancellationToken);
+        var (queue, began) = (new ArchiveQueue(_files), site.Time.GetTimestamp());
+        while (queue.Waits(file!) && site.Time.GetElapsedTime(began) < ArchivePatience)
+            await Task.Delay(LookInterval, site.Time, cancellationToken);
     }
 
     public async Task RestoreAsync(ChosenBackup backup, CancellationToken cancellationToken)
@@ -142,7 +141,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
         string[] places = [files.Data, files.Wal, .. TablespaceLink.In(files.Data).Select(link => link.Location)];
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var replayed = replay(end.Token);
-        while (await Task.WhenAny(replayed, Task.Delay(LookInterval, CancellationToken.None)) != replayed)
+        while (await Task.WhenAny(replayed, Task.Delay(LookInterval, site.Time, CancellationToken.None)) != replayed)
         {
             if (places.FirstOrDefault(IsNearlyFull) is not { } full) continue;
             await end.CancelAsync();
@@ -185,7 +184,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
     /// <returns>The options that send them there.</returns>
     private string[] MakeParts(string folder, Tablespace[] tablespaces)
     {
-        var ending = BaseBackup.New + SiblingFolders.Now;
+        var ending = BaseBackup.New + SiblingFolders.Timestamp(site.Time);
         (string Option, string Path)[] parts =
         [
             .. from space in tablespaces

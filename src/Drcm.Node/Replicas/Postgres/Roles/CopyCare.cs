@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
@@ -129,7 +128,7 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
 
     /// <summary>Sets restored data aside that nobody has asked for.</summary>
     public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
-        ? Removal.RunAsync(() => KeptData.SetAsideOverdue(site, DateTimeOffset.UtcNow), cancellationToken)
+        ? Removal.RunAsync(() => KeptData.SetAsideOverdue(site, site.Time.GetUtcNow()), cancellationToken)
         : Task.CompletedTask;
 
     /// <summary>While the list is closed, waiting commits may take all sessions. A standby could not make its slot
@@ -176,11 +175,11 @@ internal sealed class CopyCare(CopySite site, MaintenanceHold hold)
         var other = ofPrimary ?? CopySettings.None;
         if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", "")) return;
         var isFresh = _compared is { } last && (last.Own, last.OfPrimary, last.Tls) == (own, ofPrimary, site.Tls())
-            && Stopwatch.GetElapsedTime(last.At) < CompareInterval;
+            && site.Time.GetElapsedTime(last.At) < CompareInterval;
         if (isFresh || Postmaster.Of(site.Files) is not { } server) return;
-        _compared = (Stopwatch.GetTimestamp(), order is Serve, own, ofPrimary, site.Tls());
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(site.LostAfter);
+        _compared = (site.Time.GetTimestamp(), order is Serve, own, ofPrimary, site.Tls());
+        using var timeout = new CancellationTokenSource(site.LostAfter, site.Time);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
             if (order is Follow follow) Unlike = await _likeness.WhyNotAlikeAsync(server, session, site.Addresses(follow.Primary), patience.Token);

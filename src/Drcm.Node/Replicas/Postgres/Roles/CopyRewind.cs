@@ -84,7 +84,7 @@ internal sealed class CopyRewind(DatabaseFiles files, OwnFolders folders)
         while (await session.OneAsync("select timeline_id from pg_control_checkpoint()", cancellationToken) is { } timeline
             && int.Parse(timeline, CultureInfo.InvariantCulture) <= old)
         {
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(LookInterval, files.Time, cancellationToken);
         }
     }
 }

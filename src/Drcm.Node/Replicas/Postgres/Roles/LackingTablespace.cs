@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -16,8 +15,8 @@ internal sealed class LackingTablespace(DatabaseFiles files)
     public bool Look(bool isPrimary)
     {
         var why = TablespaceLink.WhyLacking(files);
-        _since = why is null ? null : _since ?? Stopwatch.GetTimestamp();
-        var isNew = _since is { } since && Stopwatch.GetElapsedTime(since) < TablespaceLink.DropTime;
+        _since = why is null ? null : _since ?? files.Time.GetTimestamp();
+        var isNew = _since is { } since && files.Time.GetElapsedTime(since) < TablespaceLink.DropTime;
         Problem = isPrimary && isNew ? null : why;
         return Problem is not null;
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Settings;
@@ -53,20 +52,20 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 
     private static string Names(SyncList list) => string.Join(',', list.Copies);
 
-    private static async Task UntilReadAsync(
+    private async Task UntilReadAsync(
         DatabaseSession session, SyncList list, int priority, CancellationToken cancellationToken)
     {
-        var reloaded = Stopwatch.GetTimestamp();
+        var reloaded = files.Time.GetTimestamp();
         while (await session.OneAsync(Stale, cancellationToken, Names(list), $"{priority}") is not null)
         {
-            await Task.Delay(LookInterval, cancellationToken);
-            if (Stopwatch.GetElapsedTime(reloaded) < ReloadPatience) continue;
+            await Task.Delay(LookInterval, files.Time, cancellationToken);
+            if (files.Time.GetElapsedTime(reloaded) < ReloadPatience) continue;
             // With a broken line in any file, PostgreSQL ignores a reload.
             var faults = await SettingFaults.FindAsync(session, null, 0, cancellationToken);
             if (faults.FirstOrDefault(f => f.Effects.HasFlag(ProblemEffects.IgnoresReloads)) is { } fault)
                 throw new DatabaseException(fault.Text);
             await DatabaseSettings.ReloadAsync(session, cancellationToken);
-            reloaded = Stopwatch.GetTimestamp();
+            reloaded = files.Time.GetTimestamp();
         }
     }
 
@@ -105,6 +104,6 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     /// <summary>The commit has changed no data, so it does not matter whether a standby has it.</summary>
     private async Task EndAsync(int process, Task commit)
     {
-        if (await Task.WhenAny(commit, Task.Delay(CommitPatience)) != commit) Postmaster.EndProcess(files, process);
+        if (await Task.WhenAny(commit, Task.Delay(CommitPatience, files.Time)) != commit) Postmaster.EndProcess(files, process);
     }
 }

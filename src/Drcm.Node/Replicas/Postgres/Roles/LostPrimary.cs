@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine.Events.Databases;
@@ -32,8 +31,8 @@ internal sealed class LostPrimary(CopySite site)
 #pragma warning disable VSTHRD002 // The task is complete.
         if (_open is { IsCompletedSuccessfully: true } done) _hasAnswered = done.Result;
 #pragma warning restore VSTHRD002
-        if (_open is null || (_open.IsCompleted && Stopwatch.GetElapsedTime(_askedAt) >= AskInterval))
-            (_open, _askedAt) = (AnswersAsync(primary), Stopwatch.GetTimestamp());
+        if (_open is null || (_open.IsCompleted && site.Time.GetElapsedTime(_askedAt) >= AskInterval))
+            (_open, _askedAt) = (AnswersAsync(primary), site.Time.GetTimestamp());
         return _hasAnswered;
     }
 

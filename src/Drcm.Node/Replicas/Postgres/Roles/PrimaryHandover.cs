@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
@@ -49,6 +48,8 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
     /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s later.</summary>
     private const string Flush = "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Null: nothing runs around the end of the sessions.</summary>
     public MoveCommands? Commands { get; init; }
 
@@ -61,12 +62,12 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
         _ = await session.AskAsync("checkpoint", cancellationToken);
         while (true)
         {
-            var begun = Stopwatch.GetTimestamp();
-            while (Stopwatch.GetElapsedTime(begun) < ArchivePatience && await session.OneAsync(IsArchiving, cancellationToken) is not null)
-                await Task.Delay(NearInterval, cancellationToken);
-            while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null) await Task.Delay(NearInterval, cancellationToken);
+            var begun = Time.GetTimestamp();
+            while (Time.GetElapsedTime(begun) < ArchivePatience && await session.OneAsync(IsArchiving, cancellationToken) is not null)
+                await Task.Delay(NearInterval, Time, cancellationToken);
+            while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null) await Task.Delay(NearInterval, Time, cancellationToken);
             if (await TryAsync(cancellationToken)) return;
-            await Task.Delay(Pause, cancellationToken);
+            await Task.Delay(Pause, Time, cancellationToken);
         }
     }
 
@@ -88,19 +89,19 @@ internal sealed class PrimaryHandover(DatabaseSession session, int server, strin
     /// <returns>False: the standby did not get the rest in time.</returns>
     private async Task<bool> EndSessionsAsync(CancellationToken cancellationToken)
     {
-        var begun = Stopwatch.GetTimestamp();
+        var begun = Time.GetTimestamp();
         var (isDone, hasAll) = (false, false);
         // A client that comes back at once could write a row that only another standby has. Then that one would have to take over.
         _ = Posix.Kill(server, DatabaseServer.Halt);
         try
         {
-            while (!isDone && Stopwatch.GetElapsedTime(begun) < Patience)
+            while (!isDone && Time.GetElapsedTime(begun) < Patience)
             {
                 _ = await session.AskAsync(End, cancellationToken, DatabaseSession.Name);
                 _ = await session.AskAsync(Flush, cancellationToken);
                 for (var look = 0; !isDone && look < LooksPerEnd; look++)
                 {
-                    await Task.Delay(LookInterval, cancellationToken);
+                    await Task.Delay(LookInterval, Time, cancellationToken);
                     hasAll = await session.OneAsync(HasAll, cancellationToken, to) is not null;
                     // The server may have started a session in its last moment.
                     isDone = hasAll && await session.OneAsync(End, cancellationToken, DatabaseSession.Name) == "0";

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -52,7 +51,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
             state.FailedPromotion = $"its promotion has failed: {reason}";
             state.KeepOnlyFailedPromotion();
             site.Notice($"{site.Database}: {state.FailedPromotion}");
-            state.Pause = (Stopwatch.GetTimestamp(), FailurePause);
+            state.Pause = (site.Time.GetTimestamp(), FailurePause);
             throw;
         }
         finally
@@ -66,15 +65,19 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         var session = await local.GetAsync(cancellationToken);
         // The standbys report that only at their next look.
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why) throw new DatabaseException(why);
-        var handover = new PrimaryHandover(session, own.Running.Id, order.To) { Commands = site.Moves };
+        var handover = new PrimaryHandover(session, own.Running.Id, order.To)
+        {
+            Commands = site.Moves,
+            Time = site.Time,
+        };
         await handover.PrepareAsync(cancellationToken);
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        state.PortClosed = Task.WhenAny(stopped.Task, Task.Delay(PortPatience, CancellationToken.None));
+        state.PortClosed = Task.WhenAny(stopped.Task, Task.Delay(PortPatience, site.Time, CancellationToken.None));
         state.Progress = state.Progress with { IsHandedOver = true };
         await own.StopAtOnceAsync();
         stopped.SetResult();
         care.Archive.NoteStop();
-        state.Pause = (Stopwatch.GetTimestamp(), HandOverPause);
+        state.Pause = (site.Time.GetTimestamp(), HandOverPause);
     }
 
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
@@ -89,7 +92,7 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         await care.LetNodesInAsync(session, cancellationToken);
         if (site.Slots().Logical) await care.Slots.ServeAsync(order.List, session, cancellationToken);
         var proof = new ListProof(site.Files, own.Settings).EnforceAsync(own.Running, session, order.List, cancellationToken);
-        await ((Task)proof.WaitAsync(ProofPatience, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)proof.WaitAsync(ProofPatience, site.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of standbys; see whether its checkpointer hangs on the disk");
         var since = await proof;
         state.ClearOrderProblems();

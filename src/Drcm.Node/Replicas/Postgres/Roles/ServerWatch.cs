@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
@@ -42,12 +41,12 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     private long? _lateAt;
     private StalledStandbys _standbys = new();
     private long _standbysAt;
-    private StandingWal _wal = new();
+    private StandingWal _wal = new(site.Time);
     private SyncList _list = SyncList.Nobody;
 
     public bool IsHung => _silence >= site.HungAfter();
 
-    public bool IsLate => _lateAt is { } at && Stopwatch.GetElapsedTime(at) < LateFor;
+    public bool IsLate => _lateAt is { } at && site.Time.GetElapsedTime(at) < LateFor;
 
     /// <summary>The last look has got no answer yet.</summary>
     public bool IsAsking => _open is { IsCompleted: false };
@@ -65,24 +64,25 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         if (server != _server)
         {
             (_server, _last, _silence, _knock, _standbys, Stalled) = (server, null, TimeSpan.Zero, Task.CompletedTask, new(), []);
-            (_lateAt, Late, _wal) = (null, [], new());
+            (_lateAt, Late, _wal) = (null, [], new(site.Time));
         }
         if (server is null) return null;
-        if (_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) >= KnockInterval) (_knock, _knockedAt) = (KnockAsync(server), Stopwatch.GetTimestamp());
+        if (_knock.IsCompleted && site.Time.GetElapsedTime(_knockedAt) >= KnockInterval)
+            (_knock, _knockedAt) = (KnockAsync(server), site.Time.GetTimestamp());
         // An answer that comes late is about an earlier order.
         var isNew = _open is null or { IsCompleted: true };
         if (isNew) _open = AskAsync(progress);
-        await ((Task)_open!.WaitAsync(Step, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)_open!.WaitAsync(Step, site.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        Count(isSilent: !_open.IsCompleted || _wal.IsStuck || (!_knock.IsCompleted && Stopwatch.GetElapsedTime(_knockedAt) > Step));
-        if (_silence > LateAfter) _lateAt = Stopwatch.GetTimestamp();
+        Count(isSilent: !_open.IsCompleted || _wal.IsStuck || (!_knock.IsCompleted && site.Time.GetElapsedTime(_knockedAt) > Step));
+        if (_silence > LateAfter) _lateAt = site.Time.GetTimestamp();
         if (_open.IsCompleted && await _open is { } answer)
         {
-            _last = (answer.Facts, Stopwatch.GetTimestamp());
+            _last = (answer.Facts, site.Time.GetTimestamp());
             return isNew ? answer : new ServerAnswer(answer.Facts with { IsStreaming = false }, []);
         }
         // A busy server may refuse a session, or answer late, and still serves clients.
-        if (_last is { } last && Stopwatch.GetElapsedTime(last.At) < site.LostAfter)
+        if (_last is { } last && site.Time.GetElapsedTime(last.At) < site.LostAfter)
             return new ServerAnswer(last.Facts, []);
         var facts = new ServerFacts(server.IsPrimary, _last?.Facts.End ?? default, default, false, 0, null);
         return server.IsReady ? new ServerAnswer(facts, []) : null;
@@ -97,9 +97,9 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     }
 
     /// <summary>A pause of the whole host is no silence of a server.</summary>
-    private static TimeSpan Watched(long since) => Stopwatch.GetElapsedTime(since) is var passed && passed < 2 * Step ? passed : 2 * Step;
+    private TimeSpan Watched(long since) => site.Time.GetElapsedTime(since) is var passed && passed < 2 * Step ? passed : 2 * Step;
 
-    private void Count(bool isSilent) => (_silence, _lookedAt) = (isSilent ? _silence + Watched(_lookedAt) : TimeSpan.Zero, Stopwatch.GetTimestamp());
+    private void Count(bool isSilent) => (_silence, _lookedAt) = (isSilent ? _silence + Watched(_lookedAt) : TimeSpan.Zero, site.Time.GetTimestamp());
 
     /// <returns>Null: the answer is an error.</returns>
     private async Task<ServerAnswer?> AskAsync(CopyProgress progress)
@@ -123,13 +123,13 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
                 var streaming = heard.Where(copy => copy.Receipt == WalReceipt.Streaming).Select(copy => copy.Copy);
                 _standbys.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
             }
-            (Stalled, _standbysAt) = (_standbys.After(Watched(_standbysAt), site.HungAfter(), _list, look.End.Position, flushed), Stopwatch.GetTimestamp());
+            (Stalled, _standbysAt) = (_standbys.After(Watched(_standbysAt), site.HungAfter(), _list, look.End.Position, flushed), site.Time.GetTimestamp());
             Late = _standbys.Late;
             return new ServerAnswer(look, [.. progress.List.Copies.Where(copy => standbys.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince))]);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
-            _wal = new();
+            _wal = new(site.Time);
             return null;
         }
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
@@ -124,7 +123,7 @@ internal sealed class SettingsTrial(CopySite site)
     private async Task<string?> WhyNoSessionAsync(SharedSettings lines, CancellationToken cancellationToken)
     {
         var server = _server.Running ?? throw new DatabaseException("PostgreSQL does not run");
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < ReloadPatience;)
+        for (var began = site.Time.GetTimestamp(); site.Time.GetElapsedTime(began) < ReloadPatience;)
         {
             try
             {
@@ -140,7 +139,7 @@ internal sealed class SettingsTrial(CopySite site)
             {
                 return $"a new session fails: {e.Message}";
             }
-            await Task.Delay(AskInterval, cancellationToken);
+            await Task.Delay(AskInterval, site.Time, cancellationToken);
         }
         throw new DatabaseException("PostgreSQL does not read its settings");
     }

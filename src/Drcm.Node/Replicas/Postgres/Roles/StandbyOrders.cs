@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -49,7 +48,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
     public async Task RefuseWithoutTablespaceAsync(CancellationToken cancellationToken)
     {
         if (TablespaceLink.WhyLacking(site.Files) is null) return;
-        if (own.Server.Running is not null) await Task.Delay(TablespaceLink.DropTime, cancellationToken);
+        if (own.Server.Running is not null) await Task.Delay(TablespaceLink.DropTime, site.Time, cancellationToken);
         if (TablespaceLink.WhyLacking(site.Files) is not { } why) return;
         if (!hold.IsOn) await own.StopAtOnceAsync();
         throw new DatabaseException(why);
@@ -207,7 +206,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         {
             var trouble = $"the primary cannot be reached: {why}";
             state.WaitsFor(trouble);
-            await Task.Delay(CompareInterval, cancellationToken);
+            await Task.Delay(CompareInterval, site.Time, cancellationToken);
             if (own.Running != server) throw new DatabaseException(trouble);
         }
     }
@@ -259,7 +258,7 @@ internal sealed class StandbyOrders(CopySite site, LocalSession local, Maintenan
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
         // This copy is asked for only if that one fails.
         // The entry that begins the takeover repeats the order, and must not end the pause.
-        if (state.Pause is { } pause && pause.Time - Stopwatch.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest) await Task.Delay(rest, cancellationToken);
+        if (state.Pause is { } pause && pause.Time - site.Time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest) await Task.Delay(rest, site.Time, cancellationToken);
         var end = await ReachSilenceOrRestartAsync(order, cancellationToken);
         if (IsGivenUp(order))
         {

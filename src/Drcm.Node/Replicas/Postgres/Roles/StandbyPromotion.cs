@@ -61,7 +61,7 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
         while (!await FreeReplayAsync(session, cancellationToken))
         {
             if (await limits.HoldUpAsync(session, cancellationToken)) throw new DatabaseException("its WAL needs higher limits than it has");
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(LookInterval, server.Time, cancellationToken);
         }
         server.StartsAsStandby();
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.Node.Replicas.Postgres.Wal;
@@ -34,12 +33,12 @@ internal sealed class StandbySilence(DatabaseFiles files)
     public async Task<WalEnd> ReachAsync(Postmaster server, DatabaseSession session, CancellationToken cancellationToken)
     {
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
-        var reloaded = Stopwatch.GetTimestamp();
+        var reloaded = files.Time.GetTimestamp();
         while (true)
         {
             var before = await ReadReceiverAsync(session, cancellationToken);
             // With a broken line in any file, PostgreSQL ignores a reload. The next one may succeed.
-            if (before.Primary is not "" && Stopwatch.GetElapsedTime(reloaded) > ReloadPatience)
+            if (before.Primary is not "" && files.Time.GetElapsedTime(reloaded) > ReloadPatience)
                 throw new DatabaseException(await WhyNotReloadedAsync(session, cancellationToken));
             // The process that replays WAL ends the receiver, but not while it waits for a query.
             foreach (var receiver in before.Receivers) Postmaster.EndProcess(files, receiver);
@@ -50,7 +49,7 @@ internal sealed class StandbySilence(DatabaseFiles files)
                 var after = await ReadReceiverAsync(session, cancellationToken);
                 if (after.IsSilent && after.Received == before.Received && (isFromFiles || before.IsComplete(end))) return end;
             }
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(LookInterval, files.Time, cancellationToken);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -49,7 +48,7 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         await AskForSlotAsync(primary, CopySlots.PrepareAsync, cancellationToken);
         var start = server.StartAsync(cancellationToken);
         // The primary removes a slot that stays unused while a slow start replays its own WAL.
-        while (await Task.WhenAny(start, Task.Delay(SlotInterval, CancellationToken.None)) != start)
+        while (await Task.WhenAny(start, Task.Delay(SlotInterval, site.Time, CancellationToken.None)) != start)
             await AskForSlotAsync(primary, CopySlots.KeepAsync, cancellationToken);
         await start;
     }
@@ -67,17 +66,17 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
     /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
     public async Task<bool> OpenAsync(PrimaryAddress primary, OwnServer own, WorkState state, CancellationToken cancellationToken)
     {
-        var (asked, receipt) = (Stopwatch.GetTimestamp(), new ClosedReceipt(site, own, state));
+        var (asked, receipt) = (site.Time.GetTimestamp(), new ClosedReceipt(site, own, state));
         while (!own.Running.IsReady)
         {
             // A smart shutdown waits for drcm's session, which is closed when the order is repeated.
             if (own.Running.IsStopping) throw new DatabaseException("PostgreSQL is shutting down");
-            await Task.Delay(LookInterval, cancellationToken);
-            if (Stopwatch.GetElapsedTime(asked) < AskInterval) continue;
+            await Task.Delay(LookInterval, site.Time, cancellationToken);
+            if (site.Time.GetElapsedTime(asked) < AskInterval) continue;
             var isGone = await IsGoneAsync(primary, session => receipt.NeededAsync(session, cancellationToken), state.WaitsFor, cancellationToken);
             receipt.Report();
             if (isGone) return false;
-            asked = Stopwatch.GetTimestamp();
+            asked = site.Time.GetTimestamp();
         }
         return true;
     }
@@ -90,22 +89,22 @@ internal sealed class StandbyStream(CopySite site, DatabaseSettings settings)
         PrimaryAddress primary, LocalSession local, ReplayHolds holds, Action<string> tell,
         CancellationToken cancellationToken)
     {
-        var asked = Stopwatch.GetTimestamp();
+        var asked = site.Time.GetTimestamp();
         while (true)
         {
             var session = await local.GetAsync(cancellationToken);
             if ((await ServerFacts.TakeAsync(session, primary, site.Receiver, cancellationToken)).IsStreaming)
                 return true;
-            if (Stopwatch.GetElapsedTime(asked) >= AskInterval)
+            if (site.Time.GetElapsedTime(asked) >= AskInterval)
             {
                 // The process that replays is also the one that starts a receiver.
                 await holds.EndAsync(session, cancellationToken);
                 _ = await StandbyPromotion.FreeReplayAsync(session, cancellationToken);
                 var position = WalText.Position(await session.OneAsync(Position, cancellationToken));
                 if (position is not null && await IsGoneAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)) return false;
-                asked = Stopwatch.GetTimestamp();
+                asked = site.Time.GetTimestamp();
             }
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(LookInterval, site.Time, cancellationToken);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -24,9 +23,9 @@ internal sealed class StandingReplay(CopySite site)
     public async Task CheckAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         var (replayed, received) = await session.AskAsync(Question, cancellationToken) is [[var first, var second]] ? (first, second) : (null, null);
-        if (replayed != _first.Replayed) _first = (replayed, received, Stopwatch.GetTimestamp());
+        if (replayed != _first.Replayed) _first = (replayed, received, site.Time.GetTimestamp());
         // Without more WAL, the replay may only wait for the rest of a record.
-        Problem = received != _first.Received && Stopwatch.GetElapsedTime(_first.Since) >= site.HungAfter()
+        Problem = received != _first.Received && site.Time.GetElapsedTime(_first.Since) >= site.HungAfter()
             ? $"its replay stands still, which delays a takeover; see {ServerLog.PathOf(site.Files)}"
             : null;
     }

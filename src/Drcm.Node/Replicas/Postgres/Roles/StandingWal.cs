@@ -1,10 +1,9 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Notices a primary whose write of WAL hangs. It answers every question, and ends no commit.</summary>
-internal sealed class StandingWal
+internal sealed class StandingWal(TimeProvider time)
 {
     /// <summary>The WAL of an idle server stands, too, and the question reads all sessions.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -20,8 +19,8 @@ internal sealed class StandingWal
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task CheckAsync(DatabaseSession session, ServerFacts look, CancellationToken cancellationToken)
     {
-        if (!look.IsPrimary || look.End.Position != _flushed) (_flushed, _lookedAt, IsStuck) = (look.End.Position, Stopwatch.GetTimestamp(), false);
-        if (Stopwatch.GetElapsedTime(_lookedAt) < Interval) return;
-        (IsStuck, _lookedAt) = (await session.OneAsync(Waiting, cancellationToken) is not null, Stopwatch.GetTimestamp());
+        if (!look.IsPrimary || look.End.Position != _flushed) (_flushed, _lookedAt, IsStuck) = (look.End.Position, time.GetTimestamp(), false);
+        if (time.GetElapsedTime(_lookedAt) < Interval) return;
+        (IsStuck, _lookedAt) = (await session.OneAsync(Waiting, cancellationToken) is not null, time.GetTimestamp());
     }
 }

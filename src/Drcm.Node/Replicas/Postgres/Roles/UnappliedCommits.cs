@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 
@@ -23,8 +22,8 @@ internal sealed class UnappliedCommits(CopySite site)
     public async Task<string?> FindAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         var commit = await session.OneAsync(Oldest, cancellationToken);
-        if (commit != _oldest.Commit) _oldest = (commit, Stopwatch.GetTimestamp());
-        return commit is not null && Stopwatch.GetElapsedTime(_oldest.Since) >= site.HungAfter()
+        if (commit != _oldest.Commit) _oldest = (commit, site.Time.GetTimestamp());
+        return commit is not null && site.Time.GetElapsedTime(_oldest.Since) >= site.HungAfter()
             ? "commits with remote_apply wait, because no standby replays them; end the query that holds it up "
                 + "there, or lower max_standby_streaming_delay"
             : null;

@@ -5,7 +5,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>How far the work on a copy has come, and what hinders it.</summary>
 /// <param name="progressed">Called when <see cref="Progress"/> has changed.</param>
-internal sealed class WorkState(Action progressed)
+internal sealed class WorkState(TimeProvider time, Action progressed)
 {
     /// <summary>Why data are not replaced if another order comes.</summary>
     public const string Interrupted = "the primary has changed or stopped meanwhile; repeat the command";
@@ -65,7 +65,7 @@ internal sealed class WorkState(Action progressed)
     /// connection the kernel has accepted would otherwise never learn that the server has ended.</summary>
     public Task PortClosed { get; set; } = Task.CompletedTask;
 
-    public PromotionFailure RecentPromotionFailure { get; } = new();
+    public PromotionFailure RecentPromotionFailure { get; } = new(time);
 
     /// <summary>Another database is in the place of the copy, and nobody has agreed to its replacement.</summary>
     public bool HasOtherDatabase { get; set; }

@@ -49,7 +49,7 @@ internal sealed class ClosedStandby(DatabaseFiles files)
     public async Task PromoteAsync(CancellationToken cancellationToken)
     {
         _ = await new DatabasePrograms(files).RunAsync("pg_ctl", ["promote", "--no-wait", "-D", files.Data], Patience, cancellationToken);
-        while (Postmaster.Of(files) is { IsReady: false }) await Task.Delay(LookInterval, cancellationToken);
+        while (Postmaster.Of(files) is { IsReady: false }) await Task.Delay(LookInterval, files.Time, cancellationToken);
     }
 
     private async Task<bool> IsClosedAsync(Func<bool> isStarting, CancellationToken cancellationToken)
@@ -58,7 +58,7 @@ internal sealed class ClosedStandby(DatabaseFiles files)
         for (var sleeps = 0; sleeps < SleepsMin;)
         {
             if (!isStarting()) return false;
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(LookInterval, files.Time, cancellationToken);
             if (replay is []) replay = [.. Postmaster.Named(files, "startup")];
             if (replay.Any(id => ProcessStat.Of(id) is { State: 'S' })) sleeps++;
         }

@@ -31,6 +31,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     private readonly DatabasePrograms _programs = new(files);
 
+    public TimeProvider Time => files.Time;
+
     /// <summary>Carries out each start, and may repeat it with other settings.</summary>
     public Func<Func<Task>, Task> AroundStart { get; init; } = start => start();
 
@@ -118,13 +120,13 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         var written = default(long?);
         while (Postmaster.Processes(files).Any())
         {
-            written = ControlFile.Of(files).IsStopped ? written ?? Environment.TickCount64 : null;
-            if (Environment.TickCount64 - written > LingerPatience.TotalMilliseconds)
+            written = ControlFile.Of(files).IsStopped ? written ?? Time.GetTimestamp() : null;
+            if (written is { } at && Time.GetElapsedTime(at) > LingerPatience)
             {
                 notice?.Invoke("PostgreSQL has written its data, and is ended: its archive or a reader of WAL hangs");
                 await StopAtOnceAsync();
             }
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(LookInterval, Time, cancellationToken);
         }
     }
 
@@ -141,15 +143,15 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             _ = Posix.Kill(server.Id, Quit);
             LetClientsIn(server.Id);
         }
-        var end = Environment.TickCount64 + (long)QuitPatience.TotalMilliseconds;
+        var began = Time.GetTimestamp();
         while (Postmaster.Processes(files).ToArray() is { Length: > 0 } left)
         {
             // Without its postmaster, nobody ends a process.
-            if (Running is null || Environment.TickCount64 > end)
+            if (Running is null || Time.GetElapsedTime(began) > QuitPatience)
             {
                 foreach (var process in left) _ = Posix.Kill(process, Posix.SigKill);
             }
-            await Task.Delay(LookInterval);
+            await Task.Delay(LookInterval, Time);
         }
     }
 
@@ -203,7 +205,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     private async Task ClearAsync(CancellationToken cancellationToken)
     {
         await StopAtOnceAsync();
-        while (Postmaster.IsUnreaped(files)) await Task.Delay(LookInterval, cancellationToken);
+        while (Postmaster.IsUnreaped(files)) await Task.Delay(LookInterval, Time, cancellationToken);
         files.Owner.Do(() => File.Delete(Postmaster.FileOf(files)));
     }
 }

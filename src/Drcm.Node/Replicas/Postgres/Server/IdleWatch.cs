@@ -48,9 +48,9 @@ internal sealed class IdleWatch(CopySite site, MaintenanceHold hold)
         }
     }
 
-    private static async Task<bool> HasEndedAsync(Task work)
+    private async Task<bool> HasEndedAsync(Task work)
     {
-        await work.WaitAsync(LookInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await work.WaitAsync(LookInterval, site.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return work.IsCompleted;
     }
 

@@ -33,7 +33,7 @@ internal static class LockedCatalog
         var work = start(end.Token);
         do
         {
-            await ((Task)work.WaitAsync(LookInterval, CancellationToken.None))
+            await ((Task)work.WaitAsync(LookInterval, files.Time, CancellationToken.None))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (work.IsCompleted) return await work;
         }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine.Events.Databases;
@@ -68,8 +67,8 @@ internal sealed class SiteSlots(CopySite site)
         {
             _ = Hold([]);
             if (!wanted.IsAny) Lacking = null;
-            if (!wanted.IsAny || (_followedAt is { } at && Stopwatch.GetElapsedTime(at) < FollowInterval)) return;
-            _followedAt = Stopwatch.GetTimestamp();
+            if (!wanted.IsAny || (_followedAt is { } at && site.Time.GetElapsedTime(at) < FollowInterval)) return;
+            _followedAt = site.Time.GetTimestamp();
             if (await OfPrimaryAsync(primary, cancellationToken) is not { } all) return;
             var own = (await AllAsync(session, cancellationToken)).ToDictionary(s => s.Name, StringComparer.Ordinal);
             Slot[] kept = [.. all.Where(slot => slot.IsIn(wanted) && slot.IsUsable)];
@@ -101,8 +100,8 @@ internal sealed class SiteSlots(CopySite site)
     /// <returns>Null: it does not answer now.</returns>
     private async Task<Slot[]?> OfPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(site.LostAfter);
+        using var timeout = new CancellationTokenSource(site.LostAfter, site.Time);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
             await using var session = await DatabaseSession.OpenAsync(primary, site.Files.Owner, patience.Token);

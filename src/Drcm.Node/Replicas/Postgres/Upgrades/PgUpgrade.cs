@@ -50,7 +50,7 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
         while (ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, work)).ToArray() is [_, ..] left)
         {
             foreach (var process in left) _ = Posix.Kill(process.Id, Posix.SigKill);
-            await Task.Delay(LookInterval);
+            await Task.Delay(LookInterval, next.Time);
         }
         await new DatabaseServer(next).StopAtOnceAsync();
     }

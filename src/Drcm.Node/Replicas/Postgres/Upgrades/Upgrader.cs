@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
@@ -64,9 +63,9 @@ internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIn
             throw new DatabaseException("its daemon has restarted since the checks");
         _prepared = null;
         var running = _running = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-        var began = Stopwatch.GetTimestamp();
-        while (stoppedAfter() is null && Stopwatch.GetElapsedTime(began) < StopPatience)
-            await Task.Delay(LookInterval, running.Token);
+        var began = site.Time.GetTimestamp();
+        while (stoppedAfter() is null && site.Time.GetElapsedTime(began) < StopPatience)
+            await Task.Delay(LookInterval, site.Time, running.Token);
         await dataLock.WaitAsync(running.Token);
         try
         {

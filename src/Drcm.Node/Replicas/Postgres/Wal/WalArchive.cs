@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine.Events.Databases;
@@ -68,7 +67,7 @@ internal sealed class WalArchive(CopySite site)
         var isQueued = mark is not null && mark.At != order.Entry && session is not null
             && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
         await promote();
-        _promotedAt = Stopwatch.GetTimestamp();
+        _promotedAt = site.Time.GetTimestamp();
         if (isQueued) _ = BestEffort.Do(() => Inherit(order, mark));
     }
 
@@ -112,11 +111,11 @@ internal sealed class WalArchive(CopySite site)
     public void NoteStop()
     {
         if (Mark is not { } mark || mark.At != site.Memory.Stored.Used || ControlFile.Of(site.Files) is not { System: not 0, IsStandby: false }) return;
-        _stoppedAt = Stopwatch.GetTimestamp();
+        _stoppedAt = site.Time.GetTimestamp();
         _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(site.Files)));
     }
 
-    private static bool IsWithin(long? since, TimeSpan time) => since is { } at && Stopwatch.GetElapsedTime(at) < time;
+    private bool IsWithin(long? since, TimeSpan time) => since is { } at && site.Time.GetElapsedTime(at) < time;
 
     private async Task<ArchiveMark?> NewestAsync(CopyOrder order, CancellationToken cancellationToken) =>
         ArchiveMark.Newest(order, [Mark, .. await HeardAsync(cancellationToken)]);
