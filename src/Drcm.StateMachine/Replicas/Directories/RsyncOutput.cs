@@ -1,10 +1,12 @@
+using System.Text.RegularExpressions;
+
 namespace Drcm.StateMachine.Replicas.Directories;
 
 /// <summary>The statistics that rsync prints (<c>--stats</c>), and the meaning of its exit codes.</summary>
 /// <param name="Files">Regular files transferred.</param>
 /// <param name="Deleted">Number of files deleted on the receiving node.</param>
 /// <param name="Bytes">Size of the files transferred.</param>
-public sealed record RsyncOutput(long Files, long Deleted, long Bytes)
+public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
 {
     /// <summary>Exit code if files disappeared while they were read: the directory is in use.</summary>
     private const int Vanished = 24;
@@ -86,11 +88,25 @@ public sealed record RsyncOutput(long Files, long Deleted, long Bytes)
             return $"rsync or flock is missing for {to}; install rsync and util-linux there";
         if (output.Contains("No space left", StringComparison.Ordinal)) return $"the disk of {to} is full";
         if (output.Contains("Permission denied", StringComparison.Ordinal)) return $"files under {directory} cannot be read here or written by {to}";
-        return $"rsync ended with {exitCode?.ToString(CultureInfo.InvariantCulture) ?? "a signal"}{LastLine(output)}";
+        return $"rsync ended with {exitCode?.ToString(CultureInfo.InvariantCulture) ?? "a signal"}"
+            + (FirstError(output) is { } error ? $": {error}" : LastLine(output));
     }
 
     private static bool Has(string output, params string[] marks) =>
         marks.Any(mark => output.Contains(mark, StringComparison.Ordinal));
+
+    /// <summary>The first message of rsync about a file; null: there is none. Its last line only repeats the exit code.
+    /// The random ending of a temporary file is masked, so that the text stays the same from run to run.</summary>
+    private static string? FirstError(string output) =>
+        FileError().Match(output) is { Success: true } error
+            ? TemporaryEnding().Replace(error.Value.TrimEnd(), "XXXXXX")
+            : null;
+
+    [GeneratedRegex("""^rsync: .*".*""", RegexOptions.Multiline, Timeout.Infinite)]
+    private static partial Regex FileError();
+
+    [GeneratedRegex("""(?<=["/]\.[^"/]+\.)[A-Za-z0-9]{6}(?=")""", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex TemporaryEnding();
 
     private static string LastLine(string output)
     {

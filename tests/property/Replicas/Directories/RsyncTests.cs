@@ -114,6 +114,9 @@ public sealed class RsyncTests
     [InlineData(11, "rsync: write failed on \"x\": No space left on device (28)\n", "the disk of root@n2 is full")]
     [InlineData(23, "rsync: [receiver] mkstemp failed: Permission denied (13)\n", "files under /srv")]
     [InlineData(23, "rsync: [sender] change_dir: strange\nrsync error: some files (code 23)\n", "rsync ended with 23: rsync error: some files (code 23)")]
+    [InlineData(
+        23, "rsync: mkstemp \"/srv/.a.x7Gq2Z\" failed: Read-only\nrsync: open \"b\"\nrsync error: some (code 23)\n",
+        "rsync ended with 23: rsync: mkstemp \"/srv/.a.XXXXXX\" failed: Read-only")]
     public void Explain_Failure_CauseAndRemedy(int code, string output, string said) =>
         Assert.StartsWith(said, RsyncOutput.Explain(code, output, "root@n2", "/srv"), StringComparison.Ordinal);
 
