@@ -86,7 +86,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
             Origin.CheckStopped(order);
             archive.NoteStop();
         }
-        Settings.Write("", SyncList.Closed);
+        Settings.WriteDetached(SyncList.Closed);
         if (isStartedSilent) await Server.StartAsync(settings, cancellationToken);
         else EndOverrides();
         site.Memory.EndPromotion();

@@ -33,7 +33,7 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task RunAsync(DatabaseSession session, SyncList list, CancellationToken cancellationToken)
     {
-        settings.Write("", list);
+        settings.WriteDetached(list);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
         _ = await session.AskAsync(MakeRoom, cancellationToken, DatabaseSession.Name);
         _ = await session.AskAsync("select pg_promote(false)", cancellationToken);
@@ -50,7 +50,7 @@ internal sealed class StandbyPromotion(DatabaseServer server, DatabaseSettings s
     /// <exception cref="DatabaseException">The server has ended.</exception>
     public async Task RunClosedAsync(ClosedStandby closed, LocalSession local, SyncList list, CancellationToken cancellationToken)
     {
-        settings.Write("", list);
+        settings.WriteDetached(list);
         server.Reload();
         await closed.PromoteAsync(cancellationToken);
         await FinishAsync(await local.GetAsync(cancellationToken), cancellationToken);

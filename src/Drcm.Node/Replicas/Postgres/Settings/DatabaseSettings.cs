@@ -31,6 +31,12 @@ internal sealed class DatabaseSettings(
     /// <exception cref="IOException">Not stored, or not flushed.</exception>
     public void Write(string primary, SyncList list, string slot = "") => Write(TextOf(list, NamesFor(list), primary, slot));
 
+    /// <summary>Stores the settings of a replica that follows no primary. It cannot synchronize logical slots, and
+    /// would log that at each new connection.</summary>
+    /// <exception cref="IOException">Not stored, or not flushed.</exception>
+    public void WriteDetached(SyncList list) =>
+        Write(TextOf(list, NamesFor(list)) + (Slots().Logical ? "sync_replication_slots = off\n" : ""));
+
     /// <summary>Stores the settings of a standby of that primary, and its password.</summary>
     /// <param name="emptied">A setting of the site that has no effect until the next write; null: none.</param>
     /// <exception cref="IOException">Not stored.</exception>

@@ -10,7 +10,7 @@ internal static class DifferingSettings
     [
         "cluster_name", "listen_addresses", "transaction_read_only", "transaction_isolation",
         "transaction_deferrable", "ident_file", "external_pid_file", "archive_command", "archive_library",
-        "synchronized_standby_slots", .. OverridingSettings.Names,
+        "synchronized_standby_slots", "sync_replication_slots", .. OverridingSettings.Names,
     ];
 
     /// <summary>A text may have a password, and the status can be read without a login. A local session
