@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Bench;
 
@@ -39,8 +39,8 @@ internal static class EventCostBench
         var (began, before) = (Stopwatch.GetTimestamp(), others.Average(p => ProcessCost.Of(p).Seconds));
         for (var round = 0; round < Rounds; round++)
         {
-            await SwitchAsync(ring, ControlProtocol.ResourceStop);
-            await SwitchAsync(ring, ControlProtocol.ResourceStart);
+            await SwitchAsync(ring, new ResourceStopRequest("ip:v0@node1"));
+            await SwitchAsync(ring, new ResourceStartRequest("ip:v0@node1"));
         }
         var used = others.Average(p => ProcessCost.Of(p).Seconds) - before;
         used -= atRest * Stopwatch.GetElapsedTime(began).TotalSeconds;
@@ -50,9 +50,8 @@ internal static class EventCostBench
         return used / entries;
     }
 
-    private static async Task SwitchAsync(RingCluster ring, string command)
+    private static async Task SwitchAsync(RingCluster ring, ControlRequest request)
     {
-        var request = new ControlRequest(ControlProtocol.Version, command, Resource: "ip:v0@node1");
         await ring.Daemons[0].Control.CommandAsync(request, CancellationToken.None);
         await Task.Delay(Pause);
     }

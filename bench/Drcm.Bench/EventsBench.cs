@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Bench;
 
@@ -36,9 +36,9 @@ internal static class EventsBench
         {
             for (; done < look; done += EventsPerRound)
             {
-                await TellAsync(ControlProtocol.NodeStandby);
+                await TellAsync(new NodeStandbyRequest(away));
                 await ring.UntilAsync(asked, s => ClusterOfHosts.IsWithout(s, away));
-                await TellAsync(ControlProtocol.NodeActivate);
+                await TellAsync(new NodeActivateRequest(away));
                 await ring.SettleAsync();
                 if (done / EventsPerRound % RoundsPerScrape == 0) await ScrapeAsync();
             }
@@ -64,8 +64,8 @@ internal static class EventsBench
             longest = Values(lines, "drcm_gc_pause_max_seconds").Append(longest).Max();
         }
 
-        Task TellAsync(string word) =>
-            asked.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, word, Node: away), CancellationToken.None);
+        Task TellAsync(ControlRequest request) =>
+            asked.Control.CommandAsync(request, CancellationToken.None);
     }
 
     private static async Task<string[]> MetricsAsync(RingCluster ring)

@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.TestHosts;
 
 namespace Drcm.Bench;
@@ -46,7 +46,7 @@ internal static class MoveBench
     {
         var slot = $"ip:front{owner.Host.Number}@{owner.Name}";
         var answer = await owner.Control.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Node: to, Resource: slot), CancellationToken.None);
+            new ResourceMoveRequest(slot, to), CancellationToken.None);
         if (answer.Outcome != CommandOutcome.Committed) throw new InvalidOperationException($"{slot} was not moved: {string.Join("; ", answer.Lines)}");
     }
 

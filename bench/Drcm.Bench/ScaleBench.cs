@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Bench;
@@ -63,7 +63,7 @@ internal static class ScaleBench
         var (nodes, first) = (ring.Daemons.Length, ring.Daemons[0]);
         var text = RingConfiguration.Text(nodes, Addresses, timing, further: 1);
         await first.Control.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text), CancellationToken.None);
+            new ConfigApplyRequest(text), CancellationToken.None);
         await ring.UntilAsync(first, s => s.Slots.Length > nodes * Addresses && ClusterOfHosts.IsAtHome(s));
     }
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Drcm.Cli.Shell.Connection;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.Integration.Tests.Stories.Membership;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Bench;
 
@@ -25,7 +25,7 @@ internal static class SightBench
         await cluster.UntilAtHomeAsync(1, [1, 2, 3], CancellationToken.None);
         await FollowAsync(cluster);
         // Under maintenance, the resources exist but need not run. Only monitoring is measured here.
-        await cluster.Control(1).CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn), CancellationToken.None);
+        await cluster.Control(1).CommandAsync(new MaintenanceOnRequest(), CancellationToken.None);
         await cluster.ApplyAsync(1, Crowded(text, resources), CancellationToken.None);
         await cluster.UntilAsync(1, "all there", s => s.Slots.Length == resources, CancellationToken.None);
         await ScrapeAsync(cluster, resources);
@@ -76,7 +76,7 @@ internal static class SightBench
             var waits = followers.Select(f => f.Seen.NextAsync()).ToArray();
             var started = Stopwatch.GetTimestamp();
             await cluster.Control(1).CommandAsync(
-                new ControlRequest(ControlProtocol.Version, i % 2 == 0 ? ControlProtocol.MaintenanceOn : ControlProtocol.MaintenanceOff), CancellationToken.None);
+                i % 2 == 0 ? new MaintenanceOnRequest() : new MaintenanceOffRequest(), CancellationToken.None);
             answered.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
             for (var f = 0; f < waits.Length; f++) seen[f].Add(Stopwatch.GetElapsedTime(started, await waits[f]).TotalMilliseconds);
             await Task.Delay(Pause);
@@ -89,7 +89,7 @@ internal static class SightBench
     private static async IAsyncEnumerable<string> SocketAsync(
         ControlClient client, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var line in client.EventsAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.Events, Follow: true, Last: 0), cancellationToken))
+        await foreach (var line in client.EventsAsync(new EventsRequest(Follow: true, Last: 0), cancellationToken))
             yield return line.Event;
     }
 

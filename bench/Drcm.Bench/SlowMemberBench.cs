@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.TestHosts;
 
 namespace Drcm.Bench;
@@ -44,9 +44,9 @@ internal static class SlowMemberBench
             for (var i = 0; i < Commands; i++)
             {
                 await Task.Delay(Pause, none);
-                var word = i % 2 == 0 ? ControlProtocol.MaintenanceOn : ControlProtocol.MaintenanceOff;
+                ControlRequest request = i % 2 == 0 ? new MaintenanceOnRequest() : new MaintenanceOffRequest();
                 var began = Stopwatch.GetTimestamp();
-                await leader.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, word), none);
+                await leader.Control.CommandAsync(request, none);
                 times.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
             }
             var after = await leader.Control.StatusAsync(none);

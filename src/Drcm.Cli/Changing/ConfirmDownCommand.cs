@@ -22,7 +22,7 @@ internal static class ConfirmDownCommand
         {
             var name = parsed.GetRequiredValue(node);
             if (!parsed.GetValue(yes)) Ask(name, await client.StatusAsync(cancellationToken));
-            return new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfirmDown, Node: name, Reason: parsed.GetValue(reason));
+            return new ConfirmDownRequest(name, parsed.GetValue(reason));
         });
     }
 

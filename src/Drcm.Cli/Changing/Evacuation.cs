@@ -24,7 +24,7 @@ internal sealed class Evacuation
     {
         var moving = Moving(node, status);
         if (moving is []) return new Evacuation(client, node, []);
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text);
+        var request = new ConfigApplyRequest(text);
         var forecast = await client.ForecastAsync(request, cancellationToken);
         foreach (var outage in forecast.Outages.Where(o => o.LastsMs is null))
         {
@@ -137,7 +137,7 @@ internal sealed class Evacuation
     /// <param name="target">Null: cancels the move.</param>
     private Task<CommandAnswer> RequestAsync(string slot, string? target, CancellationToken cancellationToken) =>
         _client.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: slot, Node: target),
+            new ResourceMoveRequest(slot, target),
             cancellationToken);
 
     private ControlException Failure(string why) => new(

@@ -17,7 +17,9 @@ internal static class MaintenanceCommand
                 + "a node that is cut off from the others still stops its exclusive resources",
             On(),
             new Command("off", "end maintenance: drcm adopts what runs, and starts what does not") { off }
-                .Moving((parsed, client, stop) => RequestAsync(client, parsed.GetValue(off), ControlProtocol.MaintenanceOff, ControlProtocol.PartMaintenanceOff, stop)));
+                .Moving(async (parsed, client, stop) => parsed.GetValue(off) is { Length: > 0 } names
+                    ? new PartMaintenanceOffRequest(await PartsAsync(client, names, stop))
+                    : new MaintenanceOffRequest()));
     }
 
     private static Command On()
@@ -25,8 +27,9 @@ internal static class MaintenanceCommand
         var (on, end) = (Names("the whole cluster"), new EndOptions());
         var command = new Command("on", "begin maintenance. It includes what moves together with a named part") { on };
         end.AddTo(command);
-        return command.Moving(async (parsed, client, stop) => end.Limit(
-            parsed, await RequestAsync(client, parsed.GetValue(on), ControlProtocol.MaintenanceOn, ControlProtocol.PartMaintenanceOn, stop)));
+        return command.Moving(async (parsed, client, stop) => parsed.GetValue(on) is { Length: > 0 } names
+            ? end.Limit(parsed, new PartMaintenanceOnRequest(await PartsAsync(client, names, stop)))
+            : end.Limit(parsed, new MaintenanceOnRequest()));
     }
 
     private static Argument<string[]> Names(string otherwise) => new("NAME")
@@ -35,9 +38,10 @@ internal static class MaintenanceCommand
         Arity = ArgumentArity.ZeroOrMore,
     };
 
-    private static async Task<ControlRequest> RequestAsync(ControlClient client, string[]? names, string whole, string part, CancellationToken cancellationToken)
+    /// <summary>The nodes, slots and groups that the operator's names mean.</summary>
+    private static async Task<ImmutableArray<string>> PartsAsync(
+        ControlClient client, string[] names, CancellationToken cancellationToken)
     {
-        if (names is not { Length: > 0 }) return new ControlRequest(ControlProtocol.Version, whole);
         var status = await client.StatusAsync(cancellationToken);
         var words = ImmutableArray.CreateBuilder<string>();
         foreach (var name in names.Distinct(StringComparer.Ordinal))
@@ -50,6 +54,6 @@ internal static class MaintenanceCommand
             }
             words.Add(node ?? await ResourceCommand.SlotOrGroupAsync(client, name, cancellationToken));
         }
-        return new ControlRequest(ControlProtocol.Version, part, Words: words.ToImmutable());
+        return words.ToImmutable();
     }
 }

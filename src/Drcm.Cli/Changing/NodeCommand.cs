@@ -22,10 +22,11 @@ internal static class NodeCommand
         var (node, end, gap) = (Name(), new EndOptions(), OperatorAction.AcceptGap());
         var command = new Command("standby", "move the node's resources to other nodes and start none there until it is activated; it still votes") { node, gap };
         end.AddTo(command);
-        return command.Moving((parsed, client, cancellationToken) =>
+        return command.Moving(async (parsed, client, cancellationToken) =>
         {
-            var request = end.Limit(parsed, Of(ControlProtocol.NodeStandby, parsed.GetRequiredValue(node)));
-            return ByNodenameAsync(client, request with { AcceptsGap = parsed.GetValue(gap) }, cancellationToken);
+            var name = parsed.GetRequiredValue(node);
+            var request = end.Limit(parsed, new NodeStandbyRequest(name, parsed.GetValue(gap)));
+            return request with { Node = await NodenameAsync(client, name, cancellationToken) };
         });
     }
 
@@ -33,20 +34,18 @@ internal static class NodeCommand
     {
         var node = Name();
         return new Command("activate", "end a standby, or the wait for failback after repeated deaths") { node }
-            .Moving((parsed, client, cancellationToken) => ByNodenameAsync(
-                client, Of(ControlProtocol.NodeActivate, parsed.GetRequiredValue(node)), cancellationToken));
+            .Moving(async (parsed, client, cancellationToken) =>
+                new NodeActivateRequest(await NodenameAsync(client, parsed.GetRequiredValue(node), cancellationToken)));
     }
 
-    /// <summary>Users of pcs name a node by its full host name.</summary>
-    internal static async Task<ControlRequest> ByNodenameAsync(
-        ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+    /// <summary>The nodename for what the operator has typed. Users of pcs name a node by its full host name.</summary>
+    internal static async Task<string> NodenameAsync(
+        ControlClient client, string name, CancellationToken cancellationToken)
     {
-        if (request.Node is not { } name || !name.Contains('.')) return request;
+        if (!name.Contains('.')) return name;
         var nodes = (await client.StatusAsync(cancellationToken)).Nodes;
         var meant = nodes.FirstOrDefault(node => node.Name == name)
             ?? nodes.FirstOrDefault(node => name.Equals(node.Hostname, StringComparison.OrdinalIgnoreCase));
-        return request with { Node = meant?.Name ?? name };
+        return meant?.Name ?? name;
     }
-
-    private static ControlRequest Of(string command, string node) => new(ControlProtocol.Version, command, Node: node);
 }

@@ -30,7 +30,7 @@ internal static class RecoverCommand
             if (parsed.GetValue(dryRun)) return Show(plan, parsed.GetValue(json));
             if (plan.WhyNot.Length > 0 && !parsed.GetValue(json)) throw new ControlException($"refused: {plan.WhyNot}", plan.Remedy, ExitCodes.Failed);
             if (plan.WhyNot.Length == 0 && !parsed.GetValue(yes)) Ask(plan);
-            var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ClusterRecover, Reason: parsed.GetValue(reason), Words: [.. plan.Missing.Select(m => m.Node)]);
+            var request = new ClusterRecoverRequest([.. plan.Missing.Select(m => m.Node)], parsed.GetValue(reason));
             return OperatorAction.Report(await client.CommandAsync(request, cancellationToken), parsed.GetValue(json));
         });
     }

@@ -176,8 +176,7 @@ internal static class RemoveNodeCommand
     private static async Task<int> EndDaemonAsync(
         string name, FileInForce former, bool asJson, ControlClient client, CancellationToken cancellationToken)
     {
-        var request = new ControlRequest(
-            ControlProtocol.Version, ControlProtocol.NodeDismiss, Node: name, File: former.Text);
+        var request = new NodeDismissRequest(name, former.Text);
         var began = Stopwatch.GetTimestamp();
         var answer = await client.CommandAsync(request, cancellationToken);
         while (answer.Refusal == NotYet && Stopwatch.GetElapsedTime(began) < Patience)

@@ -7,9 +7,8 @@ internal static class ResourceCommand
 {
     public static Command Create() => CommandAction.Family("resource", "move, stop, start or restart a resource; forget its failures", Move(),
         Stop(),
-        Switch("start", ControlProtocol.ResourceStart, "start a resource that was stopped here"),
-        Switch("restart", ControlProtocol.ResourceRestart,
-            "stop a resource and start it again on the same node; if several nodes run it, one after the other"),
+        Start(),
+        Restart(),
         Clear());
 
     private static Command Stop()
@@ -18,20 +17,29 @@ internal static class ResourceCommand
         var command = new Command("stop", "stop a resource; it stays stopped on every node until it is started here") { resource };
         end.AddTo(command);
         return command.Moving(async (parsed, client, cancellationToken) => end.Limit(
-            parsed, await OfSlotOrGroupAsync(ControlProtocol.ResourceStop, client, parsed.GetRequiredValue(resource), cancellationToken)));
+            parsed,
+            new ResourceStopRequest(
+                await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), cancellationToken))));
     }
 
-    private static Command Switch(string name, string command, string description)
+    private static Command Start()
     {
         var resource = Name();
-        return new Command(name, description) { resource }
-            .Moving((parsed, client, cancellationToken) => OfSlotOrGroupAsync(command, client, parsed.GetRequiredValue(resource), cancellationToken));
+        var command = new Command("start", "start a resource that was stopped here") { resource };
+        return command.Moving(async (parsed, client, stop) =>
+            new ResourceStartRequest(await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), stop)));
     }
 
-    private static async Task<ControlRequest> OfSlotOrGroupAsync(
-        string command, ControlClient client, string name, CancellationToken cancellationToken) =>
-        new(ControlProtocol.Version, command, Resource: await SlotOrGroupAsync(
-            client, name, cancellationToken, mayBeOnSeveral: command == ControlProtocol.ResourceRestart));
+    private static Command Restart()
+    {
+        var resource = Name();
+        var command = new Command(
+            "restart",
+            "stop a resource and start it again on the same node; if several nodes run it, one after the other");
+        command.Arguments.Add(resource);
+        return command.Moving(async (parsed, client, stop) => new ResourceRestartRequest(
+            await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), stop, mayBeOnSeveral: true)));
+    }
 
     private static Command Move()
     {
@@ -46,12 +54,10 @@ internal static class ResourceCommand
         end.AddTo(command);
         return command.Moving(async (parsed, client, cancellationToken) => end.Limit(
             parsed,
-            new ControlRequest(
-                ControlProtocol.Version,
-                ControlProtocol.ResourceMove,
-                Node: parsed.GetValue(node),
-                Resource: await SlotAsync(client, parsed.GetRequiredValue(resource), cancellationToken),
-                AcceptsGap: parsed.GetValue(gap))));
+            new ResourceMoveRequest(
+                await SlotAsync(client, parsed.GetRequiredValue(resource), cancellationToken),
+                parsed.GetValue(node),
+                parsed.GetValue(gap))));
     }
 
     private static Command Clear()
@@ -74,14 +80,15 @@ internal static class ResourceCommand
                 }
                 var isGroup = GroupDefinition.NicknameIn(name) is not null;
                 if (isGroup && (stopped || byRow)) throw new ControlException($"{name} is a group", "name the member whose stop failed; drcm status shows it", ExitCodes.Usage);
-                if (!stopped && !byRow) return new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceClear, Resource: await SlotOrGroupAsync(client, name, cancellationToken));
+                if (!stopped && !byRow)
+                    return new ResourceClearRequest(await SlotOrGroupAsync(client, name, cancellationToken));
                 var slot = ResourceId.TryParse(name, out _) && node is not null ? name : await SlotAsync(client, name, cancellationToken, mayHaveLeft: true);
                 if (stopped && !parsed.GetValue(yes))
                 {
                     Confirmation.Ask(
                         "clear --stopped", $"If {name} still runs there, it will run twice.", name, $"that it is stopped{(node is null ? " on its owner" : $" on {node}")}", "give --yes when you have looked");
                 }
-                return new ControlRequest(ControlProtocol.Version, stopped ? ControlProtocol.ResourceStopped : ControlProtocol.ResourceStopByNewRow, Node: node, Resource: slot);
+                return stopped ? new ResourceStoppedRequest(slot, node) : new ResourceStopByNewRowRequest(slot, node);
             });
     }
 

@@ -59,10 +59,7 @@ internal static class ApplyCommand
         // Older releases do not know the option 'with', so nothing is added for them.
         var found = cluster.FeatureLevel >= FeatureLevel.Second ? FoundOptions.Of(definition, host, uses.Kept) : [];
         var text = FoundOptions.Add(file, found);
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text)
-        {
-            After = basis?.Index ?? 0,
-        };
+        var request = new ConfigApplyRequest(text, BasedOn: basis?.Index ?? 0);
         if (!asJson) ShowLines(choices, path, text);
         if (isDryRun && await files.CopyAsync(client, request, choices, cancellationToken) is { } code) return code;
         var others = await OtherDataWarnings.OfAsync(client, definition, file, cancellationToken);

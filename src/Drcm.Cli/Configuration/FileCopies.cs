@@ -19,7 +19,7 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
     /// <summary>Asks what would be copied from the daemon's host to the other nodes.</summary>
     /// <param name="file">The cm.cfg that names the files.</param>
     public static Task<FileCopies> PlanAsync(ControlClient client, string file, CancellationToken cancellationToken) =>
-        AskAsync(client, ControlProtocol.ConfigFilesPreview, file, cancellationToken);
+        AskAsync(client, new ConfigFilesPreviewRequest(file), cancellationToken);
 
     /// <summary>One sentence for each file that is written.</summary>
     public IEnumerable<string> Written(bool isPlan = false) =>
@@ -37,7 +37,8 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
     /// <returns>The exit code, if only the files change; null: the request is still to be sent.</returns>
     /// <exception cref="ControlException">A node has not got what the plan says.</exception>
     public async Task<int?> CopyAsync(
-        ControlClient client, ControlRequest apply, ApplyOptions.Choices choices, CancellationToken cancellationToken)
+        ControlClient client, ConfigApplyRequest apply, ApplyOptions.Choices choices,
+        CancellationToken cancellationToken)
     {
         if (!choices.WithFiles) return null;
         var forecast = await client.ForecastAsync(apply, cancellationToken);
@@ -45,7 +46,7 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
         if (!isInForce && !forecast.Refused.IsEmpty) return null;
         var done = choices.IsDryRun
             ? this
-            : await AskAsync(client, ControlProtocol.ConfigFiles, apply.File!, cancellationToken);
+            : await AskAsync(client, new ConfigFilesRequest(apply.ConfigText), cancellationToken);
         var output = choices.AsJson ? Console.Error : Console.Out;
         foreach (var line in done.Written(choices.IsDryRun)) output.WriteLine(line);
         if (done.LeftOut.Except(LeftOut, StringComparer.Ordinal).FirstOrDefault() is { } failure)
@@ -58,9 +59,9 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
     }
 
     private static async Task<FileCopies> AskAsync(
-        ControlClient client, string word, string file, CancellationToken cancellationToken)
+        ControlClient client, ControlRequest request, CancellationToken cancellationToken)
     {
-        var answers = client.AllAsync(ControlClient.Request(word) with { File = file }, cancellationToken);
+        var answers = client.AllAsync(request, cancellationToken);
         return new FileCopies([.. await answers.Select(a => a.Copy).OfType<FileCopy>().ToListAsync(cancellationToken)]);
     }
 }

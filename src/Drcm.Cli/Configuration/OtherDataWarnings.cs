@@ -10,7 +10,7 @@ internal static class OtherDataWarnings
         if (!definition.Resources.OfType<DatabaseDefinition>().Any()) return [];
         try
         {
-            var request = ControlClient.Request(ControlProtocol.OtherData) with { File = file };
+            var request = new PostgresOtherDataRequest(ConfigText: file);
             return [.. await client.OneAsync(request, answer => answer.Warnings, cancellationToken)];
         }
         catch (ControlException e) when (e.Code == ExitCodes.Usage)

@@ -101,7 +101,7 @@ internal sealed class DemoStory(DemoPlan plan, DemoDirectory directory, DemoClus
         var waiting = status.Slots.Where(slot => slot.Owner == victim.Node.Value && slot.Phase == SlotPhase.Unknown).Select(slot => slot.Slot).ToList();
         if (waiting.Count == 0) return;
         screen.Say($"    {string.Join(", ", waiting)} may move only when {victim.Node} is off for certain: the demo confirms it, in place of a fence agent");
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfirmDown, Node: victim.Node.Value, Reason: "the demo has killed this host");
+        var request = new ConfirmDownRequest(victim.Node.Value, "the demo has killed this host");
         var answer = await cluster.Hosts.First(host => host.IsOn).Control.CommandAsync(request, cancellationToken);
         if (answer.Outcome != CommandOutcome.Committed) throw new DemoFailure($"{victim.Node} cannot be confirmed as down: {string.Join("; ", answer.Lines)}");
     }
@@ -160,7 +160,7 @@ internal sealed class DemoStory(DemoPlan plan, DemoDirectory directory, DemoClus
     private static async Task<int> CountEventsAsync(DemoHost host, CancellationToken cancellationToken)
     {
         var count = 0;
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.Events);
+        var request = new EventsRequest();
         await foreach (var _ in host.Control.EventsAsync(request, cancellationToken)) count++;
         return count;
     }

@@ -57,9 +57,10 @@ internal static class AlertsCommand
         var command = new Command("silence", "send no alerts about a node or resource for some time; incidents that still last are reported afterwards") { name, span };
         end.AddTo(command);
         command.Options.Add(reason);
-        return command.Changing(parsed => new ControlRequest(
-            ControlProtocol.Version, ControlProtocol.AlertsSilence, Name: parsed.GetRequiredValue(name),
-            Until: Until(parsed.GetValue(span), end.Until(parsed, DateTimeOffset.Now)), Reason: parsed.GetValue(reason)));
+        return command.Changing(parsed => new AlertsSilenceRequest(
+            parsed.GetRequiredValue(name),
+            Until(parsed.GetValue(span), end.Until(parsed, DateTimeOffset.Now)),
+            parsed.GetValue(reason)));
     }
 
     /// <returns>Null: the silence ends now.</returns>

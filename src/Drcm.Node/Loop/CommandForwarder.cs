@@ -7,6 +7,7 @@ using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Loop;
 
@@ -36,7 +37,7 @@ internal sealed class CommandForwarder
     public async Task<CommandAnswer?> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
     {
         if (_loop.IsRemoved) return CommandAnswer.Refused(RefusalCode.Invalid, PeerDoor.NoSay(_self));
-        if (request is { Command: ControlProtocol.ConfigApply, Node: null }) request = request with { Node = _self };
+        if (request is ConfigApplyRequest { AskedNode: null } apply) request = apply with { AskedNode = _self };
         var (command, whyNot) = OperatorCommands.Read(actor, request);
         if (command is null) return CommandAnswer.Refused(RefusalCode.Invalid, whyNot);
         // An older leader would only say that it does not know the command.

@@ -4,11 +4,15 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 using static Drcm.StateMachine.Views.Protocol.ControlProtocol;
+using CommandOrRefusal = (
+    Drcm.StateMachine.Commands.Command? Command, System.Collections.Immutable.ImmutableArray<string> WhyNot);
 
 namespace Drcm.Node.Loop;
 
@@ -18,157 +22,136 @@ internal static class OperatorCommands
     /// <summary>Most findings in one answer.</summary>
     private const int LinesMax = 50;
 
-    private static readonly Dictionary<string, Reader> OfOperators = new(StringComparer.Ordinal)
-    {
-        [ConfigApply] = (_, r) => ReadConfiguration(r.File, r.Node, new LogIndex(r.After)),
-        [ConfirmDown] = (actor, r) => OfNode(r, node => new ConfirmFenced(node, By(actor, r.Reason))),
-        [NodeStandby] = (_, r) => OfNode(r, node => new SetStandby(node) { AcceptsGap = r.AcceptsGap }),
-        [NodeActivate] = (_, r) => OfNode(r, node => new Activate(node)),
-        [ResourceMove] = (_, r) => ReadMove(r),
-        [ResourceClear] = (_, r) => OfSlotOrGroup(r, (slot, group) => new ClearFailures(slot) { Group = group }),
-        [ResourceStop] = (_, r) => ReadSwitch(r, SwitchKind.Stop),
-        [ResourceStart] = (_, r) => ReadSwitch(r, SwitchKind.Start),
-        [ResourceRestart] = (_, r) => ReadSwitch(r, SwitchKind.Restart),
-        [ClusterStop] = (_, _) => (new SwitchCluster(IsStop: true), []),
-        [ClusterStart] = (_, _) => (new SwitchCluster(IsStop: false), []),
-        [MaintenanceOn] = (_, _) => (new EnterMaintenance(), []),
-        [MaintenanceOff] = (_, _) => (new LeaveMaintenance(), []),
-        [PartMaintenanceOn] = (_, r) => ReadParts(r, isOn: true),
-        [PartMaintenanceOff] = (_, r) => ReadParts(r, isOn: false),
-        [NodeStandbyUntil] = ReadWithEnd,
-        [ResourceMoveUntil] = ReadWithEnd,
-        [ResourceStopUntil] = ReadWithEnd,
-        [MaintenanceOnUntil] = ReadWithEnd,
-        [PartMaintenanceOnUntil] = ReadWithEnd,
-        [DiskAcceptLoss] = (_, r) => OfNode(r, node => new AcceptLoss(r.Name ?? "", node)),
-        [PostgresBegin] = (_, r) => ReadBegin(r),
-        [PostgresAcceptLoss] = (_, r) => OfNode(r, node => new AcceptRowLoss(r.Name ?? "", node)),
-        [AlertsSilence] = ReadSilence,
-    };
-
-    /// <summary>The control socket does not take these.</summary>
-    private static readonly Dictionary<string, Reader> OfNodes = new(StringComparer.Ordinal)
-    {
-        [ControlProtocol.DiskReport] = (_, r) =>
-            DiskReports.Read(r) is { } report ? (report, []) : (null, ["there is no disk in the report"]),
-        [PostgresDeleted] = (_, r) => OfNode(r, node => new ReportDeletion(r.Name ?? "", node, FirstWord(r))),
-        [PostgresSetAside] = (_, r) => OfNode(r, node => new ReportStrayCopy(r.Name ?? "", node, FirstWord(r))),
-        [ControlProtocol.DatabaseRestored] = (_, r) => ReadRestored(r),
-        [DatabaseUpgraded] = (_, r) => ReadUpgraded(r),
-        [JobStop] = (actor, r) => OfJob(actor, r with { Command = ResourceStopUntil }),
-        [JobStart] = (actor, r) => OfJob(actor, r with { Command = ResourceStart }),
-        [JoinReport] = (_, r) => ReadJoin(r),
-        [ControlProtocol.DataReport] = (_, r) => r.Node is { } node && r.Data?.CommandOf(new(node)) is { } report
-            ? (report, [])
-            : (null, ["there are no data in the report"]),
-        [SyncReport] = (_, r) => ReadPush(r.Push),
-        [AlertsDelivered] = ReadDelivery,
-    };
-
-    private delegate (Command? Command, ImmutableArray<string> WhyNot) Reader(string actor, ControlRequest request);
-
-    /// <summary>The words of the commands that operators may give.</summary>
-    public static IEnumerable<string> Words => OfOperators.Keys;
+    /// <summary>The commands that operators may give. The control socket does not take the reports of nodes.</summary>
+    public static ImmutableArray<string> Words { get; } =
+    [
+        ConfigApply, ConfirmDown, ControlProtocol.NodeStandby,
+        NodeActivate, ResourceMove, ResourceClear, ResourceStop, ResourceStart,
+        ResourceRestart, ClusterStop, ClusterStart, MaintenanceOn, MaintenanceOff, PartMaintenanceOn,
+        PartMaintenanceOff, NodeStandbyUntil, ResourceMoveUntil, ResourceStopUntil, MaintenanceOnUntil,
+        PartMaintenanceOnUntil, DiskAcceptLoss, PostgresBegin, PostgresAcceptLoss, AlertsSilence,
+    ];
 
     /// <summary>The command, or why the request is not a valid one.</summary>
     /// <param name="actor">Who asks: <c>operator:NAME</c>.</param>
-    public static (Command? Command, ImmutableArray<string> WhyNot) Read(string actor, ControlRequest request) =>
-        (OfOperators.GetValueOrDefault(request.Command) ?? OfNodes.GetValueOrDefault(request.Command)) is { } read
-            ? read(actor, request)
-            : (null, [$"this daemon knows no command '{request.Command}'; use a drcm of the same release"]);
-
-    private static string FirstWord(ControlRequest request) => request.Words?.FirstOrDefault() ?? "";
-
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadMove(ControlRequest request)
+    public static CommandOrRefusal Read(string actor, ControlRequest request) => request switch
     {
-        NodeId? target = request.Node is { } node ? new NodeId(node) : null;
-        return OfSlot(request, slot => new RequestMove(slot, target) { AcceptsGap = request.AcceptsGap });
+        IncompleteRequest r => Refuse(r.WhyNot),
+        ExpiringRequest { End: { } end } r => WithEnd(Read(actor, r with { End = null }), end),
+        ConfigApplyRequest r => ReadConfiguration(r.ConfigText, r.AskedNode, new LogIndex(r.BasedOn)),
+        ConfirmDownRequest r => OfNode(r, r.Node, node => new ConfirmFenced(node, By(actor, r.Reason))),
+        NodeStandbyRequest r => OfNode(r, r.Node, node => new SetStandby(node) { AcceptsGap = r.AcceptsGap }),
+        NodeActivateRequest r => OfNode(r, r.Node, node => new Activate(node)),
+        ResourceMoveRequest r => ReadMove(r),
+        ResourceClearRequest r => OfSlotOrGroup(r.Resource, (slot, group) => new ClearFailures(slot) { Group = group }),
+        ResourceStopRequest r => ReadSwitch(r.Resource, SwitchKind.Stop),
+        ResourceStartRequest r => ReadSwitch(r.Resource, SwitchKind.Start),
+        ResourceRestartRequest r => ReadSwitch(r.Resource, SwitchKind.Restart),
+        ClusterStopRequest => Accept(new SwitchCluster(IsStop: true)),
+        ClusterStartRequest => Accept(new SwitchCluster(IsStop: false)),
+        MaintenanceOnRequest => Accept(new EnterMaintenance()),
+        MaintenanceOffRequest => Accept(new LeaveMaintenance()),
+        PartMaintenanceOnRequest r => ReadParts(r.Parts, isOn: true),
+        PartMaintenanceOffRequest r => ReadParts(r.Parts, isOn: false),
+        DiskAcceptLossRequest r => OfNode(r, r.Node, node => new AcceptLoss(r.Disk ?? "", node)),
+        PostgresBeginRequest r => Accept(new BeginDatabase(r.Nickname, new NodeId(r.Node), r.ReplicaName, r.Timeline)),
+        PostgresAcceptLossRequest r => OfNode(r, r.Node, node => new AcceptRowLoss(r.Nickname ?? "", node)),
+        AlertsSilenceRequest r => ReadSilence(actor, r),
+        _ => ReadFromNode(actor, request),
+    };
+
+    /// <summary>Reads the requests that only nodes send.</summary>
+    private static CommandOrRefusal ReadFromNode(string actor, ControlRequest request) => request switch
+    {
+        DiskReportRequest r => Accept(r.Report),
+        PostgresDeletedRequest r => OfNode(r, r.Node, node => new ReportDeletion(r.Nickname ?? "", node, r.Folder)),
+        PostgresSetAsideRequest r => OfNode(r, r.Node, node => new ReportStrayCopy(r.Nickname ?? "", node, r.Reason)),
+        DatabaseRestoredRequest r =>
+            Accept(new UseRestoredCopy(r.Nickname, new NodeId(r.Node), r.ReplicaName, r.WalEnd, r.Source)),
+        DatabaseUpgradedRequest r => ReadUpgraded(r),
+        JobStopRequest r => WithJob(WithEnd(ReadSwitch(r.Slot, SwitchKind.Stop), r.End), r.Job),
+        JobStartRequest r => WithJob(ReadSwitch(r.Slot, SwitchKind.Start), r.Job),
+        JoinReportRequest r => OfNode(r, r.Node, node => new ReportJoin(node, r.News, r.HostAddress, r.Text)),
+        DataReportRequest r => r.Node is { } node && r.Report?.CommandOf(new(node)) is { } report
+            ? Accept(report)
+            : Refuse("there are no data in the report"),
+        SyncReportRequest r => ReadPush(r.Push),
+        AlertsDeliveredRequest r => ReadDelivery(actor, r),
+        _ => Refuse($"this daemon knows no command '{request.Command}'; use a drcm of the same release"),
+    };
+
+    private static CommandOrRefusal Accept(Command command) => (command, []);
+
+    private static CommandOrRefusal Refuse(string whyNot) => (null, [whyNot]);
+
+    private static CommandOrRefusal ReadMove(ResourceMoveRequest request)
+    {
+        NodeId? target = request.Target is { } node ? new NodeId(node) : null;
+        return OfSlot(request.Resource, slot => new RequestMove(slot, target) { AcceptsGap = request.AcceptsGap });
     }
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadSwitch(
-        ControlRequest request, SwitchKind kind) =>
-        kind == SwitchKind.Restart && Everywhere(request.Resource) is { } resource
-            ? (new SwitchSlot(default, kind) { Resource = resource }, [])
-            : OfSlotOrGroup(request, (slot, group) => new SwitchSlot(slot, kind) { Group = group });
+    private static CommandOrRefusal ReadSwitch(string? name, SwitchKind kind) =>
+        kind == SwitchKind.Restart && Everywhere(name) is { } resource
+            ? Accept(new SwitchSlot(default, kind) { Resource = resource })
+            : OfSlotOrGroup(name, (slot, group) => new SwitchSlot(slot, kind) { Group = group });
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadWithEnd(string actor, ControlRequest request)
+    private static CommandOrRefusal WithEnd(CommandOrRefusal read, RequestEnd end) => read.Command switch
     {
-        if (request.Until is not { } until) return (null, ["there is no end in the request; give --for or --until"]);
-        var (read, whyNot) = Read(actor, request with { Command = WithoutEnd(request.Command)! });
-        if (read is RequestMove { Target: null })
-            return (null, ["no node is named; name the one that has to run it until then"]);
-        return read is WishCommand wish
-            ? (wish with { End = new WishEnd(until, until - request.At) }, [])
-            : (null, whyNot);
-    }
+        RequestMove { Target: null } => Refuse("no node is named; name the one that has to run it until then"),
+        WishCommand wish => Accept(wish with { End = new WishEnd(end.Until, end.Until - end.SentAt) }),
+        _ => (null, read.WhyNot),
+    };
 
-    /// <summary>The job has its title in the name, and its daemon in node and number.</summary>
-    private static (Command? Command, ImmutableArray<string> WhyNot) OfJob(string actor, ControlRequest request) =>
-        (request, Read(actor, request)) is ({ Name: { } title, Node: { } node }, (SwitchSlot command, _))
-            ? (command with { Job = new(title, new NodeId(node), new Incarnation(request.After)) }, [])
-            : (null, ["there is no job with its slot in the request"]);
+    private static CommandOrRefusal WithJob(CommandOrRefusal read, JobMark job) =>
+        read.Command is SwitchSlot command ? Accept(command with { Job = job }) : Refuse(IncompleteRequest.NoJob);
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) OfNode(ControlRequest request, Func<NodeId, Command> command) =>
-        string.IsNullOrEmpty(request.Node) ? (null, ["there is no node in the request; name one of drcm status"])
-        : WhyNot(request.Reason) is { } whyNot ? (null, [whyNot])
-        : (command(new NodeId(request.Node)), []);
+    private static CommandOrRefusal OfNode(ControlRequest request, string? node, Func<NodeId, Command> command) =>
+        string.IsNullOrEmpty(node) ? Refuse("there is no node in the request; name one of drcm status")
+        : WhyNot(RequestCodec.ReasonIn(request)) is { } whyNot ? Refuse(whyNot)
+        : Accept(command(new NodeId(node)));
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) OfSlot(ControlRequest request, Func<SlotId, Command> command) =>
-        SlotId.TryParse(request.Resource ?? "", out var slot)
-            ? (command(slot), [])
-            : (null, [$"'{request.Resource}' is not a slot; name one as kind:nickname@home, as drcm status does"]);
+    private static CommandOrRefusal OfSlot(string? name, Func<SlotId, Command> command) =>
+        SlotId.TryParse(name ?? "", out var slot)
+            ? Accept(command(slot))
+            : Refuse($"'{name}' is not a slot; name one as kind:nickname@home, as drcm status does");
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) OfSlotOrGroup(ControlRequest request, Func<SlotId, string, Command> command) =>
-        GroupDefinition.NicknameIn(request.Resource ?? "") is { } group ? (command(default, group), []) : OfSlot(request, slot => command(slot, ""));
+    private static CommandOrRefusal OfSlotOrGroup(string? name, Func<SlotId, string, Command> command) =>
+        GroupDefinition.NicknameIn(name ?? "") is { } group
+            ? Accept(command(default, group))
+            : OfSlot(name, slot => command(slot, ""));
 
     /// <summary>The resource, if the name is <c>kind:nickname</c> without a home node: on all nodes that run it.</summary>
     private static ResourceId? Everywhere(string? name) =>
         name is not null && !SlotId.TryParse(name, out _) && ResourceId.TryParse(name, out var resource) ? resource : null;
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadParts(ControlRequest request, bool isOn) =>
-        request.Words is { IsDefaultOrEmpty: false } names && !names.Any(string.IsNullOrWhiteSpace)
+    private static CommandOrRefusal ReadParts(ImmutableArray<string>? parts, bool isOn) =>
+        parts is { IsDefaultOrEmpty: false } names && !names.Any(string.IsNullOrWhiteSpace)
             ? (new SwitchPartMaintenance(names, isOn), [])
             : (null, ["there is no name in the request; name a node, kind:nickname@home or group:nickname"]);
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadBegin(ControlRequest request) =>
-        request is { Name: { } database, Node: { } node, Words: [var copy, var timeline] } && int.TryParse(timeline, out var number)
-            ? (new BeginDatabase(database, new NodeId(node), copy, number), [])
-            : (null, ["there is no database with its copy in the request"]);
-
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadRestored(ControlRequest request) =>
-        request is { Name: { } database, Node: { } node, Words: [var copy, var timeline, var source] }
-        && int.TryParse(timeline, CultureInfo.InvariantCulture, out var number)
-            ? (new UseRestoredCopy(database, new NodeId(node), copy, new WalEnd(number, request.After), source), [])
-            : (null, ["there is no database with its copy in the request"]);
-
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadUpgraded(ControlRequest request)
+    private static CommandOrRefusal ReadUpgraded(DatabaseUpgradedRequest request)
     {
-        if (request is not { Name: { } database, Node: { } node, Words: [var copy, var position] }
-            || !long.TryParse(position, CultureInfo.InvariantCulture, out var end))
-            return (null, ["there is no database with its copy in the request"]);
-        var (read, whyNot) = ReadConfiguration(request.File, node);
-        var upgraded = new UpgradedCopy(database, new(request.After), new(node), copy, new WalEnd(1, end));
+        var (read, whyNot) = ReadConfiguration(request.ConfigText, request.Node);
+        var end = new WalEnd(1, request.WalPosition);
+        var upgraded = new UpgradedCopy(
+            request.Nickname, new(request.PromotedAt), new(request.Node), request.ReplicaName, end);
         return (read is Configure next ? new UseUpgradedCopy(upgraded, next) : null, whyNot);
     }
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadJoin(ControlRequest request) =>
-        Enum.TryParse<JoinNews>(request.Type, out var news) && Enum.IsDefined(news)
-            ? OfNode(request, node => new ReportJoin(node, news, request.Name ?? "", FirstWord(request)))
-            : (null, ["this is not a report of a join; use nodes of the same release"]);
-
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadPush(PushedReport? push) =>
+    private static CommandOrRefusal ReadPush(PushedReport? push) =>
         push is not null && SlotId.TryParse(push.Slot, out var slot)
             ? (new ReportPush(push.Name, slot, new LogIndex(push.Token), new NodeId(push.From), new NodeId(push.To), push.IsComplete, push.Detail), [])
             : (null, ["there is no push in the report"]);
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadSilence(string actor, ControlRequest request) =>
-        string.IsNullOrEmpty(request.Name) ? (null, ["there is no name in the request; name a node, a resource, or all"])
+    private static CommandOrRefusal ReadSilence(string actor, AlertsSilenceRequest request) =>
+        string.IsNullOrEmpty(request.Subject)
+            ? (null, ["there is no name in the request; name a node, a resource, or all"])
         : WhyNot(request.Reason) is { } whyNot ? (null, [whyNot])
-        : (new SilenceAlerts(request.Name, request.Until ?? DateTimeOffset.MinValue, By(actor, request.Reason)), []);
+        : (new SilenceAlerts(request.Subject, request.Until ?? DateTimeOffset.MinValue, By(actor, request.Reason)), []);
 
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadDelivery(string actor, ControlRequest request)
+    private static CommandOrRefusal ReadDelivery(string actor, AlertsDeliveredRequest request)
     {
-        DeliveryOutcome? outcome = request.Type switch
+        DeliveryOutcome? outcome = request.Outcome switch
         {
             "sent" => DeliveryOutcome.Sent,
             "failing" => DeliveryOutcome.Failing,
@@ -176,8 +159,9 @@ internal static class OperatorCommands
             "disabled" => DeliveryOutcome.Disabled,
             _ => null,
         };
-        return outcome is { } known && actor == $"node:{request.Node}" && request.Name is { } row
-            ? (new ReportDelivery(new NodeId(request.Node!), row, new LogIndex(request.After), known, request.Reason ?? ""), [])
+        return outcome is { } known && actor == $"node:{request.Node}" && request.Row is { } row
+            ? Accept(new ReportDelivery(
+                new NodeId(request.Node!), row, new LogIndex(request.UpTo), known, request.Detail ?? ""))
             : (null, ["this is not a report of a delivery; use nodes of the same release"]);
     }
 
@@ -196,7 +180,7 @@ internal static class OperatorCommands
     };
 
     /// <summary>Parses the file again with the leader's rules: the sender may run another release, or may not be drcm at all.</summary>
-    private static (Command? Command, ImmutableArray<string> WhyNot) ReadConfiguration(
+    private static CommandOrRefusal ReadConfiguration(
         string? text, string? node, LogIndex after = default)
     {
         if (string.IsNullOrEmpty(text)) return (null, ["there is no file in the request"]);

@@ -14,12 +14,12 @@ using Drcm.Node.Spool.Keys;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Microsoft.Extensions.Logging;
-using static Drcm.StateMachine.Views.Protocol.ControlProtocol;
 
 namespace Drcm.Node.Startup;
 
-/// <summary>Gives each word of the control protocol its handler.</summary>
+/// <summary>Gives each request of the control protocol its handler.</summary>
 internal sealed class ControlAssembly
 {
     private readonly ClusterLog _log;
@@ -30,9 +30,9 @@ internal sealed class ControlAssembly
         foreach (var word in OperatorCommands.Words)
             Routes.AddCommand(word, (call, stop) => commands.RunAsync(call.Actor, call.Request, stop));
         var stops = new FailedStopHandler(identity.Id.Value, log.Requests, loop);
-        foreach (var word in (string[])[ResourceStopped, ResourceStopByNewRow])
-            Routes.AddCommand(word, async (call, stop) => await stops.RunAsync(call.Actor, call.Request, stop));
-        Routes.Add(ControlProtocol.ConfigPreview, PreviewAsync);
+        Routes.AddCommand<FailedStopRequest>(
+            async (call, request, stop) => await stops.RunAsync(call.Actor, request, stop));
+        Routes.Add<ConfigPreviewRequest>((_, request, stop) => PreviewAsync(request, stop));
     }
 
     public NodeIdentity Identity { get; }
@@ -51,18 +51,18 @@ internal sealed class ControlAssembly
         PeerStatusHandler.Open(Peers, view);
         var why = new LeaderWhy(Identity.Id, _log, new ExplanationHandler(Identity, Loop, _log, view));
         why.Open();
-        Routes.Add(Why, why.AnswerAsync);
-        Routes.Add(Forecast, async (call, stop) => await forecasts.RunAsync(call.Actor, call.Request, stop));
+        Routes.Add<WhyRequest>(why.AnswerAsync);
+        Routes.Add<ForecastRequest>(async (call, request, stop) => await forecasts.RunAsync(call.Actor, request, stop));
     }
 
     public void AddHistory(EventHistory history, AuditWriter audit)
     {
         var recovery = new RecoveryHandler(Identity, _log, Loop, history, TimeProvider.System);
-        Routes.Add(ClusterRecovery, async (_, stop) => new(Recovery: await recovery.PlanAsync(stop)));
-        Routes.AddCommand(
-            ClusterRecover, async (call, stop) => await recovery.RecoverAsync(call.Actor, call.Request, stop));
-        Routes.Add(AuditRebuild, async (_, stop) => new(Audit: await audit.RebuildAsync(stop)));
-        Routes.Add(AuditVerify, async (_, stop) =>
+        Routes.Add<RecoveryPreviewRequest>(async (_, _, stop) => new(Recovery: await recovery.PlanAsync(stop)));
+        Routes.AddCommand<ClusterRecoverRequest>(
+            async (call, request, stop) => await recovery.RecoverAsync(call.Actor, request, stop));
+        Routes.Add<AuditRebuildRequest>(async (_, _, stop) => new(Audit: await audit.RebuildAsync(stop)));
+        Routes.Add<AuditVerifyRequest>(async (_, _, stop) =>
         {
             var state = await Loop.AskAsync((core, _) => core.State).WaitAsync(stop);
             return new(Audit: await audit.VerifyAsync(state, stop));
@@ -71,39 +71,38 @@ internal sealed class ControlAssembly
 
     public void AddKeys(KeyRotator rotator)
     {
-        Routes.Add(RotateKey, (_, stop) => KeyAsync(rotator, "rotate", stop));
-        Routes.Add(KeyProgressCommand, (_, stop) => KeyAsync(rotator, "progress", stop));
+        Routes.Add<RotateKeyRequest>((_, _, stop) => KeyAsync(rotator, "rotate", stop));
+        Routes.Add<KeyProgressRequest>((_, _, stop) => KeyAsync(rotator, "progress", stop));
     }
 
     public void AddDismissal(Dismissal dismissal)
     {
         dismissal.Open(Peers);
-        Routes.AddCommand(NodeDismiss, (call, stop) => dismissal.RunAsync(call.Request, stop));
+        Routes.AddCommand<NodeDismissRequest>((_, request, stop) => dismissal.RunAsync(request, stop));
     }
 
     public void AddJoining(GuestDoor door, KeyRing keys, ILogger<Reception> logger)
     {
         var reception = new Reception(new Admission(Identity, Loop, Commands, keys), TimeProvider.System, logger);
         door.Serve = reception.TryServeAsync;
-        Routes.Add(NodeInvite, reception.InviteAsync);
+        Routes.Add<NodeInviteRequest>(reception.InviteAsync);
         var files = new FileSender(Identity, Loop, Peers);
-        Routes.Add(ConfigFiles, (call, stop) => files.SendAsync(call, isPreview: false, stop));
-        Routes.Add(ConfigFilesPreview, (call, stop) => files.SendAsync(call, isPreview: true, stop));
+        Routes.Add<ConfigFilesRequest>(
+            (call, request, stop) => files.SendAsync(call, request.ConfigText, isPreview: false, stop));
+        Routes.Add<ConfigFilesPreviewRequest>(
+            (call, request, stop) => files.SendAsync(call, request.ConfigText, isPreview: true, stop));
     }
 
-    public void AddAlerts(AlertDispatcher alerts) => Routes.AddCommand(AlertsTest, async (call, stop) =>
+    public void AddAlerts(AlertDispatcher alerts) => Routes.AddCommand<AlertsTestRequest>(async (_, request, stop) =>
     {
-        var (isGood, lines) = await alerts.TestAsync(call.Request.Name, stop);
+        var (isGood, lines) = await alerts.TestAsync(request.Row, stop);
         return new CommandAnswer(isGood ? CommandOutcome.Committed : CommandOutcome.Refused, 0, lines);
     });
 
     public void AddDirectories(Replicator replicator)
     {
-        foreach (var word in (string[])[SyncStatus, SyncRun, SyncBegin, SyncEnd])
-        {
-            Routes.Add(word, async (call, stop) => await call.SendAllAsync(
-                await replicator.AnswerAsync(word, call.Request.Sync ?? new(), call.User, stop), stop));
-        }
+        Routes.Add<DirectoryRequest>(async (call, request, stop) => await call.SendAllAsync(
+            await replicator.AnswerAsync(request.Command, request.Parameters ?? new(), call.User, stop), stop));
     }
 
     private static async Task<ControlAnswer?> KeyAsync(KeyRotator rotator, string verb, CancellationToken stop)
@@ -122,14 +121,14 @@ internal sealed class ControlAssembly
             $"the leader cannot be asked: {why}", "see drcm status, then try again", ControlRoutes.Unavailable);
     }
 
-    private async Task<ControlAnswer?> PreviewAsync(ControlCall call, CancellationToken stop)
+    private async Task<ControlAnswer?> PreviewAsync(ConfigPreviewRequest request, CancellationToken stop)
     {
-        if (CmConfigReader.Read(call.Request.File ?? "").Definition is not { } definition)
+        if (CmConfigReader.Read(request.ConfigText ?? "").Definition is not { } definition)
         {
             return ControlAnswer.Refused(
                 "the request has no usable cm.cfg", "check the file with drcm config check", ControlRoutes.Usage);
         }
         var state = await Loop.AskAsync((core, _) => core.State).WaitAsync(stop);
-        return new ControlAnswer(Preview: StateMachine.Views.Protocol.ConfigPreview.Of(state, definition));
+        return new ControlAnswer(Preview: ConfigPreview.Of(state, definition));
     }
 }

@@ -45,6 +45,7 @@ using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Microsoft.Extensions.Logging;
 
@@ -251,7 +252,7 @@ internal static class DaemonAssembly
             async (push, cancellationToken) =>
             {
                 var report = new PushedReport(push.Name, push.Slot.ToString(), push.Token.Value, push.From.Value, push.To.Value, push.IsComplete, push.Detail);
-                var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.SyncReport, Push: report);
+                var request = new SyncReportRequest(report);
                 return (await commands.RunAsync($"node:{identity.Id}", request, cancellationToken))?.Outcome == CommandOutcome.Committed;
             },
             sync,

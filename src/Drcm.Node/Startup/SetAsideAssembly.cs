@@ -3,7 +3,7 @@ using Drcm.Node.Service.SetAside;
 using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Nodes;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Startup;
 
@@ -15,8 +15,7 @@ internal static class SetAsideAssembly
         self, safety, () => loop.State,
         async (report, stop) =>
         {
-            var request = new ControlRequest(
-                ControlProtocol.Version, ControlProtocol.DataReport, Node: self.Value, Data: report);
+            var request = new DataReportRequest(self.Value, report);
             return (await commands.RunAsync($"node:{self}", request, stop))?.Outcome == CommandOutcome.Committed;
         },
         TimeProvider.System);
@@ -24,7 +23,7 @@ internal static class SetAsideAssembly
     public static void AddRemoval(ControlAssembly node, SetAsideKeeper keeper)
     {
         var handler = new RemovalHandler(node.Identity.Id, node.Peers, keeper);
-        node.Routes.AddCommand(
-            ControlProtocol.AsideRemove, (call, stop) => handler.RunAsync(new(call.Actor, call.Request), stop));
+        node.Routes.AddCommand<AsideRemoveRequest>(
+            (call, request, stop) => handler.RunAsync(call.Actor, request, stop));
     }
 }

@@ -1,5 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
@@ -65,7 +66,7 @@ internal static class Administrator
         foreach (var daemon in cluster.Daemons.Where(d => d.Host.IsOn))
         {
             if ((await ClusterOfHosts.TryStatusAsync(daemon, cancellationToken))?.Cluster.InMaintenance == isOn) continue;
-            await TryAsync(daemon, new(ControlProtocol.Version, isOn ? ControlProtocol.MaintenanceOn : ControlProtocol.MaintenanceOff), cancellationToken);
+            await TryAsync(daemon, isOn ? new MaintenanceOnRequest() : new MaintenanceOffRequest(), cancellationToken);
             return false;
         }
         return true;
@@ -79,8 +80,8 @@ internal static class Administrator
         if (line.Successors.Contains(target.Name))
         {
             // Planned moves avoid a node whose primary has failed.
-            await TryAsync(target, new(ControlProtocol.Version, ControlProtocol.ResourceClear, Resource: slot), cancellationToken);
-            await TryAsync(target, new(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: slot, Node: target.Name), cancellationToken);
+            await TryAsync(target, new ResourceClearRequest(slot), cancellationToken);
+            await TryAsync(target, new ResourceMoveRequest(slot, target.Name), cancellationToken);
         }
         return line.Primary == target.Name;
     }

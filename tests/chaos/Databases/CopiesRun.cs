@@ -3,7 +3,7 @@ using Drcm.Cli.Replicas.Postgres;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 
@@ -88,7 +88,7 @@ public sealed class CopiesRun : IAsyncDisposable
             "the status names the command", async () => (await LineOfAsync(next, cancellationToken))?.WhyNoPrimary?.Contains("accept-loss shop node2", StringComparison.Ordinal) == true,
             cancellationToken);
         var answer = await next.Control.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.PostgresAcceptLoss, Name: Database, Node: next.Name), cancellationToken);
+            new PostgresAcceptLossRequest(Database, next.Name), cancellationToken);
         if (answer.Outcome != CommandOutcome.Committed) throw new InvalidOperationException(string.Join('\n', answer.Lines));
         await UntilAsync("a row on the older copy", () => Task.FromResult(_writer.Newest.Host == next.Name), cancellationToken);
         await BootAsync(lost, cancellationToken);
@@ -153,7 +153,7 @@ public sealed class CopiesRun : IAsyncDisposable
 
     private async Task MoveAsync(string target, CancellationToken cancellationToken)
     {
-        var move = new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: "ip:shop@node1", Node: target);
+        var move = new ResourceMoveRequest("ip:shop@node1", target);
         var control = _cluster.DaemonOf(_writer.Newest!.Host).Control;
         await UntilAsync(
             $"{target} can take over", async () => (await control.CommandAsync(move, cancellationToken)).Outcome == CommandOutcome.Committed, cancellationToken);

@@ -1,5 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Chaos.Databases;
 
@@ -67,13 +67,13 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
         var control = cluster.Daemons[0].Control;
         var line = (await control.StatusAsync(cancellationToken)).Databases.Single();
         await control.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: Slot, Node: line.Successors[0]), cancellationToken);
+            new ResourceMoveRequest(Slot, line.Successors[0]), cancellationToken);
     }
 
     private async Task ConfigureAsync(CancellationToken cancellationToken)
     {
         _choice = (_choice + 1) % Choices.Length;
         await cluster.Daemons[0].Control.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: configurationWith(Choices[_choice])), cancellationToken);
+            new ConfigApplyRequest(configurationWith(Choices[_choice])), cancellationToken);
     }
 }

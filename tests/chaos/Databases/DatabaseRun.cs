@@ -3,6 +3,7 @@ using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
@@ -127,7 +128,7 @@ public sealed class DatabaseRun : IAsyncDisposable
         try
         {
             var answer = await other.Control.CommandAsync(
-                new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfirmDown, Node: owner.Name, Reason: "its plug is out"), cancellationToken);
+                new ConfirmDownRequest(owner.Name, "its plug is out"), cancellationToken);
             if (answer.Outcome == CommandOutcome.Committed) _confirmed++;
             Tell($"{owner.Name} was switched off by hand: {answer.Outcome} {string.Join("; ", answer.Lines)}");
         }
@@ -145,7 +146,7 @@ public sealed class DatabaseRun : IAsyncDisposable
         try
         {
             var answer = await owner.Control.CommandAsync(
-                new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: DatabaseFiles.Slot, Node: target), cancellationToken);
+                new ResourceMoveRequest(DatabaseFiles.Slot, target), cancellationToken);
             if (answer.Outcome != CommandOutcome.Committed) _problems.Add($"the move to {target} was refused: {string.Join("; ", answer.Lines)}");
         }
         catch (ControlException e)

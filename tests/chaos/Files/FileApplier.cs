@@ -1,6 +1,7 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Chaos.Files;
 
@@ -13,7 +14,7 @@ internal sealed class FileApplier(ClusterOfHosts cluster, Action<string> tell)
     /// <param name="away">Number of a node that is not asked, because it has left the cluster.</param>
     public async Task ApplyAsync(string text, int through, int away, CancellationToken cancellationToken)
     {
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: text);
+        var request = new ConfigApplyRequest(text);
         for (var node = through; ; node = (node % cluster.Daemons.Length) + 1)
         {
             if (node != away && await TryAsync(cluster.Daemons[node - 1], request, cancellationToken)) return;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Chaos.Observation;
 
@@ -54,7 +55,7 @@ internal sealed class EventFollower : IAsyncDisposable
         {
             try
             {
-                var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.Events, After: after, Follow: true);
+                var request = new EventsRequest(After: after, Follow: true);
                 await foreach (var line in daemon.Control.EventsAsync(request, _end.Token))
                 {
                     Keep(daemon.Name, line);

@@ -2,6 +2,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
@@ -57,7 +58,8 @@ public sealed class ApplyTests : IDisposable
         Assert.True(result.Exit == 0, result.Errors);
         Assert.Contains("added to [CM_OPTIONS] on every node: service:web, with=filesystem:a (assumed until now, because both have the same nodes)", result.Output, StringComparison.Ordinal);
         Assert.Contains("If service:web can run without these file systems, delete the rows and apply the file again", result.Output, StringComparison.Ordinal);
-        Assert.EndsWith("\nservice:web, with=filesystem:a\n", served.Source.Commands.Single(c => c.Request.Command == ControlProtocol.ConfigApply).Request.File, StringComparison.Ordinal);
+        var sent = served.Source.Commands.Select(c => c.Request).OfType<ConfigApplyRequest>().Single();
+        Assert.EndsWith("\nservice:web, with=filesystem:a\n", sent.ConfigText, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
@@ -157,8 +158,9 @@ public sealed class CommandTests
 
         Assert.Equal(0, result.Exit);
         var asked = Assert.Single(served.Source.Commands).Request;
-        Assert.Equal((ControlProtocol.ClusterRecover, "the rack burnt"), (asked.Command, asked.Reason));
-        Assert.Equal(["n2", "n3"], asked.Words!.Value);
+        var recover = Assert.IsType<ClusterRecoverRequest>(asked);
+        Assert.Equal("the rack burnt", recover.Reason);
+        Assert.Equal(["n2", "n3"], recover.LostNodes!.Value);
     }
 
     [Fact]
@@ -172,7 +174,7 @@ public sealed class CommandTests
         Assert.Equal(1, result.Exit);
         Assert.Equal("drcm: refused: ip:web@n1 is unknown: n2 may still run it\n", result.Errors);
         var asked = Assert.Single(served.Source.Commands).Request;
-        Assert.Equal((ControlProtocol.ResourceMove, "ip:web@n1", "n2"), (asked.Command, asked.Resource, asked.Node));
+        Assert.Equal(new ResourceMoveRequest("ip:web@n1", "n2"), asked);
     }
 
     [Theory]
@@ -186,7 +188,7 @@ public sealed class CommandTests
         await DrcmAsync("resource", word, name, "--socket", served.Path);
 
         var asked = Assert.Single(served.Source.Commands).Request;
-        Assert.Equal((command, resource), (asked.Command, asked.Resource));
+        Assert.Equal((command, resource), (asked.Command, ((IResourceRequest)asked).Resource));
     }
 
     [Theory]
@@ -201,7 +203,7 @@ public sealed class CommandTests
 
         await DrcmAsync("resource", word, "shop", "--socket", served.Path);
 
-        Assert.Equal(resource, Assert.Single(served.Source.Commands).Request.Resource);
+        Assert.Equal(resource, ((IResourceRequest)Assert.Single(served.Source.Commands).Request).Resource);
     }
 
     [Theory]

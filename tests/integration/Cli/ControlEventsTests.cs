@@ -1,11 +1,12 @@
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
 public sealed class ControlEventsTests
 {
-    private static readonly ControlRequest All = new(ControlProtocol.Version, ControlProtocol.Events);
+    private static readonly EventsRequest All = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -95,7 +96,7 @@ public sealed class ControlEventsTests
         Assert.Equal("1, 3", await IndexesAsync(served, All with { Follow = true, Until = TimeProvider.System.GetUtcNow() + TimeSpan.FromMilliseconds(500) }));
     }
 
-    private static async Task<string> IndexesAsync(ServedSocket served, ControlRequest request)
+    private static async Task<string> IndexesAsync(ServedSocket served, EventsRequest request)
     {
         var seen = new List<long>();
         await foreach (var line in served.Client.EventsAsync(request, Token)) seen.Add(line.Index);

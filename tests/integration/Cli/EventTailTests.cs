@@ -1,6 +1,7 @@
 using Drcm.Cli.Shell.Connection;
 using Drcm.Cli.Watching.Events;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
@@ -8,7 +9,7 @@ namespace Drcm.Integration.Tests.Cli;
 /// <summary>What <c>drcm events tail</c> does with names, times and lost connections.</summary>
 public sealed class EventTailTests
 {
-    private static readonly ControlRequest All = new(ControlProtocol.Version, ControlProtocol.Events);
+    private static readonly EventsRequest All = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -104,7 +105,7 @@ public sealed class EventTailTests
         Assert.Contains("did you mean web?", e.Message, StringComparison.Ordinal);
     }
 
-    private static async Task<List<long>> IndexesAsync(ServedSocket served, ControlRequest request)
+    private static async Task<List<long>> IndexesAsync(ServedSocket served, EventsRequest request)
     {
         var seen = new List<long>();
         await foreach (var line in served.Client.EventsAsync(request, Token)) seen.Add(line.Index);

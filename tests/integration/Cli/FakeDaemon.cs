@@ -12,6 +12,7 @@ using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Postgres;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Integration.Tests.Cli;
@@ -95,20 +96,24 @@ internal sealed class FakeDaemon : INodeView
         routes.AddCommand(ControlProtocol.PostgresRestart, (_, _) => Task.FromResult(Answer));
         Add(ControlProtocol.ConfigPreview, _ => new(Preview: Preview));
         Add(ControlProtocol.Forecast, call => new(Forecast: Noted(call, Forecast)));
-        Add(ControlProtocol.DiskInit, call => new(Disk: Disks(call.Request.Node!, call.Request.Disk!)));
+        Take<DiskInitRequest>(request => new(Disk: Disks(request.Node!, request.Order!)));
         Add(ControlProtocol.PostgresPreview, _ => new(Postgres: Postgres));
         Add(ControlProtocol.ClusterRecovery, _ => new(Recovery: Recovery));
         Add(ControlProtocol.AuditVerify, _ => new(Audit: new AuditAnswer(true, [])));
         Add(ControlProtocol.AuditRebuild, _ => new(Audit: new AuditAnswer(true, [])));
-        Add(ControlProtocol.AlertsTest, call =>
-            new(Command: new CommandAnswer(CommandOutcome.Refused, 0, [$"no row is called {call.Name}"])));
-        Add(ControlProtocol.Why, call => WhyOf(call.Name));
-        foreach (var word in (string[])[ControlProtocol.SyncStatus, ControlProtocol.SyncRun])
-        {
-            Add(word, call =>
-                ControlAnswer.Refused($"there is no replication {call.Request.Sync?.Name}", "did you mean www?", 2));
-        }
+        Take<AlertsTestRequest>(request =>
+            new(Command: new CommandAnswer(CommandOutcome.Refused, 0, [$"no row is called {request.Row}"])));
+        Take<WhyRequest>(request => WhyOf(request.Subject ?? ""));
+        Take<SyncStatusRequest>(NoReplication);
+        Take<SyncRunRequest>(NoReplication);
         return routes;
+
+        static ControlAnswer NoReplication(DirectoryRequest request) =>
+            ControlAnswer.Refused($"there is no replication {request.Parameters?.Name}", "did you mean www?", 2);
+
+        void Take<T>(Func<T, ControlAnswer> answer)
+            where T : ControlRequest =>
+            routes.Add<T>((_, request, _) => Task.FromResult<ControlAnswer?>(answer(request)));
 
         void Add(string word, Func<ControlCall, ControlAnswer> answer) =>
             routes.Add(word, (call, _) => Task.FromResult<ControlAnswer?>(answer(call)));

@@ -4,6 +4,7 @@ using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Postgres;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
@@ -77,7 +78,7 @@ public sealed class PostgresInitTests
         Assert.Equal(0, result.Exit);
         Assert.Contains("drcm: warning: n4 HAD A PRIMARY of this database", result.Errors, StringComparison.Ordinal);
         Assert.Equal("an operator began postgres:shop.\nn1 is the primary.\nn2 has the data, and receives all changes.\n", result.Output);
-        Assert.Equal((ControlProtocol.PostgresInit, "shop"), (served.Source.Commands[0].Request.Command, served.Source.Commands[0].Request.Name));
+        Assert.Equal(new PostgresInitRequest("shop"), served.Source.Commands[0].Request);
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
@@ -61,9 +62,9 @@ public sealed class WaitingTests
         var node = FakeDaemon.Status.Nodes[0] with { Hostname = "h3.example.com" };
         served.Source.Coming.Enqueue(FakeDaemon.Status with { Nodes = [node] });
 
-        var sent = await NodeCommand.ByNodenameAsync(served.Client, Asked() with { Node = node.Hostname }, Test);
+        var sent = await NodeCommand.NodenameAsync(served.Client, node.Hostname, Test);
 
-        Assert.Equal(node.Name, sent.Node);
+        Assert.Equal(node.Name, sent);
     }
 
     /// <summary>A database may need minutes for its start.</summary>
@@ -159,7 +160,7 @@ public sealed class WaitingTests
         served.Source.Forecast = served.Source.Forecast with { Steps = [Stop, Start] };
         served.Source.Shown = Showing(Running with { Token = 62, Group = "group:www",
             Failures = [new FailureLine("n3", 1)] });
-        var move = Asked() with { Command = ControlProtocol.ResourceMove, Node = "n3", Resource = name };
+        var move = new ResourceMoveRequest(name, "n3");
 
         var waiting = await Waiting.BeginAsync(served.Client, move, Test, new Hurry());
 
@@ -194,7 +195,7 @@ public sealed class WaitingTests
         {
             Steps = [Start with { Fails = true }, Stop, Start with { Node = "n3" }],
         };
-        var clear = Asked() with { Command = ControlProtocol.ResourceClear, Resource = Web };
+        var clear = new ResourceClearRequest(Web);
         var waiting = await Waiting.BeginAsync(served.Client, clear, Test, new Hurry());
         served.Source.Shown = Showing(isMended ? Running : failing);
 
@@ -218,7 +219,8 @@ public sealed class WaitingTests
                 : isKept ? [stop, stop with { Subject = Web }] : [stop],
         };
         served.Source.Forecast = served.Source.Forecast with { Steps = [] };
-        var start = Asked() with { Command = command, Resource = Web };
+        ControlRequest start =
+            command == ControlProtocol.ResourceStart ? new ResourceStartRequest(Web) : new ClusterStartRequest();
         var waiting = await Waiting.BeginAsync(served.Client, start, Test, new Hurry());
         served.Source.Shown = Showing(isKept ? stopped : stopped with { StoppedWith = null, Lacks = "postgres:shop" });
 
@@ -233,7 +235,7 @@ public sealed class WaitingTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Shown = Showing(Running with { Phase = SlotPhase.Free, Owner = null });
         served.Source.Forecast = served.Source.Forecast with { Steps = [Start], EndsMs = 3_600_000 };
-        var start = Asked() with { Command = ControlProtocol.ClusterStart };
+        var start = new ClusterStartRequest();
         var waiting = await Waiting.BeginAsync(served.Client, start, Test, new Hurry());
         served.Source.Shown = Showing(Running with { Owner = "n3", Token = 62 });
 
@@ -245,7 +247,7 @@ public sealed class WaitingTests
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Forecast = served.Source.Forecast with { Steps = [Stop] };
-        var stop = Asked() with { Command = ControlProtocol.ClusterStop };
+        var stop = new ClusterStopRequest();
         var waiting = await Waiting.BeginAsync(served.Client, stop, Test, new Hurry());
         var after = Showing(Running with { Phase = SlotPhase.Free, Owner = null });
         served.Source.Shown = after with { Nodes = [after.Nodes[0], after.Nodes[1] with { Status = NodeStatus.Down }] };
@@ -296,8 +298,7 @@ public sealed class WaitingTests
         return missed;
     }
 
-    private static ControlRequest Asked() =>
-        new(ControlProtocol.Version, ControlProtocol.ResourceRestart, Resource: "service:other@n1");
+    private static ResourceRestartRequest Asked() => new("service:other@n1");
 
     private static ClusterStatus Showing(SlotLine slot) => FakeDaemon.Status with
     {

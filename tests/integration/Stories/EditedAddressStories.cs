@@ -3,6 +3,7 @@ using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
@@ -49,7 +50,7 @@ public sealed class EditedAddressStories
         foreach (var host in cluster.Network.Hosts) await cluster.Network.PartitionAsync([host], cluster.Network.Hosts.Where(h => h != host), Test);
         var cut = Stopwatch.GetTimestamp();
         await cluster.UntilAllAsync("all hear each other", s => s.Nodes.All(n => n.Name == s.Cluster.Node || n.HeardMs < Stopwatch.GetElapsedTime(cut).TotalMilliseconds), Test);
-        var answer = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn), Test);
+        var answer = await cluster.Daemons[0].Control.CommandAsync(new MaintenanceOnRequest(), Test);
         Assert.True(answer.Outcome == CommandOutcome.Committed, string.Join('\n', answer.Lines));
         var after = await cluster.UntilAllAsync("the log has reached every node", s => s.Cluster.InMaintenance, Test);
         Assert.Equal(before, ClusterOfHosts.Tokens(after));

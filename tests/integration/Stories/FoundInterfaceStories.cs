@@ -1,5 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
@@ -68,7 +68,7 @@ public sealed class FoundInterfaceStories
                 daemon.Host, $"ip link add own0 up type bridge; ip address add {Web}/32 dev {device}", Test);
         }
 
-        var standby = new ControlRequest(ControlProtocol.Version, ControlProtocol.NodeStandby, Node: home.Name);
+        var standby = new NodeStandbyRequest(home.Name);
         await home.Control.CommandAsync(standby, Test);
 
         await cluster.UntilAllAsync("node2 runs it", s => s.Slots is [{ IsRunning: true, Owner: "node2" }], Test);

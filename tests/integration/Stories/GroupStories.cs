@@ -1,7 +1,7 @@
 using Drcm.Integration.Tests.Node.Resources.Mounts;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
@@ -24,7 +24,8 @@ public sealed class GroupStories
         await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, Configuration(disk.Device), _ => { }, Test);
         await cluster.UntilAllAsync("the group is at home", s => IsOn(s, "node1"), Test);
 
-        var moved = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Node: "node2", Resource: "service:web1@node1"), Test);
+        var moved = await cluster.Daemons[0].Control.CommandAsync(new ResourceMoveRequest(
+            "service:web1@node1", "node2"), Test);
 
         Assert.Equal(["an operator wants group:site on node2"], moved.Lines);
         await cluster.UntilAllAsync("the group has moved", s => IsOn(s, "node2"), Test);

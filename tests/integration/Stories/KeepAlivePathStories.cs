@@ -1,6 +1,7 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
 using Xunit;
@@ -28,7 +29,7 @@ public sealed class KeepAlivePathStories
 
         Assert.Equal(0, (await cluster.Daemons[0].Host.RunAsync(["ip", "addr", "add", $"{First}/24", "dev", "eth1"], Test)).ExitCode);
         await cluster.UntilAsync(cluster.Daemons[0], "it is there", s => s.MissingAddresses.IsEmpty, Test);
-        var answer = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: Text(second: true)), Test);
+        var answer = await cluster.Daemons[0].Control.CommandAsync(new ConfigApplyRequest(Text(second: true)), Test);
         Assert.True(answer.Outcome == CommandOutcome.Committed, string.Join('\n', answer.Lines));
         await cluster.UntilAllAsync("every further address is heard", s => s.Nodes.All(n => n.Paths.All(p => p.IsAlive)) && s.Nodes.Count(n => n.Paths.Length == 2) == 2, Test);
 
@@ -48,7 +49,7 @@ public sealed class KeepAlivePathStories
         try
         {
             // The leader may have the command although its answer was lost on the dead path. Then it refuses the next one.
-            var answer = await daemon.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn), cancellationToken);
+            var answer = await daemon.Control.CommandAsync(new MaintenanceOnRequest(), cancellationToken);
             return answer.Outcome is CommandOutcome.Committed or CommandOutcome.Refused;
         }
         catch (ControlException)

@@ -2,7 +2,7 @@ using Drcm.Integration.Tests.Node.Resources.Mounts;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
@@ -36,7 +36,8 @@ public sealed class MountStories
         Assert.Equal(disk.Device, mounted.Output.Trim());
 
         // During a planned move, no node reports that somebody else has mounted the disk.
-        var moved = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Node: "node2", Resource: "filesystem:disk1@node1"), Test);
+        var moved = await cluster.Daemons[0].Control.CommandAsync(new ResourceMoveRequest(
+            "filesystem:disk1@node1", "node2"), Test);
         Assert.Equal(CommandOutcome.Committed, moved.Outcome);
         await cluster.UntilAllAsync("the other node has it", s => Disk(s) is { Phase: SlotPhase.Started, Owner: "node2" }, Test);
         var events = await ClusterOfHosts.EventsAsync(cluster.Daemons[0], Test);

@@ -1,7 +1,7 @@
 using Drcm.Chaos.Pairs;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -30,7 +30,7 @@ public sealed class PairStories
         }
 
         // The log also uses the other address.
-        var answer = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn), Test);
+        var answer = await cluster.Daemons[0].Control.CommandAsync(new MaintenanceOnRequest(), Test);
         Assert.Equal(CommandOutcome.Committed, answer.Outcome);
         await cluster.NothingHasMovedAsync(ClusterOfHosts.Tokens(before), cluster.Daemons[1], Test);
     }

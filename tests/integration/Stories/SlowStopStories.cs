@@ -3,7 +3,7 @@ using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
@@ -36,10 +36,10 @@ public sealed class SlowStopStories
             ClusterTiming.Calm, Configuration(Unrelated), host => HostFiles.WriteScript(host, "systemctl", Systemctl), Test, site: Site);
         await cluster.UntilAllAsync("all run at home", ClusterOfHosts.IsAtHome, Test);
 
-        await CommandAsync(cluster, ControlProtocol.NodeStandby);
+        await CommandAsync(cluster, new NodeStandbyRequest("node1"));
         await OthersMoveFirstAsync(cluster, "node1", "node2");
 
-        await CommandAsync(cluster, ControlProtocol.NodeActivate);
+        await CommandAsync(cluster, new NodeActivateRequest("node1"));
         await OthersMoveFirstAsync(cluster, "node2", "node1");
     }
 
@@ -52,7 +52,7 @@ public sealed class SlowStopStories
             ClusterTiming.Calm, Configuration(), host => HostFiles.WriteScript(host, "systemctl", Systemctl), Test, site: Site);
         await cluster.UntilAllAsync("all run at home", ClusterOfHosts.IsAtHome, Test);
 
-        await CommandAsync(cluster, ControlProtocol.NodeStandby);
+        await CommandAsync(cluster, new NodeStandbyRequest("node1"));
         await EndSlowStopAsync(cluster, "node1");
         await cluster.UntilAllAsync("all run on node2", s => s.Slots.All(o => o.Phase == SlotPhase.Started && o.Owner == "node2"), Test);
 
@@ -76,9 +76,9 @@ public sealed class SlowStopStories
         await cluster.UntilAllAsync($"the slow service runs on {to}", s => IsOn(s, "service:slow@node1", to), Test);
     }
 
-    private static async Task CommandAsync(ClusterOfHosts cluster, string command)
+    private static async Task CommandAsync(ClusterOfHosts cluster, ControlRequest request)
     {
-        var result = await cluster.Daemons[0].Control.CommandAsync(new ControlRequest(ControlProtocol.Version, command, Node: "node1"), Test);
+        var result = await cluster.Daemons[0].Control.CommandAsync(request, Test);
         Assert.Equal(CommandOutcome.Committed, result.Outcome);
     }
 

@@ -61,7 +61,7 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
         try
         {
             var began = Stopwatch.GetTimestamp();
-            var standby = options.Ending(options.OfNode(ControlProtocol.NodeStandby));
+            var standby = options.Ending(new NodeStandbyRequest(options.Node));
             var answer = await client.CommandAsync(standby, CancellationToken.None);
             if (answer.Outcome == CommandOutcome.Refused) return [.. answer.Lines];
             if (answer.Outcome != CommandOutcome.Committed)

@@ -10,11 +10,6 @@ internal sealed record DrillOptions(
     string Node, ImmutableArray<string> Probes, TimeSpan Hold, TimeSpan Grace, TimeSpan Timeout, bool IsForced)
 {
     /// <summary>The same request with an end, so that it does not outlast a drill that is killed.</summary>
-    public ControlRequest Ending(ControlRequest request)
-    {
-        var now = DateTimeOffset.Now;
-        return request with { Command = ControlProtocol.WithEnd(request.Command), At = now, Until = now + Timeout };
-    }
-
-    public ControlRequest OfNode(string command) => new(ControlProtocol.Version, command, Node: Node);
+    public ExpiringRequest Ending(ExpiringRequest request) =>
+        request with { End = RequestEnd.After(Timeout, DateTimeOffset.Now) };
 }

@@ -26,7 +26,7 @@ internal sealed record DrillPlan(
         var health = Health.Of(status);
         if (health.Level == HealthLevel.Critical) return new DrillPlan(status, null, [.. health.Sentences], []);
         if (WhyNot(status, options.Node) is { } whyNot) return new DrillPlan(status, null, [whyNot], []);
-        var standby = options.OfNode(ControlProtocol.NodeStandby);
+        var standby = new NodeStandbyRequest(options.Node);
         var ending = await foretell(options.Ending(standby));
         if (!ending.Refused.IsEmpty)
             return new DrillPlan(status, null, [.. ending.Refused.Select(Obstacle)], []);

@@ -12,8 +12,7 @@ internal static class DrillTimes
     {
         try
         {
-            var request =
-                new ControlRequest(ControlProtocol.Version, ControlProtocol.Events, plan.Before.Cluster.Applied);
+            var request = new EventsRequest(After: plan.Before.Cluster.Applied);
             var events =
                 await client.EventsAsync(request, CancellationToken.None).Where(e => e.IsEffective).ToListAsync();
             if (turn == 0) turn = events.Find(e => e.Event == "node.activated")?.Index ?? long.MaxValue;

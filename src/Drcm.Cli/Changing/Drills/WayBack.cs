@@ -85,7 +85,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
 
     private async Task ActivateAsync()
     {
-        var answer = await SendAsync(options.OfNode(ControlProtocol.NodeActivate));
+        var answer = await SendAsync(new NodeActivateRequest(options.Node));
         (_isActivated, ActivatedAt) = (true, answer.Index);
     }
 
@@ -115,7 +115,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
             if (until <= DateTimeOffset.Now) continue;
             var move = Move(slot.Slot, slot.MoveTarget);
             var answer = await SendAsync(
-                until is null ? move : move with { Command = ControlProtocol.ResourceMoveUntil, Until = until });
+                until is null ? move : move with { End = new RequestEnd(until.Value) });
             if (!IsDone(answer))
                 problems.Add($"The move of {slot.Slot} is no longer requested: {string.Join("; ", answer.Lines)}");
         }
@@ -151,8 +151,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     private static bool IsDone(CommandAnswer answer) =>
         answer.Outcome == CommandOutcome.Committed || answer.Refusal == RefusalCode.Unchanged.Word();
 
-    private static ControlRequest Move(string slot, string? node) =>
-        new(ControlProtocol.Version, ControlProtocol.ResourceMove, Node: node, Resource: slot);
+    private static ResourceMoveRequest Move(string slot, string? node) => new(slot, node);
 
     private static bool NeedsMove(DrillView view, ForecastOwnerLine moving) => view.Now(moving) is { } slot
         && slot.MoveTarget != moving.Before && (slot.Owner != moving.Before || slot.Phase == SlotPhase.Revoked);

@@ -19,7 +19,7 @@ internal static class InviteCommand
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
             var (now, life) = (DateTimeOffset.Now, LifeOf(parsed.GetValue(lasts)));
-            var request = ControlClient.Request(ControlProtocol.NodeInvite) with { At = now, Until = now + life };
+            var request = new NodeInviteRequest(now, now + life);
             var invitation = await client.OneAsync(request, a => a.Invitation, cancellationToken);
             if (parsed.GetValue(json))
                 Console.WriteLine(JsonSerializer.Serialize(invitation, ControlJson.Default.Invitation));

@@ -4,15 +4,18 @@ namespace Drcm.Cli.Replicas.Directories;
 /// <c>key=value</c>.</summary>
 internal static class ListCommands
 {
-    public static Command Begin() => Asking("begin", "for scripts: whether this node may push a list to the other node", null, ControlProtocol.SyncBegin);
+    public static Command Begin() => Asking(
+        "begin", "for scripts: whether this node may push a list to the other node", null,
+        p => new SyncBeginRequest(p));
 
     public static Command End()
     {
         var token = new Option<long>("--token") { Description = "from begin", Required = true };
-        return Asking("end", "for scripts: the push of a list is complete", token, ControlProtocol.SyncEnd);
+        return Asking("end", "for scripts: the push of a list is complete", token, p => new SyncEndRequest(p));
     }
 
-    private static Command Asking(string name, string description, Option<long>? token, string what)
+    private static Command Asking(
+        string name, string description, Option<long>? token, Func<SyncRequest, DirectoryRequest> requestOf)
     {
         var list = new Argument<string>("LIST") { Description = "as in LIST_sync_list.sh" };
         var primary = new Argument<string>("PRIMARY") { Description = "keep_alive_ip, hostname or nodename of the primary node" };
@@ -42,7 +45,7 @@ internal static class ListCommands
                 Token: token is null ? 0 : parsed.GetValue(token), SetsAside: parsed.GetValue(setsAside),
                 Directory: parsed.GetValue(directory) ?? "", User: parsed.GetValue(user) ?? "root",
                 NewList: parsed.GetValue(newList), Rules: parsed.GetValue(rules) ?? "");
-            await foreach (var answer in client.SyncAsync(what, request, cancellationToken))
+            await foreach (var answer in client.AllAsync(requestOf(request), cancellationToken))
             {
                 if (answer.Grant is { } grant) Print(grant);
             }

@@ -13,7 +13,7 @@ internal static class SyncCommand
     {
         var command = new Command("status", "the directories that this node pushes, their targets and results; use it on the owner");
         var json = CommonOptions.Json();
-        return Asking(command, json, _ => new SyncRequest(), ControlProtocol.SyncStatus);
+        return Asking(command, json, _ => new SyncStatusRequest(new SyncRequest()));
     }
 
     private static Command Run()
@@ -26,16 +26,17 @@ internal static class SyncCommand
         };
         var command = new Command("run", "push a directory now and wait for the end; use it on the owner") { name, dryRun, overwrite };
         return Asking(
-            command, CommonOptions.Json(), parsed => new SyncRequest(parsed.GetRequiredValue(name), parsed.GetValue(dryRun), parsed.GetValue(overwrite)), ControlProtocol.SyncRun);
+            command, CommonOptions.Json(), parsed => new SyncRunRequest(
+                new SyncRequest(parsed.GetRequiredValue(name), parsed.GetValue(dryRun), parsed.GetValue(overwrite))));
     }
 
-    private static Command Asking(Command command, Option<bool> json, Func<ParseResult, SyncRequest> request, string what)
+    private static Command Asking(Command command, Option<bool> json, Func<ParseResult, DirectoryRequest> request)
     {
         command.Options.Add(json);
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
             var lines = new List<SyncLine>();
-            await foreach (var answer in client.SyncAsync(what, request(parsed), cancellationToken))
+            await foreach (var answer in client.AllAsync(request(parsed), cancellationToken))
             {
                 if (answer.Sync is { } line) lines.Add(line);
             }

@@ -16,7 +16,7 @@ internal static class DrbdAcceptLossCommand
         const string explanation = "let a node take over although its copy lacks the newest writes, because the node that has them is lost";
         return new Command("accept-loss", explanation) { disk, node, yes }.Moving(async (parsed, client, cancellationToken) =>
         {
-            var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.DiskAcceptLoss, Name: parsed.GetRequiredValue(disk), Node: parsed.GetRequiredValue(node));
+            var request = new DiskAcceptLossRequest(parsed.GetRequiredValue(disk), parsed.GetRequiredValue(node));
             // Scripts for earlier releases call it without --yes.
             if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run") && !Console.IsInputRedirected) Ask(await client.ForecastAsync(request, cancellationToken));
             return request;

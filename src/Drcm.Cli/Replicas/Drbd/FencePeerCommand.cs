@@ -19,7 +19,7 @@ internal static class FencePeerCommand
         var (disk, peer) = (Environment.GetEnvironmentVariable("DRBD_RESOURCE"), Environment.GetEnvironmentVariable("DRBD_PEER") ?? Environment.GetEnvironmentVariable("DRBD_PEERS"));
         if (string.IsNullOrEmpty(disk))
             throw new ControlException("DRBD_RESOURCE is not set", $"let DRBD call this: handlers {{ fence-peer \"/usr/bin/{DrbdFile.Handler}\"; }}", ExitCodes.Usage);
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.DiskFence, Name: disk, Node: peer ?? "");
+        var request = new DiskFenceRequest(disk, peer ?? "");
         for (var told = ""; ; await Task.Delay(Pause, cancellationToken))
         {
             var answer = await AskAsync(client, request, cancellationToken);

@@ -13,7 +13,7 @@ internal static class OtherDatabases
     public static async Task AskAsync(
         ControlClient client, string name, string node, bool isDryRun, bool isSure, CancellationToken cancellationToken)
     {
-        var request = ControlClient.Request(ControlProtocol.PostgresOtherData, name) with { Node = node };
+        var request = new PostgresOtherDataRequest(name, node);
         if (await FindAsync(client, request, cancellationToken) is not { Others: [var host] }) return;
         var danger = $"{node} has OTHER DATABASES ({Words.Size(host.Bytes)}) in {host.Directory}. Their server is "
             + "stopped, and they are set aside until you remove them.";
@@ -28,17 +28,14 @@ internal static class OtherDatabases
     public static async Task AgreeAsync(
         ControlClient client, string name, PostgresHost host, string? job, CancellationToken cancellationToken)
     {
-        var request = ControlClient.Request(ControlProtocol.PostgresAgree, name) with
-        {
-            Node = host.Node, Words = [host.DataName], Type = job,
-        };
+        var request = new PostgresAgreeRequest(name, host.Node, host.DataName, job);
         if (await client.CommandAsync(request, cancellationToken) is { Outcome: not CommandOutcome.Committed } answer)
             throw new ControlException($"refused: {string.Join("; ", answer.Lines)}", "", ExitCodes.Failed);
     }
 
     /// <returns>Null: the daemon is of a release that does not know the question.</returns>
     private static async Task<PostgresPlan?> FindAsync(
-        ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+        ControlClient client, PostgresOtherDataRequest request, CancellationToken cancellationToken)
     {
         try
         {

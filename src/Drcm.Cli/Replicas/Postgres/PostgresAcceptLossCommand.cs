@@ -20,8 +20,8 @@ internal static class PostgresAcceptLossCommand
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
         return new Command("accept-loss", Explanation) { nickname, node, yes }.Moving(async (parsed, client, cancellationToken) =>
         {
-            var request = new ControlRequest(
-                ControlProtocol.Version, ControlProtocol.PostgresAcceptLoss, Name: parsed.GetRequiredValue(nickname), Node: parsed.GetRequiredValue(node));
+            var request = new PostgresAcceptLossRequest(
+                parsed.GetRequiredValue(nickname), parsed.GetRequiredValue(node));
             if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run")) Ask(await client.ForecastAsync(request, cancellationToken));
             return request;
         });

@@ -6,7 +6,7 @@ internal static class PostgresCommand
     public static Command Create() => CommandAction.Family(
         "postgres", "PostgreSQL with streaming standbys ([CM_POSTGRES]): its copies, and what a takeover would lose",
         PostgresInitCommand.Create(), PostgresStatusCommand.Create(), PostgresJobCommands.Reload(),
-        PostgresJobCommands.Restart(), PostgresJobCommands.Switchover(), PostgresJobCommands.Reinit(),
+        PostgresJobCommands.Restart(), PostgresSwitchoverCommand.Create(), PostgresJobCommands.Reinit(),
         PostgresRestoreCommand.Create(), PostgresUpgradeCommand.Create(),
         PostgresAcceptLossCommand.Create());
 }

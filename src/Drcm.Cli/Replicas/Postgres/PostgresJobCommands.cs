@@ -20,8 +20,12 @@ internal static class PostgresJobCommands
         });
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
-            if (parsed.GetValue<bool>(All)) return await RunAsync(parsed, client, Request(parsed), cancellationToken);
-            if (parsed.GetValue<bool>(DryRun))
+            if (parsed.GetValue<bool>(All))
+            {
+                var request = new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Restart);
+                return await RunAsync(parsed, client, request, cancellationToken);
+            }
+            if (IsDryRun(parsed))
                 throw new ControlException(
                     $"{DryRun} needs {All}", "without it, only this node restarts", ExitCodes.Usage);
             var answer = await client.RestartPostgresAsync(NicknameIn(parsed), cancellationToken);
@@ -32,11 +36,8 @@ internal static class PostgresJobCommands
     public static Command Reload() => Create(
         DatabaseJobs.Reload,
         "check the settings on each node, the standbys first, and have PostgreSQL read them. Ends at the first fault")
-        .Asking((parsed, client, cancellationToken) => RunAsync(parsed, client, Request(parsed), cancellationToken));
-
-    public static Command Switchover() => OfNode(
-        Create(DatabaseJobs.Switchover, "move the primary to a standby. No row is lost, and no request stays behind"),
-        new Argument<string?>(Node) { Description = "default: the first that can", Arity = ArgumentArity.ZeroOrOne });
+        .Asking((parsed, client, stop) =>
+            RunAsync(parsed, client, new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reload), stop));
 
     public static Command Reinit()
     {
@@ -49,8 +50,9 @@ internal static class PostgresJobCommands
         {
             var named = parsed.GetRequiredValue(node);
             await OtherDatabases.AskAsync(
-                client, NicknameIn(parsed), named, parsed.GetValue<bool>(DryRun), parsed.GetValue(yes), stop);
-            return await RunAsync(parsed, client, Request(parsed) with { Node = named }, stop);
+                client, NicknameIn(parsed), named, IsDryRun(parsed), parsed.GetValue(yes), stop);
+            var request = new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reinit, named);
+            return await RunAsync(parsed, client, request, stop);
         });
     }
 
@@ -61,35 +63,23 @@ internal static class PostgresJobCommands
         CommonOptions.Json(),
     };
 
-    private static Command OfNode(Command command, Argument<string?> node)
-    {
-        command.Arguments.Add(node);
-        return command.Asking((parsed, client, stop) =>
-            RunAsync(parsed, client, Request(parsed) with { Node = parsed.GetValue(node) }, stop));
-    }
-
     private static string NicknameIn(ParseResult parsed) =>
         parsed.GetRequiredValue<string>(Nickname) is var name
         && ResourceId.TryParse(name, out var id) && id.Kind == ResourceKind.Postgres
             ? id.Nickname
             : name;
 
-    /// <summary>The job that has the name of the command.</summary>
-    public static ControlRequest Request(ParseResult parsed)
-    {
-        var word = parsed.GetValue<bool>(DryRun) ? ControlProtocol.DatabaseJobPlan : ControlProtocol.DatabaseJob;
-        return ControlClient.Request(word) with
-        {
-            Type = parsed.CommandResult.Command.Name,
-            Resource = new ResourceId(ResourceKind.Postgres, NicknameIn(parsed)).ToString(),
-        };
-    }
+    /// <summary>The database that the command names, as <c>kind:nickname</c>.</summary>
+    public static string DatabaseIn(ParseResult parsed) =>
+        new ResourceId(ResourceKind.Postgres, NicknameIn(parsed)).ToString();
 
-    /// <summary>Prints the progress and the result of a job.</summary>
+    public static bool IsDryRun(ParseResult parsed) => parsed.GetValue<bool>(DryRun);
+
+    /// <summary>Sends a job, or its dry run, and prints the progress and the result.</summary>
     public static async Task<int> RunAsync(
-        ParseResult parsed, ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+        ParseResult parsed, ControlClient client, DatabaseJobRequest request, CancellationToken cancellationToken)
     {
-        var (isPlan, isJson) = (parsed.GetValue<bool>(DryRun), parsed.GetValue<bool>(Json));
+        var (isPlan, isJson) = (IsDryRun(parsed), parsed.GetValue<bool>(Json));
         var hasBegun = false;
         void Show(string progress)
         {
@@ -98,7 +88,7 @@ internal static class PostgresJobCommands
         }
         try
         {
-            var answer = await client.JobAsync(request, Show, cancellationToken);
+            var answer = await client.JobAsync(request with { IsDryRun = isPlan }, Show, cancellationToken);
             if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
             else Print(answer, isPlan, hasBegun);
             return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;

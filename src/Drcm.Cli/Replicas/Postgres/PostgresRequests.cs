@@ -11,15 +11,15 @@ internal static class PostgresRequests
     public static Task<PostgresPlan> PostgresPlanAsync(
         this ControlClient client, string name, CancellationToken cancellationToken) =>
         client.OneAsync(
-            ControlClient.Request(ControlProtocol.PostgresPreview, name), a => a.Postgres, cancellationToken);
+            new PostgresPreviewRequest(name), a => a.Postgres, cancellationToken);
 
     /// <summary>Begins a replicated database with the data of the node.</summary>
     public static Task<CommandAnswer> InitPostgresAsync(
         this ControlClient client, string name, CancellationToken cancellationToken) =>
-        client.CommandAsync(ControlClient.Request(ControlProtocol.PostgresInit, name), cancellationToken);
+        client.CommandAsync(new PostgresInitRequest(name), cancellationToken);
 
     /// <summary>Restarts the standby of the node.</summary>
     public static Task<CommandAnswer> RestartPostgresAsync(
         this ControlClient client, string name, CancellationToken cancellationToken) =>
-        client.CommandAsync(ControlClient.Request(ControlProtocol.PostgresRestart, name), cancellationToken);
+        client.CommandAsync(new PostgresRestartRequest(name), cancellationToken);
 }

@@ -31,24 +31,24 @@ internal static class PostgresRestoreCommand
         foreach (var option in (Option[])[to, from, discard, yes]) command.Options.Add(option);
         return command.Asking(async (parsed, client, stop) =>
         {
-            var request = PostgresJobCommands.Request(parsed) with
-            {
-                At = TimeOf(parsed.GetValue(to)),
-                File = parsed.GetValue(from) is { Length: > 0 } folder ? Path.GetFullPath(folder).TrimEnd('/') : null,
-            };
+            var request = new RestoreRequest(
+                PostgresJobCommands.DatabaseIn(parsed),
+                DatabaseJobs.Restore,
+                TimeOf(parsed.GetValue(to)),
+                parsed.GetValue(from) is { Length: > 0 } folder ? Path.GetFullPath(folder).TrimEnd('/') : null);
             var isDiscard = parsed.GetValue(discard);
-            if (isDiscard ? request.At is not null : request.At is null == request.File is null)
+            if (isDiscard ? request.Time is not null : request.Time is null == request.Folder is null)
                 throw new ControlException("restore needs one of --to, --from and --discard", "", ExitCodes.Usage);
 
             Task<int> RunAsync(string job) =>
-                PostgresJobCommands.RunAsync(parsed, client, request with { Type = job }, stop);
+                PostgresJobCommands.RunAsync(parsed, client, request with { Job = job }, stop);
 
             if (isDiscard) return await RunAsync(DatabaseJobs.DiscardRestored);
-            if (!parsed.GetValue(yes) && request.Command != ControlProtocol.DatabaseJobPlan)
+            if (!parsed.GetValue(yes) && !PostgresJobCommands.IsDryRun(parsed))
             {
                 if (await RunAsync(DatabaseJobs.Restore) is not ExitCodes.Success and var failure) return failure;
                 Confirmation.Ask(
-                    "postgres restore", $"All rows that {request.Resource} has beyond these data are given up.", Word,
+                    "postgres restore", $"All rows that {request.Database} has beyond these data are given up.", Word,
                     "that on all nodes", "look at the rows, then run the command that replaces it with --yes");
             }
             return await RunAsync(DatabaseJobs.UseRestored);

@@ -20,18 +20,19 @@ internal static class PostgresUpgradeCommand
         foreach (var option in (Option[])[check, yes]) command.Options.Add(option);
         return command.Asking(async (parsed, client, stop) =>
         {
-            var request = PostgresJobCommands.Request(parsed) with { Name = parsed.GetRequiredValue(version) };
+            var request = new UpgradeRequest(
+                PostgresJobCommands.DatabaseIn(parsed), DatabaseJobs.Upgrade, parsed.GetRequiredValue(version));
 
             Task<int> RunAsync(string job) =>
-                PostgresJobCommands.RunAsync(parsed, client, request with { Type = job }, stop);
+                PostgresJobCommands.RunAsync(parsed, client, request with { Job = job }, stop);
 
             if (parsed.GetValue(check)) return await RunAsync(DatabaseJobs.CheckUpgrade);
-            if (!parsed.GetValue(yes) && request.Command != ControlProtocol.DatabaseJobPlan)
+            if (!parsed.GetValue(yes) && !PostgresJobCommands.IsDryRun(parsed))
             {
                 if (await RunAsync(DatabaseJobs.CheckUpgrade) is not ExitCodes.Success and var failure) return failure;
                 Confirmation.Ask(
                     "postgres upgrade", "After the point of no return, the way back loses all new rows.",
-                    DatabaseJobs.Upgrade, $"that {request.Resource} stops now", "read the plan, then add --yes");
+                    DatabaseJobs.Upgrade, $"that {request.Database} stops now", "read the plan, then add --yes");
             }
             return await RunAsync(DatabaseJobs.Upgrade);
         });

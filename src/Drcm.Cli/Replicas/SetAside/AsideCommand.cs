@@ -49,7 +49,7 @@ internal static class AsideCommand
                     "aside remove", Entry(line, status.At) + danger.TrimEnd(), "delete", "that nobody needs them",
                     "look at the data, then give --yes");
             }
-            return new ControlRequest(ControlProtocol.Version, ControlProtocol.AsideRemove, Node: name, File: place);
+            return new AsideRemoveRequest(name, place);
         });
     }
 

@@ -24,12 +24,13 @@ internal sealed class EndOptions
     }
 
     /// <returns>The same request with its end, if there is one.</returns>
-    public ControlRequest Limit(ParseResult parsed, ControlRequest request)
+    public T Limit<T>(ParseResult parsed, T request)
+        where T : ExpiringRequest
     {
         var now = DateTimeOffset.Now;
         if (Until(parsed, now) is not { } until) return request;
         DateTimeOffset? begin = parsed.GetValue(_for) is null ? null : now;
-        return request with { Command = ControlProtocol.WithEnd(request.Command), Until = until, At = begin };
+        return request with { End = new RequestEnd(until, begin) };
     }
 
     /// <returns>Null: neither option was given.</returns>

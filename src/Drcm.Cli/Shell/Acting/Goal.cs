@@ -20,7 +20,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         var tokens = before.Slots.ToDictionary(s => s.Slot, s => s.Token);
         var named = before.Slots.Where(s => IsNamed(request, s)).ToArray();
         // The forecast expects that what fails goes on failing. Whoever clears the failures has mended their cause.
-        if (request.Command == ControlProtocol.ResourceClear && named.Where(s => s.IsFailing).ToArray() is [_, ..] bad)
+        if (request is ResourceClearRequest && named.Where(s => s.IsFailing).ToArray() is [_, ..] bad)
             return [.. bad.Select(slot => new Goal(slot.Slot, null, 0) { IsAnywhere = true })];
         // What ends by itself later is no part of the effect. What cannot start anywhere does not count either, unless
         // the command is about it.
@@ -34,10 +34,10 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         foreach (var slot in named)
         {
             // The forecast may already know that the command cannot do what it says.
-            if (Wanted(request, slot) is { } node) goals[slot.Slot] = new Goal(slot.Slot, node, 0);
-            else if (request.Command == ControlProtocol.ClusterStop) goals[slot.Slot] = new Goal(slot.Slot, null, 0);
+            if (request is ResourceMoveRequest { Target: { } node }) goals[slot.Slot] = new Goal(slot.Slot, node, 0);
+            else if (request is ClusterStopRequest) goals[slot.Slot] = new Goal(slot.Slot, null, 0);
         }
-        if (request.Command is not (ControlProtocol.ClusterStart or ControlProtocol.ResourceStart))
+        if (request is not (ClusterStartRequest or ResourceStartRequest))
             return [.. goals.Values];
         // A start names no node, and that of a database is chosen only when its standbys have reported.
         var stopped = before.Slots.Where(s => !s.IsRunning && !s.IsUnconfirmed).Select(s => s.Slot)
@@ -93,9 +93,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
     }
 
     private static bool IsNamed(ControlRequest request, SlotLine slot) =>
-        request.Command is ControlProtocol.ClusterStop or ControlProtocol.ClusterStart
-        || (request.Resource is { } name && (name == slot.Slot || name == slot.Resource || name == slot.Group));
-
-    private static string? Wanted(ControlRequest request, SlotLine slot) =>
-        request.Command is ControlProtocol.ResourceMove or ControlProtocol.ResourceMoveUntil ? request.Node : null;
+        request is ClusterStopRequest or ClusterStartRequest
+        || (request is IResourceRequest { Resource: { } name }
+            && (name == slot.Slot || name == slot.Resource || name == slot.Group));
 }

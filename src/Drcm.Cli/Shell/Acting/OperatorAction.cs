@@ -16,7 +16,7 @@ internal static class OperatorAction
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
             var asked = await request(parsed, client, cancellationToken);
-            return Report(await client.CommandAsync(asked, cancellationToken), parsed.GetValue(json), asked.Until);
+            return Report(await client.CommandAsync(asked, cancellationToken), parsed.GetValue(json), EndOf(asked));
         });
     }
 
@@ -42,13 +42,21 @@ internal static class OperatorAction
             var answer = await client.CommandAsync(asked, cancellationToken);
             answer = answer with { Lines = [.. answer.Lines.Select(names.In)] };
             return waiting is null
-                ? Report(answer, isJson, asked.Until)
-                : await waiting.EndAsync(answer, isJson, a => Report(a, isJson, asked.Until, true), cancellationToken);
+                ? Report(answer, isJson, EndOf(asked))
+                : await waiting.EndAsync(answer, isJson, a => Report(a, isJson, EndOf(asked), true), cancellationToken);
         });
     }
 
     public static Command Moving(this Command command, Func<ParseResult, ControlRequest> request) =>
         command.Moving((parsed, _, _) => Task.FromResult(request(parsed)));
+
+    /// <summary>The time at which the effect of a request ends by itself; null: it does not.</summary>
+    private static DateTimeOffset? EndOf(ControlRequest request) => request switch
+    {
+        ExpiringRequest expiring => expiring.End?.Until,
+        AlertsSilenceRequest silence => silence.Until,
+        _ => null,
+    };
 
     public static Option<bool> DryRun() => new("--dry-run") { Description = "change nothing; show every stop and start that would follow, and how long resources are away" };
 

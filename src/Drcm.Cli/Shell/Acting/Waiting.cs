@@ -47,7 +47,7 @@ internal sealed class Waiting
         var before = await client.StatusAsync(cancellationToken);
         return new Waiting(client, Goal.Of(request, forecast, before), clock ?? TimeProvider.System)
         {
-            IsClusterStop = request.Command == ControlProtocol.ClusterStop,
+            IsClusterStop = request is ClusterStopRequest,
         };
     }
 

@@ -13,7 +13,7 @@ internal static class RequestSize
     /// <returns>Null: the file fits into a request.</returns>
     public static string? WhyTooLarge(string file)
     {
-        var request = ControlClient.Request(ControlProtocol.ConfigApply) with { File = file };
+        var request = new ConfigApplyRequest(file);
         var bytes = JsonSerializer.SerializeToUtf8Bytes(request, ControlJson.Default.ControlRequest).Length;
         return bytes + SpareBytes <= ControlProtocol.RequestBytesMax ? null
             : $"the file is too large for drcm config apply: it needs {bytes + SpareBytes} bytes in a request, "

@@ -11,7 +11,8 @@ internal sealed class EventTail(ControlClient client, Action<ControlException> o
     public TimeSpan Pace { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <exception cref="ControlException">The daemon refused the request. Or it is unreachable, and either events are not followed or it was never reached.</exception>
-    public async IAsyncEnumerable<EventLine> ReadAsync(ControlRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<EventLine> ReadAsync(
+        EventsRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         (long Index, int Ordinal) newest = (0, -1);
         var wasReached = false;

@@ -25,15 +25,13 @@ internal static class EventsCommand
         foreach (var option in new Option[] { follow, last, since, until, after, resource, node, type, json }) tail.Options.Add(option);
         tail.Asking(async (parsed, client, cancellationToken) =>
         {
-            var request = new ControlRequest(
-                ControlProtocol.Version,
-                ControlProtocol.Events,
+            var request = new EventsRequest(
                 After: After(parsed.GetValue(after)),
                 Follow: parsed.GetValue(follow),
                 Since: TimeArgument.Of("--since", parsed.GetValue(since)),
+                Until: TimeArgument.Of("--until", parsed.GetValue(until), TimeRange.Any),
                 Node: parsed.GetValue(node),
                 Resource: parsed.GetValue(resource),
-                Until: TimeArgument.Of("--until", parsed.GetValue(until), TimeRange.Any),
                 Type: parsed.GetValue(type));
             if (EventNamesKnown.Type(request.Type) is { } unknown) throw Refusal(unknown);
             request = request with { Last = Last(parsed.GetValue(last), isBounded: request.Since is not null || parsed.GetValue(after) is not null) };
@@ -42,14 +40,15 @@ internal static class EventsCommand
         return new Command("events", "every decision of the cluster, with its reason") { tail };
     }
 
-    private static async Task<int> PrintAsync(ControlClient client, ControlRequest request, bool asJson, CancellationToken cancellationToken)
+    private static async Task<int> PrintAsync(
+        ControlClient client, EventsRequest request, bool asJson, CancellationToken cancellationToken)
     {
         UnknownName? unknown = null;
         if (request.Node is not null || request.Resource is not null)
         {
             var (status, filter) = (await client.StatusAsync(cancellationToken), EventFilter.Of(request));
             unknown = EventNamesKnown.Subject(filter, status);
-            request = request with { Words = filter.In(status).Members };
+            request = request with { GroupMembers = filter.In(status).Members };
         }
         if (unknown is not null && request.Follow) throw Refusal(unknown);
         var inColour = Terminal.HasColour;

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Drcm.Node.History.LogTool;
 using Drcm.Node.Host.Network;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.History.AuditTool;
 
@@ -10,9 +11,9 @@ namespace Drcm.Node.History.AuditTool;
 internal static class DaemonAsk
 {
     /// <exception cref="ControlException">The daemon does not answer, or refuses.</exception>
-    public static Task<AuditAnswer> AskAsync(string runDir, string command) =>
+    public static Task<AuditAnswer> AskAsync(string runDir, ControlRequest request) =>
         SocketIn(runDir, "a drcmd runs on this spool and does not answer")
-            .OneAsync(new ControlRequest(ControlProtocol.Version, command), a => a.Audit, CancellationToken.None);
+            .OneAsync(request, a => a.Audit, CancellationToken.None);
 
     /// <summary>Prints a report that the daemon makes. It looks as if it had been made here.</summary>
     /// <exception cref="UsageException">The history knows no such resource or node.</exception>
@@ -20,7 +21,7 @@ internal static class DaemonAsk
     public static async Task ReportAsync(string runDir, string[] words, TextWriter output)
     {
         var socket = SocketIn(runDir, "you may not read the history, and its daemon cannot be asked");
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.AuditReport, Words: [.. words]);
+        var request = new AuditReportRequest([.. words]);
         try
         {
             await foreach (var answer in socket.AskAsync(request, CancellationToken.None))

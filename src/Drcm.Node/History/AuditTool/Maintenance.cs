@@ -2,6 +2,7 @@ using Drcm.Node.History.Audit;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.History.AuditTool;
 
@@ -11,8 +12,8 @@ internal static class Maintenance
     public static async Task<AuditAnswer> RunAsync(string verb, AuditPlace place)
     {
         using var held = DaemonLocks.TryTakeSpoolToRead(place.SpoolDir);
-        var command = verb == "verify" ? ControlProtocol.AuditVerify : ControlProtocol.AuditRebuild;
-        if (held is null) return await DaemonAsk.AskAsync(place.RunDir, command);
+        ControlRequest request = verb == "verify" ? new AuditVerifyRequest() : new AuditRebuildRequest();
+        if (held is null) return await DaemonAsk.AskAsync(place.RunDir, request);
         return verb == "verify" ? await VerifyAsync(place) : Rebuild(place);
     }
 

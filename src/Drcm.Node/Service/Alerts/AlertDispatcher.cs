@@ -9,7 +9,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
 using Microsoft.Extensions.Logging;
@@ -116,18 +116,19 @@ internal sealed partial class AlertDispatcher(
             (delivery.Causes, delivery.Rising) = (_schedule.Causes, rising);
             ImmutableArray<(string Key, IncidentRecord Record)> owed = [.. mine.Where(i => i.Value.Owed.Contains(row.Label)).Select(i => (i.Key, i.Value))];
             if (await delivery.StepAsync(now, row, owed, cancellationToken) is not { } report) continue;
-            LogDelivery(row.Label, report.Type!, report.Reason!);
+            LogDelivery(row.Label, report.Outcome!, report.Detail!);
             await TellLogAsync(report, state.Level, cancellationToken);
         }
         foreach (var gone in _rows.Keys.Where(l => definition.Alerts.All(r => r.Label != l) && !_rows[l].IsBusy).ToArray()) _rows.Remove(gone);
     }
 
     /// <summary>Reports a result to the log. The next check finds out whether the log has it, and reports it again if not.</summary>
-    private async Task TellLogAsync(ControlRequest report, int level, CancellationToken cancellationToken)
+    private async Task TellLogAsync(AlertsDeliveredRequest report, int level, CancellationToken cancellationToken)
     {
         if (log.Leadership.Leader is null) return;
         // An older leader does not know disabled rows. Such a row is tried again with the next incident.
-        if (level < FeatureLevel.Second && report.Type == RowDelivery.Word(DeliveryOutcome.Disabled)) report = report with { Type = RowDelivery.Word(DeliveryOutcome.GivenUp) };
+        if (level < FeatureLevel.Second && report.Outcome == RowDelivery.Word(DeliveryOutcome.Disabled))
+            report = report with { Outcome = RowDelivery.Word(DeliveryOutcome.GivenUp) };
         try
         {
             await commands.RunAsync($"node:{identity.Id}", report, cancellationToken).WaitAsync(ProposalPatience, cancellationToken);

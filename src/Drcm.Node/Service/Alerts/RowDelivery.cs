@@ -4,7 +4,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Alerts;
 
@@ -26,7 +26,7 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
     public Task Running => sender.Running;
 
     /// <returns>The result to record in the log; null: none.</returns>
-    public async Task<ControlRequest?> StepAsync(
+    public async Task<AlertsDeliveredRequest?> StepAsync(
         TimeSpan now, AlertRow row, ImmutableArray<(string Key, IncidentRecord Record)> owed, CancellationToken cancellationToken)
     {
         var items = owed.ToDictionary(o => AlertItem.Of(o.Key, o.Record), o => o);
@@ -50,7 +50,8 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
     }
 
     /// <summary>The log records up to which index all alerts are sent. The result of a message therefore waits until all older ones have ended.</summary>
-    private ControlRequest? Settled(AlertRow row, Dictionary<AlertItem, (string Key, IncidentRecord Record)> items)
+    private AlertsDeliveredRequest? Settled(
+        AlertRow row, Dictionary<AlertItem, (string Key, IncidentRecord Record)> items)
     {
         if (_ended.Find(d => d.Outcome == DeliveryOutcome.Disabled) is { } disabled)
         {
@@ -65,14 +66,16 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
     private static LogIndex UpTo(Delivery delivery, Dictionary<AlertItem, (string Key, IncidentRecord Record)> items) =>
         delivery.Message.Items.Where(items.ContainsKey).Select(i => items[i].Record.RaisedAt).DefaultIfEmpty(LogIndex.None).Max();
 
-    private ControlRequest Report(AlertRow row, Delivery delivery, LogIndex upTo) =>
+    private AlertsDeliveredRequest Report(AlertRow row, Delivery delivery, LogIndex upTo) =>
         Report(self, row, upTo, delivery.Outcome, delivery.Outcome == DeliveryOutcome.Sent ? string.Join("; ", delivery.Message.Items.Select(i => i.What)) : delivery.Detail);
 
     /// <summary>Reports that a message has arrived that is not in the log.</summary>
-    public static ControlRequest Arrived(NodeId self, AlertRow row, string what) => Report(self, row, LogIndex.None, DeliveryOutcome.Sent, what);
+    public static AlertsDeliveredRequest Arrived(NodeId self, AlertRow row, string what) =>
+        Report(self, row, LogIndex.None, DeliveryOutcome.Sent, what);
 
-    private static ControlRequest Report(NodeId self, AlertRow row, LogIndex upTo, DeliveryOutcome outcome, string text) => new(
-        ControlProtocol.Version, ControlProtocol.AlertsDelivered, After: upTo.Value, Node: self.Value, Name: row.Label, Type: Word(outcome), Reason: text);
+    private static AlertsDeliveredRequest Report(
+        NodeId self, AlertRow row, LogIndex upTo, DeliveryOutcome outcome, string text) =>
+        new(self.Value, row.Label, upTo.Value, Word(outcome), text);
 
     internal static string Word(DeliveryOutcome outcome) => outcome switch
     {

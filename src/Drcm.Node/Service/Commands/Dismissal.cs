@@ -9,6 +9,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Commands;
 
@@ -29,10 +30,9 @@ internal sealed class Dismissal(NodeId self, IReplicatedLog log, NodeLoop loop, 
 
     public void Open(IPeerRequests peers) => peers.Serve(PeerKind.Dismissal, (_, _) => ValueTask.FromResult(Answer()));
 
-    /// <param name="request">Its file is a cm.cfg with the node, whose address the cluster has dropped.</param>
-    public async Task<CommandAnswer?> RunAsync(ControlRequest request, CancellationToken cancellationToken)
+    public async Task<CommandAnswer?> RunAsync(NodeDismissRequest request, CancellationToken cancellationToken)
     {
-        var former = CmConfigReader.Read(request.File ?? "").Definition;
+        var former = CmConfigReader.Read(request.FormerConfigText ?? "").Definition;
         if (former?.Nodes.FirstOrDefault(n => n.Id.Value == request.Node) is not { Id: var id } node)
             return CommandAnswer.Refused(RefusalCode.Invalid, "the request has no cm.cfg with that node");
         if (WhyNeeded(id) is { } why) return CommandAnswer.Refused(RefusalCode.NotYet, why);

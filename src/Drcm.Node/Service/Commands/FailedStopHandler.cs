@@ -7,6 +7,7 @@ using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Commands;
 
@@ -24,11 +25,15 @@ internal sealed class FailedStopHandler
     public FailedStopHandler(string self, IPeerRequests peers, NodeLoop loop)
     {
         (_self, _peers, _loop) = (self, peers, loop);
-        Call.Serve(peers, (_, asked, cancellationToken) => HelpAsync(asked.Actor, asked.Request, cancellationToken));
+        Call.Serve(peers, (_, asked, cancellationToken) => HelpAsync(
+            asked.Actor,
+            RequestCodec.ReadAs<FailedStopRequest>(asked.Request, ControlProtocol.ResourceStopByNewRow),
+            cancellationToken));
     }
 
     /// <param name="actor"><c>operator:NAME</c>.</param>
-    public async Task<CommandAnswer> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    public async Task<CommandAnswer> RunAsync(
+        string actor, FailedStopRequest request, CancellationToken cancellationToken)
     {
         if (ResourceOf(request, out var slot) is null)
             return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a resource; drcm status lists them");
@@ -45,11 +50,12 @@ internal sealed class FailedStopHandler
         }
     }
 
-    private async Task<CommandAnswer> HelpAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    private async Task<CommandAnswer> HelpAsync(
+        string actor, FailedStopRequest request, CancellationToken cancellationToken)
     {
         if (ResourceOf(request, out _) is not { } resource)
             return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a resource");
-        var help = request.Command == ControlProtocol.ResourceStopped ? StopHelp.IsStopped : StopHelp.WithNewRow;
+        var help = request is ResourceStoppedRequest ? StopHelp.IsStopped : StopHelp.WithNewRow;
         var by = OperatorCommands.By(actor, request.Reason);
         var whyNot = await _loop.AskAsync((core, now) => core.HelpStop(now, resource, help, by)).WaitAsync(cancellationToken);
         if (whyNot is not null) return Refused(whyNot);
@@ -57,7 +63,7 @@ internal sealed class FailedStopHandler
             CommandOutcome.Committed, 0, [help == StopHelp.IsStopped ? $"{resource} counts as stopped on {_self}" : $"{_self} stops {resource} with its new row; drcm status shows the result"]);
     }
 
-    private static ResourceId? ResourceOf(ControlRequest request, out SlotId? slot)
+    private static ResourceId? ResourceOf(FailedStopRequest request, out SlotId? slot)
     {
         slot = SlotId.TryParse(request.Resource ?? "", out var listed) ? listed : null;
         return slot is { } known ? known.Resource : ResourceId.TryParse(request.Resource ?? "", out var resource) ? resource : null;

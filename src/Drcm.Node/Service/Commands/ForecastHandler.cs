@@ -10,6 +10,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.Service.Commands;
@@ -39,7 +40,8 @@ internal sealed class ForecastHandler
 
     /// <param name="actor"><c>operator:NAME</c>.</param>
     /// <returns>The forecast, or why there is none.</returns>
-    public async Task<ControlAnswer> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    public async Task<ControlAnswer> RunAsync(
+        string actor, ForecastRequest request, CancellationToken cancellationToken)
     {
         if (_log.Leadership.Leader is not { } leader)
             return Refusal("there is no leader, so the cluster would do nothing now");
@@ -71,7 +73,8 @@ internal sealed class ForecastHandler
     private static ControlAnswer Refusal(string why) => ControlAnswer.Refused(why, "see drcm status", 1);
 
     private static (Command? Command, ImmutableArray<string> WhyNot) Read(ForwardedCommand asked) =>
-        OperatorCommands.Read(asked.Actor, asked.Request with { Command = asked.Request.Type ?? "", Type = null });
+        OperatorCommands.Read(
+            asked.Actor, RequestCodec.ReadAs<ForecastRequest>(asked.Request, ControlProtocol.Forecast).Change);
 
     private async Task<ControlAnswer> AnswerAsync(string _, ForwardedCommand asked, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using Drcm.Node.Host.Scripts.Native;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Control;
 
@@ -17,8 +18,6 @@ internal sealed record ControlCall(
     public string Actor => Accounts.TryFindUser(User, out var account)
         ? $"operator:{account.Name}"
         : string.Create(CultureInfo.InvariantCulture, $"operator:{User}");
-
-    public string Name => Request.Name ?? "";
 
     /// <returns>The refusal that has ended the parts; null: all were sent.</returns>
     public async Task<ControlAnswer?> SendAllAsync(

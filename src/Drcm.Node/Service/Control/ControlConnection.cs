@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using static Drcm.Node.Service.Control.ControlRoutes;
 
 namespace Drcm.Node.Service.Control;
@@ -84,10 +85,10 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
 
     internal static (ControlRequest? Request, ControlAnswer? Refusal) Parse(ReadOnlySpan<byte> line)
     {
-        ControlRequest? request;
+        WireRequest? request;
         try
         {
-            request = JsonSerializer.Deserialize(line, ControlJson.Default.ControlRequest);
+            request = JsonSerializer.Deserialize(line, ControlJson.Default.WireRequest);
         }
         catch (JsonException)
         {
@@ -114,7 +115,7 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
                 "ask for fewer events, or for all by leaving it out",
                 Usage));
         }
-        return (request, null);
+        return (RequestCodec.Decode(request), null);
     }
 
     private async Task SendAsync(ControlAnswer answer, CancellationToken cancellationToken)

@@ -5,6 +5,7 @@ using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Control;
 
@@ -23,9 +24,10 @@ internal sealed class LeaderWhy(NodeId self, ClusterLog log, ExplanationHandler 
             return JsonSerializer.SerializeToUtf8Bytes(answer, ControlJson.Default.WhyAnswer);
         });
 
-    public async Task<ControlAnswer?> AnswerAsync(ControlCall call, CancellationToken cancellationToken)
+    public async Task<ControlAnswer?> AnswerAsync(
+        ControlCall call, WhyRequest request, CancellationToken cancellationToken)
     {
-        var (answers, whyNot) = await FindAsync(call.Name, call.Request.At, cancellationToken);
+        var (answers, whyNot) = await FindAsync(request.Subject ?? "", request.At, cancellationToken);
         return answers.IsEmpty
             ? ControlAnswer.Refused(whyNot, "", ControlRoutes.Usage)
             : await call.SendAllAsync(answers.Select(a => new ControlAnswer(Why: a)), cancellationToken);

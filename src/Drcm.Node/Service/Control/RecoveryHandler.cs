@@ -10,6 +10,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Service.Control;
@@ -47,13 +48,16 @@ internal sealed class RecoveryHandler
     }
 
     /// <param name="actor">Who asked: <c>operator:NAME</c>.</param>
-    public async Task<CommandAnswer> RecoverAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    public async Task<CommandAnswer> RecoverAsync(
+        string actor, ClusterRecoverRequest request, CancellationToken cancellationToken)
     {
         if (OperatorCommands.WhyNot(request.Reason) is { } wrong)
             return CommandAnswer.Refused(RefusalCode.Invalid, wrong);
         var plan = await PlanAsync(cancellationToken);
         if (plan.WhyNot.Length > 0) return CommandAnswer.Refused(RefusalCode.NotYet, $"{plan.WhyNot}; {plan.Remedy}");
-        var order = new RecoveryOrder([.. (request.Words ?? []).Select(w => new NodeId(w))], OperatorCommands.By(actor, request.Reason), _wallClock.GetUtcNow());
+        var order = new RecoveryOrder(
+            [.. (request.LostNodes ?? []).Select(name => new NodeId(name))],
+            OperatorCommands.By(actor, request.Reason), _wallClock.GetUtcNow());
         var answer = await _loop.RecoverAsync(order, cancellationToken);
         return answer.Outcome == CommandOutcome.Committed ? answer with { Lines = [.. answer.Lines, .. RecoveryText.Afterwards(plan)] } : answer;
     }

@@ -1,5 +1,6 @@
 using Drcm.Node.History.LogTool;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Service.Control;
@@ -12,12 +13,12 @@ internal sealed class ViewRoutes(INodeView view)
 
     public void AddTo(ControlRoutes routes)
     {
-        routes.Add(ControlProtocol.Status, async (_, stop) => new(Status: await view.StatusAsync(stop)));
-        routes.Add(ControlProtocol.Ping, async (_, stop) => new(Ping: Ping(await view.StatusAsync(stop))));
-        routes.Add(ControlProtocol.VersionCommand, async (_, stop) => new(Version: await VersionAsync(stop)));
-        routes.Add(ControlProtocol.State, async (_, stop) => new(State: await view.StateAsync(stop)));
-        routes.Add(ControlProtocol.AuditReport, SendReportAsync);
-        routes.Add(ControlProtocol.Events, SendEventsAsync);
+        routes.Add<StatusRequest>(async (_, _, stop) => new(Status: await view.StatusAsync(stop)));
+        routes.Add<PingRequest>(async (_, _, stop) => new(Ping: Ping(await view.StatusAsync(stop))));
+        routes.Add<VersionRequest>(async (_, _, stop) => new(Version: await VersionAsync(stop)));
+        routes.Add<StateRequest>(async (_, _, stop) => new(State: await view.StateAsync(stop)));
+        routes.Add<AuditReportRequest>(SendReportAsync);
+        routes.Add<EventsRequest>(SendEventsAsync);
     }
 
     private static PingAnswer Ping(ClusterStatus status)
@@ -37,11 +38,12 @@ internal sealed class ViewRoutes(INodeView view)
         return new VersionAnswer(status.Cluster.Node, ControlConnection.Version, ControlProtocol.Version);
     }
 
-    private async Task<ControlAnswer?> SendReportAsync(ControlCall call, CancellationToken cancellationToken)
+    private async Task<ControlAnswer?> SendReportAsync(
+        ControlCall call, AuditReportRequest request, CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (var piece in view.ReportAsync(call.Request.Words ?? [], cancellationToken))
+            await foreach (var piece in view.ReportAsync(request.Arguments ?? [], cancellationToken))
                 await call.Send(new ControlAnswer(Text: piece), cancellationToken);
             return null;
         }
@@ -55,9 +57,9 @@ internal sealed class ViewRoutes(INodeView view)
         }
     }
 
-    private async Task<ControlAnswer?> SendEventsAsync(ControlCall call, CancellationToken cancellationToken)
+    private async Task<ControlAnswer?> SendEventsAsync(
+        ControlCall call, EventsRequest request, CancellationToken cancellationToken)
     {
-        var request = call.Request;
         using var gone = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(gone.Token);
         var left = request.Until - TimeProvider.System.GetUtcNow();

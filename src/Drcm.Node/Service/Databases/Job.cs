@@ -11,6 +11,7 @@ using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Service.Databases;
@@ -149,8 +150,7 @@ internal sealed class Job(
     /// <exception cref="JobException">There is no forecast.</exception>
     public async Task<ForecastAnswer> ForecastAsync(ControlRequest request)
     {
-        var asked = request with { Command = ControlProtocol.Forecast, Type = request.Command };
-        var answer = await parts.Forecasts.RunAsync(actor, asked, stop);
+        var answer = await parts.Forecasts.RunAsync(actor, new ForecastRequest(request), stop);
         return answer.Forecast ?? throw new JobException(RefusalCode.NotYet, answer.Error ?? "there is no forecast");
     }
 

@@ -7,6 +7,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Service.Databases;
@@ -16,42 +17,51 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
 {
     private static readonly TimeSpan RenewInterval = CopySteps.HoldTime / 5;
 
-    public void AddTo(ControlRoutes routes)
-    {
-        routes.AddCommand(ControlProtocol.DatabaseJob, (call, stop) => AnswerAsync(call, isPlan: false, stop));
-        routes.AddCommand(ControlProtocol.DatabaseJobPlan, (call, stop) => AnswerAsync(call, isPlan: true, stop));
-    }
+    public void AddTo(ControlRoutes routes) => routes.AddCommand<DatabaseJobRequest>(AnswerAsync);
 
-    private async Task<CommandAnswer?> AnswerAsync(ControlCall call, bool isPlan, CancellationToken stop)
+    private async Task<CommandAnswer?> AnswerAsync(ControlCall call, DatabaseJobRequest request, CancellationToken stop)
     {
-        var request = call.Request;
-        if (!ResourceId.TryParse(request.Resource ?? "", out var id) || !id.Kind.IsDatabase())
-            return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a database");
-        var isRestore = RestorePlan.IsOne(request.Type);
-        var isUpgrade = request.Type is DatabaseJobs.Upgrade or DatabaseJobs.CheckUpgrade;
-        var word = isRestore ? DatabaseJobs.Restore : isUpgrade ? DatabaseJobs.Upgrade : request.Type;
-        var title = $"{id.Kind.Command($"{word} {id.Nickname}")} on {self}";
+        if (!ResourceId.TryParse(request.Database ?? "", out var id) || !id.Kind.IsDatabase())
+            return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Database}' is not a database");
+        var title = $"{id.Kind.Command($"{CommandWord(request)} {id.Nickname}")} on {self}";
         var mark = new JobMark(title, self, parts.Loop.State.Nodes.GetValueOrDefault(self)?.Incarnation ?? default);
         var job = new Job(parts, id, call.Actor, mark, text => SayAsync(call, title, text, stop), stop);
         try
         {
-            var status = await job.StatusAsync();
-            IJobPlan plan = isRestore ? new RestorePlan(job, status, await job.SnapshotAsync(), request)
-                : isUpgrade ? new UpgradePlan(job, status, await job.SnapshotAsync(), request)
-                : new JobPlans(job, status, request);
+            var plan = await PlanAsync(job, request);
             var steps = plan.StepsAsync();
             // What would be refused at any step is refused before the first one.
             var texts = await steps.SelectMany(step => step.Text.Split('\n')).ToListAsync(stop);
-            if (isPlan) return new CommandAnswer(CommandOutcome.Committed, 0, [.. texts]);
+            if (request.IsDryRun) return new CommandAnswer(CommandOutcome.Committed, 0, [.. texts]);
             await WhileHeldAsync(job, plan.Nodes, steps, stop);
             return new CommandAnswer(CommandOutcome.Committed, 0, await plan.ResultAsync());
         }
         catch (Exception e) when (e is JobException or ReplicaException or IOException or UnauthorizedAccessException)
         {
-            if (!isPlan) LogProgress(title, $"not done: {e.Message}");
+            if (!request.IsDryRun) LogProgress(title, $"not done: {e.Message}");
             return CommandAnswer.Refused((e as JobException)?.Code ?? RefusalCode.CannotRun, e.Message);
         }
     }
+
+    private static async Task<IJobPlan> PlanAsync(Job job, DatabaseJobRequest request)
+    {
+        var status = await job.StatusAsync();
+        return request switch
+        {
+            SwitchoverRequest r => new SwitchoverPlan(job, new RunningDatabase(job, status), r.Target),
+            RestoreRequest r => new RestorePlan(job, status, await job.SnapshotAsync(), r),
+            UpgradeRequest r => new UpgradePlan(job, status, await job.SnapshotAsync(), r),
+            _ => new ServerJobPlan(job, new RunningDatabase(job, status), (ServerJobRequest)request),
+        };
+    }
+
+    /// <summary>The command that the operator has typed, for the title of the job.</summary>
+    private static string? CommandWord(DatabaseJobRequest request) => request switch
+    {
+        RestoreRequest => DatabaseJobs.Restore,
+        UpgradeRequest => DatabaseJobs.Upgrade,
+        _ => request.Job,
+    };
 
     private static async Task WhileHeldAsync(
         Job job, ImmutableArray<string> nodes, IAsyncEnumerable<JobStep> steps, CancellationToken stop)

@@ -9,6 +9,7 @@ using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Text;
 
@@ -19,7 +20,7 @@ namespace Drcm.Node.Service.Databases;
 internal sealed class RestorePlan : IJobPlan
 {
     private readonly Job _job;
-    private readonly ControlRequest _request;
+    private readonly RestoreRequest _request;
     private readonly SlotId _slot;
     private readonly string _self;
     private readonly string? _primary;
@@ -32,7 +33,7 @@ internal sealed class RestorePlan : IJobPlan
 
     /// <exception cref="JobException">No restore can be done now.</exception>
     /// <exception cref="ReplicaException">This node does not find its copy.</exception>
-    public RestorePlan(Job job, ClusterStatus status, NodeSnapshot seen, ControlRequest request)
+    public RestorePlan(Job job, ClusterStatus status, NodeSnapshot seen, RestoreRequest request)
     {
         (_job, _request, _slot, _self) = (job, request, job.SlotIn(status), status.Cluster.Node);
         (_database, _view) = Of(seen);
@@ -45,18 +46,15 @@ internal sealed class RestorePlan : IJobPlan
 
     public ImmutableArray<string> Nodes { get; }
 
-    private string Folder => _request.File ?? _restorer.OwnFolder;
+    private string Folder => _request.Folder ?? _restorer.OwnFolder;
 
-    private string Source => _request.At is { } time ? $"its data of {TimeText.Exact(time)}" : Folder;
+    private string Source => _request.Time is { } time ? $"its data of {TimeText.Exact(time)}" : Folder;
 
     private string Command => _job.Database.Kind.Command($"restore {ShellWords.Quoted(_job.Database.Nickname)}");
 
-    public static bool IsOne(string? word) =>
-        word is DatabaseJobs.Restore or DatabaseJobs.UseRestored or DatabaseJobs.DiscardRestored;
-
     public async IAsyncEnumerable<JobStep> StepsAsync()
     {
-        if (_request.Type == DatabaseJobs.DiscardRestored)
+        if (_request.Job == DatabaseJobs.DiscardRestored)
         {
             var deletion = Folder == _restorer.OwnFolder ? ", and that folder is deleted if drcm has made it" : "";
             yield return new($"The server on {Folder} ends{deletion}.", () => _restorer.DiscardAsync(Folder));
@@ -65,14 +63,14 @@ internal sealed class RestorePlan : IJobPlan
         if (RestoredCopy.WhyNot(_database, _view) is { } why) throw new JobException(RefusalCode.NotYet, why);
         if (Maintenance.Covers(_job.State, _job.Database, new NodeId(_self)))
             throw new JobException(RefusalCode.Maintenance, $"{_self} is in maintenance; see drcm maintenance off");
-        if (_request.At is null == _request.File is null) throw Invalid("name either a time or a folder");
+        if (_request.Time is null == _request.Folder is null) throw Invalid("name either a time or a folder");
         if (_database.Last.Node is var last && !_view.Up.Contains(last))
         {
             yield return new(
                 $"warning: {last}, the last primary, is down. Switch it off: it may still acknowledge rows.",
                 () => Task.CompletedTask);
         }
-        if (_request.At is { } time && !_restorer.HasRestored(time))
+        if (_request.Time is { } time && !_restorer.HasRestored(time))
         {
             foreach (var step in await RestoreAsync(time)) yield return step;
         }
@@ -80,7 +78,7 @@ internal sealed class RestorePlan : IJobPlan
         yield return new(
             $"A server that only {_self} can read starts on {Folder}, and replays the WAL.",
             async () => _opened = await _restorer.OpenAsync(Folder, _job.SayAsync, _job.Stop));
-        if (_request.Type != DatabaseJobs.UseRestored) yield break;
+        if (_request.Job != DatabaseJobs.UseRestored) yield break;
         yield return new("That server begins a new timeline, and ends.", FinishAsync);
         yield return new(
             $"All servers stop, and these data replace {_job.Database}. Each node sets aside what it has.",
@@ -88,13 +86,13 @@ internal sealed class RestorePlan : IJobPlan
         if (!_staysStopped) yield return new($"{_self} becomes the primary.", UntilServingAsync);
     }
 
-    public Task<ImmutableArray<string>> ResultAsync() => Task.FromResult<ImmutableArray<string>>(_request.Type switch
+    public Task<ImmutableArray<string>> ResultAsync() => Task.FromResult<ImmutableArray<string>>(_request.Job switch
     {
         DatabaseJobs.Restore =>
         [
             .. _opened, $"{_job.Database} is unchanged.",
             $"To replace it:        {Command} --from {Quoted}",
-            $"To end that server:   {Command} --discard{(_request.File is null ? "" : $" --from {Quoted}")}",
+            $"To end that server:   {Command} --discard{(_request.Folder is null ? "" : $" --from {Quoted}")}",
         ],
         DatabaseJobs.UseRestored =>
         [
@@ -139,9 +137,7 @@ internal sealed class RestorePlan : IJobPlan
 
     private Task ReplaceAsync()
     {
-        var request = new ControlRequest(
-            ControlProtocol.Version, ControlProtocol.DatabaseRestored, After: _finished.End.Position,
-            Name: _job.Database.Nickname, Node: _self, Words: [_finished.Copy, $"{_finished.End.Timeline}", Source]);
+        var request = new DatabaseRestoredRequest(_job.Database.Nickname, _self, _finished.Copy, _finished.End, Source);
         return _staysStopped
             ? _job.CommandAsync(request)
             : new PrimarySteps(_job, _slot).WhileStoppedAsync(() => _job.CommandAsync(request));

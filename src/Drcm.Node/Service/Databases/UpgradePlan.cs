@@ -8,6 +8,7 @@ using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Service.Databases;
@@ -27,12 +28,13 @@ internal sealed class UpgradePlan : IJobPlan
     private UpgradeFacts? _upgraded;
 
     /// <exception cref="JobException">No upgrade can be done now.</exception>
-    public UpgradePlan(Job job, ClusterStatus status, NodeSnapshot seen, ControlRequest request)
+    public UpgradePlan(Job job, ClusterStatus status, NodeSnapshot seen, UpgradeRequest request)
     {
         var (id, slot) = (job.Database, job.SlotIn(status));
-        (_job, _ofPrimary, _isCheck) = (job, new PrimarySteps(job, slot), request.Type == DatabaseJobs.CheckUpgrade);
-        if (!int.TryParse(request.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var version))
-            throw new JobException(RefusalCode.Invalid, $"'{request.Name}' is no major version; write for example 18");
+        (_job, _ofPrimary, _isCheck) = (job, new PrimarySteps(job, slot), request.Job == DatabaseJobs.CheckUpgrade);
+        if (!int.TryParse(request.MajorVersion, NumberStyles.None, CultureInfo.InvariantCulture, out var version))
+            throw new JobException(
+                RefusalCode.Invalid, $"'{request.MajorVersion}' is no major version; write for example 18");
         _line = job.LineIn(status) ?? throw NotYet($"{id} is stopped by an operator; see drcm why {id}");
         if (_line.Primary is not { } primary || !seen.State.Databases.TryGetValue(id.Nickname, out var database))
             throw NotYet(_line.WhyNoPrimary ?? $"{id} has no primary at this moment");
@@ -162,9 +164,8 @@ internal sealed class UpgradePlan : IJobPlan
             await _ofPrimary.WhileStoppedAsync(async () =>
             {
                 _upgraded = await OnAsync(_primary, CopyStep.Upgrade);
-                await _job.CommandAsync(new ControlRequest(
-                    ControlProtocol.Version, ControlProtocol.DatabaseUpgraded, After: _goal.After, Node: _primary,
-                    Name: _row.Id.Nickname, File: NewFile(), Words: [_upgraded.Copy, $"{_upgraded.Position}"]));
+                await _job.CommandAsync(new DatabaseUpgradedRequest(
+                    _row.Id.Nickname, _primary, _upgraded.Copy, _upgraded.Position, _goal.After, NewFile()));
             });
         }
         catch (JobException e)

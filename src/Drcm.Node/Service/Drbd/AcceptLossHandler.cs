@@ -6,6 +6,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Decisions.Drbd;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Drbd;
 
@@ -26,9 +27,10 @@ internal sealed class AcceptLossHandler
     }
 
     /// <returns>Null: there is no leader.</returns>
-    public async Task<CommandAnswer?> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    public async Task<CommandAnswer?> RunAsync(
+        string actor, DiskAcceptLossRequest request, CancellationToken cancellationToken)
     {
-        var (disk, node) = (request.Name ?? "", request.Node ?? "");
+        var (disk, node) = (request.Disk ?? "", request.Node ?? "");
         var before = _loop.State;
         var answer = await _commands.RunAsync(actor, request, cancellationToken);
         if (answer is not { Outcome: CommandOutcome.Committed }) return answer;

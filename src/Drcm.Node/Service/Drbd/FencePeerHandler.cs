@@ -6,6 +6,7 @@ using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Drbd;
 
@@ -14,9 +15,10 @@ internal sealed class FencePeerHandler(NodeId self, NodeLoop loop, CommandForwar
 {
     /// <returns>Committed: the log has an entry about the peer's copy. <see cref="RefusalCode.CannotRun"/>: this host may not become primary. Anything else: ask
     /// again.</returns>
-    public async Task<CommandAnswer> RunAsync(ControlRequest request, CancellationToken cancellationToken)
+    public async Task<CommandAnswer> RunAsync(DiskFenceRequest request, CancellationToken cancellationToken)
     {
-        if (request is not { Name: { } disk, Node: { } host }) return CommandAnswer.Refused(RefusalCode.Invalid, "there is no resource with its peer in the request");
+        if (request is not { Disk: { } disk, PeerHost: { } host })
+            return CommandAnswer.Refused(RefusalCode.Invalid, "there is no resource with its peer in the request");
         var state = loop.State;
         if (Owned(state, disk) is not { } slot)
         {
@@ -30,7 +32,7 @@ internal sealed class FencePeerHandler(NodeId self, NodeLoop loop, CommandForwar
         if (PeerOf(state, slot.Id, host) is not { } peer)
             return CommandAnswer.Refused(RefusalCode.NotYet, $"{host}, the peer of {disk}, is no node that is listed for {slot.Id}");
         var report = new ReportDisk(DiskNews.Outdated, disk, peer, slot.Id, slot.Token);
-        return await commands.RunAsync($"node:{self}", DiskReports.Request(report), cancellationToken)
+        return await commands.RunAsync($"node:{self}", new DiskReportRequest(report), cancellationToken)
             ?? CommandAnswer.Refused(RefusalCode.NotYet, "there is no leader: no majority of the voters is connected");
     }
 

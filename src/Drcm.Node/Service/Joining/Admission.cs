@@ -13,6 +13,7 @@ using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Joining;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Joining;
 
@@ -42,9 +43,7 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
     public async Task ReportAsync(
         string actor, JoinNews news, string from, string what, CancellationToken cancellationToken)
     {
-        var request = new ControlRequest(
-            ControlProtocol.Version, ControlProtocol.JoinReport,
-            Node: identity.Id.Value, Name: from, Type: news.ToString(), Words: [what]);
+        var request = new JoinReportRequest(identity.Id.Value, news, from, what);
         var answer = await commands.RunAsync(actor, request, cancellationToken);
         if (answer?.Outcome != CommandOutcome.Committed) throw Refusal(answer);
     }
@@ -89,7 +88,7 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
 
     private Task<CommandAnswer?> ApplyAsync(
         string actor, string file, ClusterState after, CancellationToken cancellationToken) =>
-        commands.RunAsync(actor, JoinPlan.Apply(file) with { After = after.ConfiguredAt.Value }, cancellationToken);
+        commands.RunAsync(actor, JoinPlan.Apply(file) with { BasedOn = after.ConfiguredAt.Value }, cancellationToken);
 
     private async Task<JoinRefusedException> GiveUpAsync(
         string actor, JoinPlan plan, CancellationToken cancellationToken)

@@ -31,9 +31,10 @@ internal sealed class FileSender
     }
 
     /// <summary>Answers with one line for each node and file.</summary>
-    public async Task<ControlAnswer?> SendAsync(ControlCall call, bool isPreview, CancellationToken cancellationToken)
+    public async Task<ControlAnswer?> SendAsync(
+        ControlCall call, string? configText, bool isPreview, CancellationToken cancellationToken)
     {
-        if (CmConfigReader.Read(call.Request.File ?? "").Definition is not { } definition)
+        if (CmConfigReader.Read(configText ?? "").Definition is not { } definition)
         {
             return ControlAnswer.Refused(
                 "the request has no usable cm.cfg", "check the file with drcm config check", ControlRoutes.Usage);

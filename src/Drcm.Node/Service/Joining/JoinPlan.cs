@@ -5,7 +5,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Joining;
 
@@ -39,8 +39,7 @@ internal sealed record JoinPlan(
         return new JoinPlan(definition.Nodes[^1], file, next, definition, key);
     }
 
-    public static ControlRequest Apply(string file) =>
-        new(ControlProtocol.Version, ControlProtocol.ConfigApply, File: file);
+    public static ConfigApplyRequest Apply(string file) => new(file);
 
     public static bool IsUp(ClusterState state, NodeId node) =>
         state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up;

@@ -10,6 +10,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Joining;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Service.Joining;
@@ -24,9 +25,10 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
     private readonly Invitations _invitations = new(clock);
     private readonly Lock _lock = new();
 
-    public async Task<ControlAnswer?> InviteAsync(ControlCall call, CancellationToken cancellationToken)
+    public async Task<ControlAnswer?> InviteAsync(
+        ControlCall call, NodeInviteRequest request, CancellationToken cancellationToken)
     {
-        var life = (call.Request.Until - call.Request.At) ?? InvitationToken.LifeMax;
+        var life = (request.Until - request.SentAt) ?? InvitationToken.LifeMax;
         if (life <= TimeSpan.Zero || life > InvitationToken.LifeMax)
         {
             return ControlAnswer.Refused(

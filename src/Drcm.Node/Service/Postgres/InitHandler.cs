@@ -11,6 +11,7 @@ using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Postgres;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Postgres;
 
@@ -47,8 +48,7 @@ internal sealed class InitHandler
         var (plan, own) = await PlanAsync(name, state, cancellationToken);
         if (own is null || !plan.WhyNot.IsEmpty) return CommandAnswer.Refused(RefusalCode.NotYet, plan.WhyNot);
         var copy = await CopyAsync(new ResourceId(ResourceKind.Postgres, name), cancellationToken);
-        var begin = new ControlRequest(
-            ControlProtocol.Version, ControlProtocol.PostgresBegin, Name: name, Node: _self.Value, Words: [copy, $"{own.Timeline}"]);
+        var begin = new PostgresBeginRequest(name, _self.Value, copy, own.Timeline);
         return await _commands.RunAsync(actor, begin, cancellationToken);
     }
 

@@ -12,6 +12,7 @@ using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Postgres;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Postgres;
 
@@ -38,16 +39,16 @@ internal sealed class OtherDataHandler
     /// <summary>With a file: a warning for each node that it adds to a database, and that will not copy it. Otherwise:
     /// what the named node has, if it refuses.</summary>
     public async Task<PostgresPlan> FindAsync(
-        ClusterState state, ControlRequest request, CancellationToken cancellationToken)
+        ClusterState state, PostgresOtherDataRequest request, CancellationToken cancellationToken)
     {
         var plan = new PostgresPlan(_self.Value, "", [], 0, [], "", []);
-        if (request.File is { } file)
+        if (request.ConfigText is { } file)
         {
             var warnings = await Task.WhenAll(
                 Added(state, file).Select(added => WarningAsync(state, added.Row, added.Node, cancellationToken)));
             return plan with { Warnings = [.. warnings.OfType<string>()] };
         }
-        if (RowOf(state, request) is not { } row || request.Node is not { } node
+        if (RowOf(state, request.Nickname) is not { } row || request.Node is not { } node
             || await AskAsync(node, new(row.Id.Nickname, row.Cluster), cancellationToken) is not { Refuses: true } has)
             return plan;
         var host = new PostgresHost(node, "", has.Directory, has.Bytes, HasUserData: true) { DataName = has.DataName };
@@ -56,11 +57,11 @@ internal sealed class OtherDataHandler
 
     /// <param name="actor"><c>operator:NAME</c>.</param>
     public async Task<CommandAnswer> AgreeAsync(
-        ClusterState state, string actor, ControlRequest request, CancellationToken cancellationToken)
+        ClusterState state, string actor, PostgresAgreeRequest request, CancellationToken cancellationToken)
     {
-        if (RowOf(state, request) is not { } row || request is not { Node: { } node, Words: [var data] })
+        if (RowOf(state, request.Nickname) is not { } row || request is not { Node: { } node, DataName: { } data })
             return CommandAnswer.Refused(RefusalCode.Invalid, "the request names no database, no node or no data");
-        var yes = new Agreed(data, actor.Replace(':', ' '), IsForReinit: request.Type == DatabaseJobs.Reinit);
+        var yes = new Agreed(data, actor.Replace(':', ' '), IsForReinit: request.NextJob == DatabaseJobs.Reinit);
         var why = await AskAsync(node, new(row.Id.Nickname, row.Cluster, yes), cancellationToken) switch
         {
             null => $"{node} does not answer",
@@ -72,8 +73,8 @@ internal sealed class OtherDataHandler
             : CommandAnswer.Refused(RefusalCode.NotYet, $"{why}; repeat the command");
     }
 
-    private static PostgresDefinition? RowOf(ClusterState state, ControlRequest request) =>
-        state.Definition?.Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id.Nickname == request.Name);
+    private static PostgresDefinition? RowOf(ClusterState state, string? nickname) =>
+        state.Definition?.Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id.Nickname == nickname);
 
     /// <summary>Before a database has begun, <c>drcm postgres init</c> will ask.</summary>
     private static IEnumerable<(PostgresDefinition Row, NodeId Node)> Added(ClusterState state, string file) =>

@@ -5,6 +5,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.SetAside;
 
@@ -24,16 +25,20 @@ internal sealed class RemovalHandler
     public RemovalHandler(NodeId self, IPeerRequests peers, SetAsideKeeper keeper)
     {
         (_self, _peers, _keeper) = (self, peers, keeper);
-        Call.Serve(peers, (_, asked, cancellationToken) => RemoveAsync(asked, cancellationToken));
+        Call.Serve(peers, (_, asked, cancellationToken) => RemoveAsync(
+            asked.Actor,
+            RequestCodec.ReadAs<AsideRemoveRequest>(asked.Request, ControlProtocol.AsideRemove),
+            cancellationToken));
     }
 
-    public async Task<CommandAnswer?> RunAsync(ForwardedCommand asked, CancellationToken cancellationToken)
+    public async Task<CommandAnswer?> RunAsync(
+        string actor, AsideRemoveRequest request, CancellationToken cancellationToken)
     {
-        if (asked.Request.Node is not { } node || node == _self.Value)
-            return await RemoveAsync(asked, cancellationToken);
+        if (request.Node is not { } node || node == _self.Value)
+            return await RemoveAsync(actor, request, cancellationToken);
         try
         {
-            return await Call.AskAsync(_peers, node, asked, cancellationToken);
+            return await Call.AskAsync(_peers, node, new ForwardedCommand(actor, request), cancellationToken);
         }
         catch (PeerUnreachableException e)
         {
@@ -42,11 +47,12 @@ internal sealed class RemovalHandler
         }
     }
 
-    private async Task<CommandAnswer> RemoveAsync(ForwardedCommand asked, CancellationToken cancellationToken)
+    private async Task<CommandAnswer> RemoveAsync(
+        string actor, AsideRemoveRequest request, CancellationToken cancellationToken)
     {
-        var path = asked.Request.File ?? "";
+        var path = request.Path ?? "";
         var removal = Task.Run(
-            () => _keeper.RemoveAsync(path, OperatorCommands.By(asked.Actor, null), CancellationToken.None),
+            () => _keeper.RemoveAsync(path, OperatorCommands.By(actor, null), CancellationToken.None),
             CancellationToken.None);
         try
         {

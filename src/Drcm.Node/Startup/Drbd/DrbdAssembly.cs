@@ -5,6 +5,7 @@ using Drcm.Node.Service.Control;
 using Drcm.Node.Service.Drbd;
 using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Startup.Drbd;
 
@@ -20,17 +21,16 @@ internal static class DrbdAssembly
         {
             State = () => loop.State,
             IsLeading = isLeading,
-            Tell = (report, stop) => commands.RunAsync($"node:{self}", DiskReports.Request(report), stop),
+            Tell = (report, stop) => commands.RunAsync($"node:{self}", new DiskReportRequest(report), stop),
             Changed = (reports, unfit) => loop.Notice((host, _) => host.DisksSeen(reports, unfit)),
         };
         var fence = new FencePeerHandler(self, loop, commands, disks);
         var loss = new AcceptLossHandler(node.Peers, loop, commands, new OutdatedMark(self, drbd, disks));
         var init = new DiskInitHandler(node.Peers, new DiskInit(node.Identity.Self, drbd, disks, safety));
         var routes = node.Routes;
-        routes.AddCommand(ControlProtocol.DiskFence, async (call, stop) => await fence.RunAsync(call.Request, stop));
-        routes.AddCommand(
-            ControlProtocol.DiskAcceptLoss, (call, stop) => loss.RunAsync(call.Actor, call.Request, stop));
-        routes.Add(ControlProtocol.DiskInit, async (call, stop) => call.Request is { Node: { } name, Disk: { } order }
+        routes.AddCommand<DiskFenceRequest>(async (_, request, stop) => await fence.RunAsync(request, stop));
+        routes.AddCommand<DiskAcceptLossRequest>((call, request, stop) => loss.RunAsync(call.Actor, request, stop));
+        routes.Add<DiskInitRequest>(async (call, request, stop) => request is { Node: { } name, Order: { } order }
             ? new(Disk: await init.AskAsync(name, order with { By = call.Actor }, stop))
             : ControlAnswer.Refused("the request has no node or no order", "use drcm drbd init", ControlRoutes.Usage));
         return disks.RunAsync;

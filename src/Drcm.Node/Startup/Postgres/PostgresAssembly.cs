@@ -9,7 +9,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Startup.Postgres;
@@ -31,13 +31,12 @@ internal static class PostgresAssembly
         copies.Notice = text => logger.LogWarning("{Text}", text);
         var init = new InitHandler(self, node.Peers, node.Loop, copies, node.Commands);
         var restart = new RestartHandler(self, copies);
-        node.Routes.Add(
-            ControlProtocol.PostgresPreview,
-            async (call, stop) => new(Postgres: await init.PlanAsync(call.Name, stop)));
-        node.Routes.AddCommand(
-            ControlProtocol.PostgresInit, (call, stop) => init.RunAsync(call.Actor, call.Name, stop));
-        node.Routes.AddCommand(
-            ControlProtocol.PostgresRestart, async (call, stop) => await restart.RunAsync(call.Name, stop));
+        node.Routes.Add<PostgresPreviewRequest>(
+            async (_, request, stop) => new(Postgres: await init.PlanAsync(request.Nickname ?? "", stop)));
+        node.Routes.AddCommand<PostgresInitRequest>(
+            (call, request, stop) => init.RunAsync(call.Actor, request.Nickname ?? "", stop));
+        node.Routes.AddCommand<PostgresRestartRequest>(
+            async (_, request, stop) => await restart.RunAsync(request.Nickname ?? "", stop));
     }
 
     private static void AddOtherData(ControlAssembly node, OwnCopies copies, CopySites sites)
@@ -45,12 +44,10 @@ internal static class PostgresAssembly
         var other = new OtherDataHandler(
             node.Identity.Id, node.Peers, sites.AgreementOf,
             name => copies.Of(new ResourceId(ResourceKind.Postgres, name)) is { HasOtherDatabase: true });
-        node.Routes.Add(
-            ControlProtocol.PostgresOtherData,
-            async (call, stop) => new(Postgres: await other.FindAsync(node.Loop.State, call.Request, stop)));
-        node.Routes.AddCommand(
-            ControlProtocol.PostgresAgree,
-            async (call, stop) => await other.AgreeAsync(node.Loop.State, call.Actor, call.Request, stop));
+        node.Routes.Add<PostgresOtherDataRequest>(
+            async (_, request, stop) => new(Postgres: await other.FindAsync(node.Loop.State, request, stop)));
+        node.Routes.AddCommand<PostgresAgreeRequest>(
+            async (call, request, stop) => await other.AgreeAsync(node.Loop.State, call.Actor, request, stop));
     }
 
     private static CopySites Sites(
@@ -67,16 +64,15 @@ internal static class PostgresAssembly
                 || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
         IsDown = node => loop.State.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up,
         HeardCopies = name => HeardCopiesAsync(loop, name),
-        Deleted = (name, folder) => Tell(commands, identity.Id, ControlProtocol.PostgresDeleted, name, folder),
-        SetAside = (name, why) => Tell(commands, identity.Id, ControlProtocol.PostgresSetAside, name, why),
+        Deleted = (name, folder) =>
+            Tell(commands, identity.Id, new PostgresDeletedRequest(name, identity.Id.Value, folder)),
+        SetAside = (name, why) =>
+            Tell(commands, identity.Id, new PostgresSetAsideRequest(name, identity.Id.Value, why)),
     };
 
     /// <summary>Asks for an event. Without a leader, only the node's log has it.</summary>
-    private static void Tell(CommandForwarder commands, NodeId self, string command, string database, string text) =>
-        _ = commands.RunAsync(
-            $"node:{self}",
-            new ControlRequest(ControlProtocol.Version, command, Name: database, Node: self.Value, Words: [text]),
-            CancellationToken.None);
+    private static void Tell(CommandForwarder commands, NodeId self, ControlRequest report) =>
+        _ = commands.RunAsync($"node:{self}", report, CancellationToken.None);
 
     private static async Task<CopyReport[]> HeardCopiesAsync(NodeLoop loop, string name)
     {

@@ -10,69 +10,11 @@ using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol.Joining;
 using Drcm.StateMachine.Views.Protocol.Postgres;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.StateMachine.Views.Protocol;
-
-/// <summary>One request; one per connection.</summary>
-/// <param name="After">events: only entries above this log index.</param>
-/// <param name="Follow">events: stay connected and send what is committed from now on.</param>
-/// <param name="Last">events: only the newest N matching events that are already committed; null: all.</param>
-/// <param name="Since">events: only events stamped at or after this.</param>
-/// <param name="Node">events: only those about this node. config_apply: the node that was asked; if null, the one that
-/// answers. node_*: the node. resource_move: the new node; if null, the cluster chooses it.
-/// resource_stopped, resource_stop_by_new_row: the node on which the stop failed; if null, the owner.</param>
-/// <param name="Resource">events: only those about this <c>kind:nickname</c>, nickname, or <c>kind:nickname@home</c>.
-/// resource_*: the slot,
-/// <c>kind:nickname@home</c>; resource_stopped, resource_stop_by_new_row: also <c>kind:nickname</c>. resource_clear,
-/// resource_stop, resource_start,
-/// resource_restart: also <c>group:nickname</c>.</param>
-/// <param name="Name">disk_*: the DRBD resource. postgres_*: nickname of the database. why: a node,
-/// <c>kind:nickname@home</c>, <c>kind:nickname</c> or a nickname. alerts_silence: the same, or <c>all</c>. alerts_test:
-/// the label of one row; null: all.</param>
-/// <param name="At">why: explains the state at this time; if null, the present one. *_until: if set, the time between
-/// this and <paramref name="Until"/> counts, and not the clock of the sender.</param>
-/// <param name="Until">events: only events stamped at or before this. alerts_silence: end of the silence; if null, the
-/// silence is removed. *_until: when it
-/// ends.</param>
-/// <param name="Type">events: only those with this stored name, or of this family (<c>node</c>, <c>slot</c>, …).
-/// forecast: the command whose effect is
-/// asked for; the other fields are its own. database_job*: one of <see cref="DatabaseJobs"/>.</param>
-/// <param name="File">config_apply, config_preview: the text of the file.</param>
-/// <param name="Reason">node_confirm_down, cluster_recover: why the operator is sure, for the log.</param>
-/// <param name="Words">postgres_begin: name and timeline of the copy. postgres_deleted: the folder. events: the members
-/// of the group that <paramref name="Resource"/> names. audit_report: the options of <c>drcm audit</c>.
-/// cluster_recover: the nodes whose hosts are lost for good. maintenance_part_on, maintenance_part_off: nodes,
-/// <c>kind:nickname@home</c> or
-/// <c>group:nickname</c>.</param>
-/// <param name="Sync">sync_*: the parameters of the request.</param>
-/// <param name="Push">sync_report: result of a push.</param>
-/// <param name="Disk">disk_init: what <paramref name="Node"/> shall do.</param>
-/// <param name="AcceptsGap">resource_move, node_standby: also if that may leave a gap in the WAL archive of a
-/// database.</param>
-public sealed record ControlRequest(
-    int Protocol,
-    string Command,
-    long After = 0,
-    bool Follow = false,
-    int? Last = null,
-    DateTimeOffset? Since = null,
-    string? Node = null,
-    string? Resource = null,
-    string? File = null,
-    string? Reason = null,
-    string? Name = null,
-    DateTimeOffset? At = null,
-    DateTimeOffset? Until = null,
-    string? Type = null,
-    ImmutableArray<string>? Words = null,
-    SyncRequest? Sync = null,
-    PushedReport? Push = null,
-    DiskOrder? Disk = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool AcceptsGap = false,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DataReport? Data = null);
-
 
 /// <summary>One line of an answer. Exactly one of the parts is set; the last line has <see cref="Done"/> or
 /// <see cref="Error"/>.</summary>
@@ -191,6 +133,7 @@ internal sealed class WordOf<T>() : JsonStringEnumConverter<T>(System.Text.Json.
         typeof(WordOf<SyncMode>), typeof(WordOf<CopyRole>), typeof(WordOf<DiskStep>),
         typeof(WordOf<GuestStep>), typeof(WordOf<CopyOutcome>), typeof(WordOf<ReplacementGround>)])]
 [JsonSerializable(typeof(ControlRequest))]
+[JsonSerializable(typeof(WireRequest))]
 [JsonSerializable(typeof(NodeAnswer))]
 [JsonSerializable(typeof(ControlAnswer))]
 [JsonSerializable(typeof(ClusterStatus))]

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Views.Protocol.Requests;
+
 namespace Drcm.StateMachine.Views.Protocol;
 
 /// <summary>Numbers and words of the control protocol: docs/internals/control-protocol.md.</summary>
@@ -94,7 +96,7 @@ public static partial class ControlProtocol
 
     public const string PartMaintenanceOff = "maintenance_part_off";
 
-    /// <summary>As <see cref="NodeStandby"/> and so on, with an end in <see cref="ControlRequest.Until"/>. Commands of
+    /// <summary>As <see cref="NodeStandby"/> and so on, with an end in <see cref="ExpiringRequest.End"/>. Commands of
     /// their own: an older daemon refuses them, but would ignore the field.</summary>
     public const string NodeStandbyUntil = "node_standby_until";
 
@@ -160,7 +162,7 @@ public static partial class ControlProtocol
     /// <summary>Between nodes only: results of sending alerts to a row.</summary>
     public const string AlertsDelivered = "alerts_delivered";
 
-    /// <summary>Longest <see cref="ControlRequest.Reason"/> in characters. It becomes part of a sentence.</summary>
+    /// <summary>Longest reason of an operator in characters. It becomes part of a sentence.</summary>
     public const int ReasonCharsMax = 160;
 
     /// <summary>Bytes of a request line. The longest request carries a cm.cfg.</summary>
@@ -172,7 +174,7 @@ public static partial class ControlProtocol
     /// <summary>Bytes of an answer line: the status of the largest cluster (20,000 slots) stays below it.</summary>
     public const int AnswerBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Greatest <see cref="ControlRequest.Last"/>.</summary>
+    /// <summary>Greatest <see cref="EventsRequest.Last"/>.</summary>
     public const int LastEventsMax = 10_000;
 
     /// <summary>The end of each of these names.</summary>
@@ -183,7 +185,7 @@ public static partial class ControlProtocol
     {
         // A push takes as long as its files need, and a database first writes what it has in memory.
         SyncRun or ServerRestart or DatabaseJob or AuditVerify or AuditRebuild or AuditReport => null,
-        Events when request.Follow => null,
+        Events when request is EventsRequest { Follow: true } => null,
         // A daemon that works answers these within milliseconds, even if it is busy.
         Status or Ping or VersionCommand or State or Events or Why or ConfigPreview or SyncStatus
             or RotateKey or KeyProgressCommand => TimeSpan.FromSeconds(5),

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.StateMachine.Views.Protocol;
@@ -9,7 +10,11 @@ public sealed record EventFilter(DateTimeOffset? Since, string? Node, string? Re
     /// <summary>The members of a group, as <c>kind:nickname</c>. Events of any member match, because events do not name groups.</summary>
     public ImmutableArray<string> Members { get; init; } = [];
 
-    public static EventFilter Of(ControlRequest request) => new(request.Since, request.Node, request.Resource, request.Until, request.Type) { Members = request.Words ?? [] };
+    public static EventFilter Of(EventsRequest request) =>
+        new(request.Since, request.Node, request.Resource, request.Until, request.Type)
+        {
+            Members = request.GroupMembers ?? [],
+        };
 
     /// <summary>The filter with the members that the group has now.</summary>
     public EventFilter In(ClusterStatus status) => Resource is null ? this : this with { Members = [.. status.Slots.Where(s => s.Group == Resource).Select(s => $"{s.Kind}:{s.Nickname}")] };

@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Membership;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli.Drills;
@@ -73,8 +73,7 @@ internal sealed class DrillSite : IDisposable
 
     public async Task MoveAsync(string slot, string? node, DateTimeOffset? until = null)
     {
-        var command = until is null ? ControlProtocol.ResourceMove : ControlProtocol.ResourceMoveUntil;
-        var request = new ControlRequest(ControlProtocol.Version, command, Node: node, Resource: slot, Until: until);
+        var request = new ResourceMoveRequest(slot, node) { End = until is { } end ? new RequestEnd(end) : null };
         var index = (await Cluster.Control(3).CommandAsync(request, Test)).Index;
         await Cluster.UntilAsync(
             3, $"{slot} has moved",

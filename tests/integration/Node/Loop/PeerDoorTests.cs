@@ -8,6 +8,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Loop;
@@ -109,7 +110,7 @@ public sealed class PeerDoorTests
     private static PeerRequest Command(string from, string word) => new(
         from,
         JsonSerializer.SerializeToUtf8Bytes(
-            new ForwardedCommand($"node:{from}", new ControlRequest(ControlProtocol.Version, word)),
+            new ForwardedCommand($"node:{from}", RequestCodec.Decode(new WireRequest(ControlProtocol.Version, word))),
             ControlJson.Default.ForwardedCommand));
 
     private byte[] Admitted(string from, DoorView view) =>

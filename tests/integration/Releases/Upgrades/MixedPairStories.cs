@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Node.Peers.Solo;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
@@ -41,7 +41,7 @@ public sealed class MixedPairStories(EarlierReleases releases)
             await gone.PowerOffAsync(Test);
             await cluster.UntilAsync(survivor, "the other one is silent", s => s.Nodes.Single(n => n.Name == gone.Name).HeardMs > s.Cluster.DeadAfterMs, Test);
             // The survivor may not continue by itself yet, because its daemon has just started (T1). If it does, this command is refused, which is fine.
-            await survivor.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfirmDown, Node: gone.Name, Reason: "its plug is out"), Test);
+            await survivor.Control.CommandAsync(new ConfirmDownRequest(gone.Name, "its plug is out"), Test);
             await cluster.UntilAsync(survivor, "it has everything", s => s.Cluster.Pair is { IsAlone: true } && ClusterOfHosts.IsWithout(s, gone.Name), Test);
             await gone.Host.PowerOnAsync(Test);
             await gone.StartAsync(Test);

@@ -4,6 +4,7 @@ using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 
@@ -145,7 +146,7 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
     public static async Task<IReadOnlyList<EventLine>> EventsAsync(HostDaemon of, CancellationToken cancellationToken)
     {
         var events = new List<EventLine>();
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.Events);
+        var request = new EventsRequest();
         await foreach (var line in of.Control.EventsAsync(request, cancellationToken)) events.Add(line);
         return events;
     }

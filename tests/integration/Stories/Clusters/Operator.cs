@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
@@ -18,7 +19,7 @@ internal static class Operator
         if (waiting is null || !status!.Cluster.HasQuorum) return status;
         try
         {
-            var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.NodeActivate, Node: waiting.Name);
+            var request = new NodeActivateRequest(waiting.Name);
             _ = await daemon.Control.CommandAsync(request, cancellationToken);
         }
         catch (ControlException)

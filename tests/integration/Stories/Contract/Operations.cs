@@ -2,7 +2,7 @@ using Drcm.Integration.Tests.Node.Replicas.Drbd;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Nodes;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
 using Xunit;
@@ -25,11 +25,11 @@ internal sealed class Operations(ClusterOfHosts hosts, DrbdHosts drbd, ContractC
     /// <returns>The result of the first command that fails, or of the last one.</returns>
     public Task<ToolResult> RunAsync(Operation operation, ImmutableArray<Subject> subjects) => operation switch
     {
-        Operation.Restart => AskAsync(ControlProtocol.ResourceRestart, subjects),
-        Operation.Stop => AskAsync(ControlProtocol.ResourceStop, subjects),
-        Operation.Start => AskAsync(ControlProtocol.ResourceStart, subjects),
-        Operation.Move => AskAsync(ControlProtocol.ResourceMove, subjects, "node2"),
-        Operation.CancelMove => AskAsync(ControlProtocol.ResourceMove, subjects),
+        Operation.Restart => AskAsync(slot => new ResourceRestartRequest(slot), subjects),
+        Operation.Stop => AskAsync(slot => new ResourceStopRequest(slot), subjects),
+        Operation.Start => AskAsync(slot => new ResourceStartRequest(slot), subjects),
+        Operation.Move => AskAsync(slot => new ResourceMoveRequest(slot, "node2"), subjects),
+        Operation.CancelMove => AskAsync(slot => new ResourceMoveRequest(slot), subjects),
         Operation.Standby => DrcmAsync("node standby node1"),
         Operation.Activate => DrcmAsync("node activate node1"),
         Operation.Maintenance => StopByHandAsync(subjects),
@@ -119,11 +119,11 @@ internal sealed class Operations(ClusterOfHosts hosts, DrbdHosts drbd, ContractC
     }
 
     /// <summary>Sends what <c>drcm resource</c> sends. A start of that program for each subject would double the time of a story.</summary>
-    private async Task<ToolResult> AskAsync(string command, ImmutableArray<Subject> subjects, string? node = null)
+    private async Task<ToolResult> AskAsync(Func<string, ControlRequest> requestFor, ImmutableArray<Subject> subjects)
     {
         foreach (var subject in subjects)
         {
-            var answer = await Second.Control.CommandAsync(new ControlRequest(ControlProtocol.Version, command, Resource: $"{subject.Id}@node1", Node: node), Test);
+            var answer = await Second.Control.CommandAsync(requestFor($"{subject.Id}@node1"), Test);
             if (answer.Outcome != CommandOutcome.Committed) return new ToolResult(1, string.Join('\n', answer.Lines));
         }
         return Done;

@@ -8,6 +8,7 @@ using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 
@@ -176,7 +177,7 @@ internal sealed class LoopbackCluster : IDisposable
     /// <summary>Reads the events of one daemon from the first one until this event arrives. A state that lasts only for a moment could be missed in the status.</summary>
     public Task UntilEventAsync(int asked, string name, int? about, CancellationToken cancellationToken) => Wait.ForAsync(
         $"{name}{(about is { } of ? $" of {Name(of)}" : "")} is among the events of {Name(asked)}",
-        async limit => await Control(asked).EventsAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.Events) { Follow = true }, limit)
+        async limit => await Control(asked).EventsAsync(new EventsRequest(Follow: true), limit)
             .FirstAsync(line => line.Event == name && (about is not { } node || line.Node == Name(node)), limit),
         cancellationToken, () => Task.FromResult(Tail(_runs[asked].Text)));
 

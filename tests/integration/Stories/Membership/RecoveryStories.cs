@@ -2,7 +2,7 @@ using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Membership;
@@ -29,7 +29,7 @@ public sealed class RecoveryStories
         Assert.Equal(["node1", "node2"], plan.Missing.Select(m => m.Node));
         Assert.Contains("ip:front1@node1", plan.Starts);
         var recovered = await last.Control.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ClusterRecover, Reason: "the rack burnt", Words: [.. plan.Missing.Select(m => m.Node)]), Test);
+            new ClusterRecoverRequest([.. plan.Missing.Select(m => m.Node)], "the rack burnt"), Test);
         Assert.True(recovered.Outcome == CommandOutcome.Committed, string.Join('\n', recovered.Lines));
         await cluster.UntilAsync(last, "node3 runs everything", s => s.Cluster.HasQuorum && s.Slots.All(slot => slot.Phase == SlotPhase.Started && slot.Owner == "node3"), Test);
         Assert.Contains(await ClusterOfHosts.EventsAsync(last, Test), e => e.Event == "cluster.recovered" && e.Reason.Contains("the rack burnt", StringComparison.Ordinal));

@@ -1,7 +1,7 @@
 using Drcm.Chaos.Databases;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
@@ -82,7 +82,7 @@ public sealed class AdministeredPostgresStories
         await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
         await shop.BeginAsync();
         await shop.UntilRowAsync();
-        await ShopCluster.CommandAsync(shop[1], new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOn));
+        await ShopCluster.CommandAsync(shop[1], new MaintenanceOnRequest());
         await shop.UntilAsync("all nodes are in maintenance", s => s.Cluster.InMaintenance);
 
         await ShopCluster.RunAsync(shop[1], "owner pg_ctl stop");
@@ -95,7 +95,7 @@ public sealed class AdministeredPostgresStories
         await shop.UntilAsync("node1 has noticed the stop", s => s.Databases[0].Copies.Any(c => c is { Node: "node1", Role: CopyRole.Down }));
         Assert.Equal("shut down\n0", await ShopCluster.RunAsync(shop[1], State));
         await ShopCluster.RunAsync(shop[2], "rmdir $PGDATA; mv $PGDATA.old $PGDATA");
-        await ShopCluster.CommandAsync(shop[1], new ControlRequest(ControlProtocol.Version, ControlProtocol.MaintenanceOff));
+        await ShopCluster.CommandAsync(shop[1], new MaintenanceOffRequest());
         await shop.UntilWholeAsync();
         await shop.UntilRowAsync();
         await shop.NoRowIsLostAsync();
@@ -162,7 +162,7 @@ public sealed class AdministeredPostgresStories
     private static async Task ApplyAsync(ShopCluster shop, string? options)
     {
         await ShopCluster.CommandAsync(
-            shop[1], new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: ShopCluster.Configuration(ClusterTiming.Calm, options)));
+            shop[1], new ConfigApplyRequest(ShopCluster.Configuration(ClusterTiming.Calm, options)));
         await shop.UntilAsync("all nodes have the file", s => s.Databases.IsEmpty == (options is null));
     }
 }

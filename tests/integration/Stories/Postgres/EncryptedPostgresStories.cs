@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
@@ -42,8 +42,7 @@ public sealed class EncryptedPostgresStories
 
     private static Task ApplyAsync(ShopCluster shop, string options) => ShopCluster.CommandAsync(
         shop[1],
-        new(ControlProtocol.Version, ControlProtocol.ConfigApply,
-            File: ShopCluster.Configuration(ClusterTiming.Calm, options)));
+        new ConfigApplyRequest(ShopCluster.Configuration(ClusterTiming.Calm, options)));
 
     private static string Site()
     {

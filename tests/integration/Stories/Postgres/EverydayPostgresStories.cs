@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.Node.Service.Http;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
@@ -131,7 +131,7 @@ public sealed class EverydayPostgresStories
         var file = ShopCluster.Configuration(ClusterTiming.Calm, "sync=available")
             + $"[CM_POSTGRES_SETTINGS]\nshop, {setting}\n"
             + (access.Length > 0 ? $"[CM_POSTGRES_HBA]\nshop, {access}\n" : "");
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: file);
+        var request = new ConfigApplyRequest(file);
         return ShopCluster.CommandAsync(shop[1], request);
     }
 

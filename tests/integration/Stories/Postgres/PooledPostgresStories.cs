@@ -1,5 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -57,7 +57,7 @@ public sealed class PooledPostgresStories
 
         await HangInAMoveAsync(shop);
         await ShopCluster.CommandAsync(
-            shop[1], new(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: "ip:shop@node1"));
+            shop[1], new ResourceMoveRequest("ip:shop@node1"));
         await Task.WhenAll(one.UntilRowAsync(Test), other.UntilRowAsync(Test));
         await ShopCluster.RunAsync(shop[1], $"rm {Hangs}; drcm postgres switchover shop node2");
         await Task.WhenAll(one.UntilRowAsync(Test), other.UntilRowAsync(Test));

@@ -1,7 +1,7 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Editing;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
@@ -52,7 +52,7 @@ public sealed class RemovedNodeStories
             new HashSet<NodeId> { new("node2"), new("node3") }).Text;
         await ShopCluster.RunAsync(shop[2], "drcm maintenance on");
         await ShopCluster.CommandAsync(
-            shop[2], new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: without));
+            shop[2], new ConfigApplyRequest(without));
         HostDaemon[] replicas = [shop[2], shop[3]];
         await shop.Hosts.UntilAsync("both have stored the file", () => replicas.All(r => FileOf(r) == without), Test);
         // Together: a daemon that has acknowledged the other's former boot would withhold its lease for D (O9).

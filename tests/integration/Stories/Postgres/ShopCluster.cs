@@ -4,7 +4,7 @@ using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
@@ -108,7 +108,7 @@ internal sealed class ShopCluster : IAsyncDisposable
     }
 
     public Task MoveAsync(HostDaemon target) =>
-        CommandAsync(target, new ControlRequest(ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: "ip:shop@node1", Node: target.Name));
+        CommandAsync(target, new ResourceMoveRequest("ip:shop@node1", target.Name));
 
     /// <summary>Waits until the group runs, and both standbys may take over.</summary>
     /// <returns>The node of the primary.</returns>

@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
@@ -35,7 +35,7 @@ public sealed class WaitingCommitStories
         var file = ShopCluster.Configuration(ClusterTiming.Story, Both);
 
         var answer = await shop[1].Control.CommandAsync(
-            new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: file), Test);
+            new ConfigApplyRequest(file), Test);
 
         Assert.Contains(answer.Lines, line => line.StartsWith("COMMITS WILL WAIT", StringComparison.Ordinal));
         await CommitEndsOnlyWithAsync(shop, shop[3]);

@@ -23,6 +23,7 @@ using Drcm.Node.Service.Support;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Postgres;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
@@ -157,6 +158,7 @@ internal static class JsonFields
     private static IEnumerable<string> Of(string path, JsonTypeInfo form, Type[] above, HashSet<Type>? reached = null)
     {
         reached?.Add(form.Type);
+        if (form.Type == typeof(ControlRequest)) return Of(path, ControlJson.Default.WireRequest, above, reached);
         if (Nullable.GetUnderlyingType(form.Type) is { } type) return Of(path, form.Options.GetTypeInfo(type), above, reached);
         if (above.Contains(form.Type)) return [];
         JsonTypeInfo Form(Type type) => form.Options.GetTypeInfo(type);

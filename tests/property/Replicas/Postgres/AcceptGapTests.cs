@@ -2,6 +2,7 @@ using System.Text.Json;
 using Drcm.Node.Loop;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Property.Tests.Replicas.Postgres;
@@ -18,8 +19,10 @@ public sealed class AcceptGapTests
         Assert.All((bool[])[false, true], accepts =>
         {
             var sent = JsonSerializer.Serialize(
-                new ControlRequest(ControlProtocol.Version, name, Node: "n2", Resource: "ip:shop@n1", Until: DateTimeOffset.UnixEpoch, AcceptsGap: accepts),
-                ControlJson.Default.ControlRequest);
+                new WireRequest(
+                    ControlProtocol.Version, name, Node: "n2", Resource: "ip:shop@n1",
+                    Until: DateTimeOffset.UnixEpoch, AcceptsGap: accepts),
+                ControlJson.Default.WireRequest);
 
             var (command, _) = OperatorCommands.Read("operator:ann", JsonSerializer.Deserialize(sent, ControlJson.Default.ControlRequest)!);
 

@@ -2,7 +2,7 @@ using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.Node.History.AuditTool;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
 using Xunit;
@@ -126,7 +126,7 @@ public sealed class PairStories
 
         await last.PowerOffAsync(Test);
         await BootAsync(other);
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfirmDown, Node: "node2", Reason: "its plug is in my hand");
+        var request = new ConfirmDownRequest("node2", "its plug is in my hand");
         await cluster.UntilAsync(other, "node1 listens, and has no quorum", s => !s.Cluster.HasQuorum, Test);
         Assert.Equal(CommandOutcome.Committed, (await other.Control.CommandAsync(request, Test)).Outcome);
         await cluster.UntilAsync(other, "node1 has everything", s => ClusterOfHosts.IsWithout(s, "node2"), Test);
@@ -190,7 +190,7 @@ public sealed class PairStories
 
     private static async Task ApplyAsync(ClusterOfHosts cluster, ThirdNode third)
     {
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: PairConfiguration.Text(ClusterTiming.Story, third));
+        var request = new ConfigApplyRequest(PairConfiguration.Text(ClusterTiming.Story, third));
         var answer = await cluster.Daemons[0].Control.CommandAsync(request, Test);
         Assert.True(answer.Outcome == CommandOutcome.Committed, string.Join('\n', answer.Lines));
     }

@@ -1,7 +1,7 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
@@ -51,7 +51,7 @@ public sealed class DrbdStories : IDisposable
         await UntilAsync(cluster, "the node is known to be down", s => s.Nodes.Any(n => n is { Name: "node1", Status: NodeStatus.Down }));
         Assert.Equal(SlotPhase.Unknown, Disk(await cluster.StatusAsync(cluster.Daemons[1], Test))!.Phase);
 
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.DiskAcceptLoss, Name: "r0", Node: "node2");
+        var request = new DiskAcceptLossRequest("r0", "node2");
         Assert.Equal(CommandOutcome.Committed, (await cluster.Daemons[1].Control.CommandAsync(request, Test)).Outcome);
         await UntilAsync(cluster, "the older copy is mounted", s => Disk(s) is { Phase: SlotPhase.Started, Owner: "node2" });
     }
@@ -67,7 +67,7 @@ public sealed class DrbdStories : IDisposable
         await cluster.Daemons[0].Host.PowerOffAsync(Test);
         await UntilAsync(cluster, "status names the command", s => Says(s, "drcm drbd accept-loss r0 node2") && s.Unfit.Any(u => u.Node == "node2"));
 
-        var request = new ControlRequest(ControlProtocol.Version, ControlProtocol.DiskAcceptLoss, Name: "r0", Node: "node2");
+        var request = new DiskAcceptLossRequest("r0", "node2");
         Assert.Equal(CommandOutcome.Committed, (await cluster.Daemons[2].Control.CommandAsync(request, Test)).Outcome);
         await UntilAsync(cluster, "the older copy is mounted", s => IsOn(s, "node2"));
         Assert.Equal(("Primary", "UpToDate"), (_drbd["node2/role"], _drbd["node2/disk"]));
@@ -154,8 +154,7 @@ public sealed class DrbdStories : IDisposable
     /// <returns>Why it is refused; empty: it is not.</returns>
     private static async Task<string> MoveAsync(ClusterOfHosts cluster, string node)
     {
-        var request = new ControlRequest(
-            ControlProtocol.Version, ControlProtocol.ResourceMove, Resource: "filesystem:disk1@node1", Node: node);
+        var request = new ResourceMoveRequest("filesystem:disk1@node1", node);
         var answer = await cluster.Daemons[1].Control.CommandAsync(request, Test);
         return answer.Outcome == CommandOutcome.Committed ? "" : string.Join("; ", answer.Lines);
     }

@@ -5,7 +5,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
-using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -16,7 +16,7 @@ public sealed class RowAnswerTests : IDisposable
 {
     private readonly AlertSender _sender = new(new NodeId("n1"), "", new ScriptRunner(), TimeProvider.System);
     private readonly HttpCatcher _receiver = new();
-    private readonly List<ControlRequest> _reports = [];
+    private readonly List<AlertsDeliveredRequest> _reports = [];
     private readonly RowDelivery _delivery;
     private AlertRow _row;
     private TimeSpan _now;
@@ -76,7 +76,7 @@ public sealed class RowAnswerTests : IDisposable
         _delivery.Rising = [];
         await AnswerAsync(204, over);
         await LookAsync(over);
-        Assert.Equal("sent", _reports.Single().Type);
+        Assert.Equal("sent", _reports.Single().Outcome);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class RowAnswerTests : IDisposable
         await AnswerAsync(410, Owed(7));
         await LookAsync([]);
 
-        Assert.Equal(("disabled", "it answered 410 Gone"), (_reports.Single().Type, _reports.Single().Reason));
+        Assert.Equal(("disabled", "it answered 410 Gone"), (_reports.Single().Outcome, _reports.Single().Detail));
     }
 
     /// <summary>Critical alerts wait as well, because the receiver would refuse them.</summary>
@@ -130,14 +130,15 @@ public sealed class RowAnswerTests : IDisposable
         }
         await UntilAsync(() => relay.Mails.Count == 2);
         Assert.Contains("next is down", relay.Mails.Last().Data, StringComparison.Ordinal);
-        Assert.Equal(("failing", "no answer for 2 minutes, and it still waits"), (_reports.Single().Type, _reports.Single().Reason));
+        Assert.Equal(("failing", "no answer for 2 minutes, and it still waits"),
+            (_reports.Single().Outcome, _reports.Single().Detail));
 
         replies.SetResult();
         await _delivery.Running;
         await LookAsync([.. slow, .. next]);
         await LookAsync([.. slow, .. next]);
         Assert.Equal(2, relay.Mails.Count);
-        Assert.Equal(("sent", 7), (_reports[1].Type, _reports[1].After));
+        Assert.Equal(("sent", 7), (_reports[1].Outcome, _reports[1].UpTo));
     }
 
     /// <summary>Lets the row send its next message, and answers that with this status.</summary>

@@ -81,7 +81,8 @@ public sealed class RowDeliveryTests : IDisposable
     private async Task SecondAsync(List<(string, long)> reports, ImmutableArray<(string Key, IncidentRecord Record)> owed)
     {
         _now += TimeSpan.FromSeconds(1);
-        if (await _delivery.StepAsync(_now, _row, owed, Test) is { } report) reports.Add((report.Type!, report.After));
+        if (await _delivery.StepAsync(_now, _row, owed, Test) is { } report)
+            reports.Add((report.Outcome!, report.UpTo));
         // The program runs in real time, so the simulated clock waits until it has ended.
         if (_delivery.IsBusy) await _delivery.Running;
     }

@@ -9,6 +9,7 @@ using Drcm.Integration.Tests.Stories.Membership;
 using Drcm.Node.History.AuditTool;
 using Drcm.Node.Service.Support;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Service.Support;
@@ -50,7 +51,7 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
         foreach (var node in (int[])[1, 2, 3]) _cluster.Start(node, "");
         await _cluster.UntilAsync(1, "leaky has moved",
             s => s.Slots.Any(l => l is { Nickname: "leaky", Owner: "n2", IsRunning: true }), Test);
-        var apply = new ControlRequest(ControlProtocol.Version, ControlProtocol.ConfigApply, File: Text(Password));
+        var apply = new ConfigApplyRequest(Text(Password));
         var index = (await _cluster.Control(1).CommandAsync(apply, Test)).Index;
         foreach (var node in (int[])[1, 2, 3])
         {

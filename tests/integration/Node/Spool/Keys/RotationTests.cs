@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
@@ -79,7 +80,7 @@ public sealed class RotationTests
     private static async Task<List<EventLine>> EventsAsync(KeyCluster cluster, string node)
     {
         List<EventLine> events = [];
-        await foreach (var line in cluster.Client(node).EventsAsync(new ControlRequest(ControlProtocol.Version, ControlProtocol.Events), Test)) events.Add(line);
+        await foreach (var line in cluster.Client(node).EventsAsync(new EventsRequest(), Test)) events.Add(line);
         return events;
     }
 

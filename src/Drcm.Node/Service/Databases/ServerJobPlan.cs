@@ -1,21 +1,16 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.State;
-using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Protocol;
+using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Service.Databases;
 
-/// <summary>The steps of the jobs on a database that has a primary.</summary>
-internal sealed class JobPlans : IJobPlan
+/// <summary>The steps of a reload or restart of all servers, or of the reinitialisation of a replica.</summary>
+internal sealed class ServerJobPlan : IJobPlan
 {
-    /// <summary>A standby that streams may take over within a second, unless it has much to replay.</summary>
-    private static readonly TimeSpan StandbyPatience = TimeSpan.FromMinutes(5);
-
     /// <summary>A server reports its settings every few seconds.</summary>
     private static readonly TimeSpan ReportPatience = TimeSpan.FromSeconds(15);
 
@@ -23,6 +18,7 @@ internal sealed class JobPlans : IJobPlan
     private const int ProgressStep = 10;
 
     private readonly Job _job;
+    private readonly RunningDatabase _database;
     private readonly DatabaseLine _line;
     private readonly string _primary;
     private readonly PrimarySteps _ofPrimary;
@@ -32,26 +28,15 @@ internal sealed class JobPlans : IJobPlan
     private readonly string? _node;
     private bool _lowers;
 
-    /// <exception cref="JobException">No job can be done on the database now.</exception>
-    public JobPlans(Job job, ClusterStatus status, ControlRequest request)
+    public ServerJobPlan(Job job, RunningDatabase database, ServerJobRequest request)
     {
-        var (state, id) = (job.State, job.Database);
-        var slot = job.SlotIn(status);
-        (_word, _node) = (request.Type, request.Node);
-        _line = job.LineIn(status) ?? throw NotYet($"{id} is stopped by an operator; see drcm why {id}");
-        _primary = _line.Primary ?? throw NotYet(_line.WhyNoPrimary ?? $"{id} has no primary at this moment");
-        if (_line.Copies.FirstOrDefault(c => Maintenance.Covers(state, id, new NodeId(c.Node))) is { } maintained)
-        {
-            throw new JobException(
-                RefusalCode.Maintenance, $"{id} is in maintenance on {maintained.Node}; see drcm maintenance off");
-        }
-        (_job, _ofPrimary) = (job, new PrimarySteps(job, slot));
-        var up = status.Nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Name);
-        Nodes = [.. _line.Copies.Select(c => c.Node).Intersect(up, StringComparer.Ordinal)];
+        (_job, _database, _line, _primary) = (job, database, database.Line, database.Primary);
+        (_word, _node) = (request.Job, request.Node);
+        _ofPrimary = new PrimarySteps(job, database.Slot);
         _lowers = _line.Copies.Any(c => c.Node == _primary && c.Lowers);
     }
 
-    public ImmutableArray<string> Nodes { get; }
+    public ImmutableArray<string> Nodes => _database.Nodes;
 
     /// <summary>Those that differ from the primary come last, because they take over last.</summary>
     private IEnumerable<CopyLine> Standbys => _line.Copies
@@ -59,36 +44,19 @@ internal sealed class JobPlans : IJobPlan
 
     private string[] Running => [.. Standbys.Select(c => c.Node), _primary];
 
-    public async Task<ImmutableArray<string>> ResultAsync() => _job.LineIn(await _job.StatusAsync()) switch
-    {
-        { } line when DatabaseFindings.PendingRestart(line) is { } pending =>
-            [$"Done. {pending}: {DatabaseFindings.RestartOf(line)}"],
-        { Primary: { } primary } line when _word is DatabaseJobs.Restart or DatabaseJobs.Switchover =>
-            [$"Done. {primary} is the primary of {line.Database}."],
-        _ => ["Done."],
-    };
+    public Task<ImmutableArray<string>> ResultAsync() =>
+        _database.ResultAsync(namesPrimary: _word == DatabaseJobs.Restart);
 
     public async IAsyncEnumerable<JobStep> StepsAsync()
     {
         var (word, node) = (_word, _node);
-        ImmutableArray<string> all = [.. _line.Copies.Select(c => c.Node)];
-        if (node is not null && !all.Contains(node))
-        {
-            throw new JobException(
-                RefusalCode.NotFound, $"{node} has no copy of {_line.Database}; {Nearest.Remedy(node, all)}");
-        }
+        _database.CheckNode(node);
         switch (word)
         {
             case DatabaseJobs.Reload or DatabaseJobs.Restart:
                 foreach (var step in LeftOut().Append(Reload())) yield return step;
                 if (word == DatabaseJobs.Reload) break;
                 foreach (var step in await RestartAsync()) yield return step;
-                break;
-            case DatabaseJobs.Switchover when node == _primary:
-                throw new JobException(RefusalCode.Unchanged, $"{node} has the primary of {_line.Database} already");
-            case DatabaseJobs.Switchover:
-                yield return await MoveAsync(node);
-                yield return Follows(_primary);
                 break;
             case DatabaseJobs.Reinit when node is not null:
                 yield return Replace(node);
@@ -97,8 +65,6 @@ internal sealed class JobPlans : IJobPlan
                 throw new JobException(RefusalCode.Invalid, "this daemon knows no such job; use a drcm of its release");
         }
     }
-
-    private static JobException NotYet(string why) => new(RefusalCode.NotYet, why);
 
     private IEnumerable<JobStep> LeftOut() =>
         from copy in _line.Copies
@@ -115,12 +81,6 @@ internal sealed class JobPlans : IJobPlan
         });
     }
 
-    private Task<JobStep> MoveAsync(string? target) => _ofPrimary.MoveAsync(
-        _line,
-        target is null
-            ? _line.Copies.Where(c => c.Node != _primary).OrderBy(c => c.Note.Length > 0).Select(c => c.Node)
-            : [target]);
-
     /// <summary>The standbys come first: they show whether the settings start, and need higher limits before the
     /// primary has them.</summary>
     private async Task<ImmutableArray<JobStep>> RestartAsync()
@@ -131,9 +91,11 @@ internal sealed class JobPlans : IJobPlan
         if (_lowers)
         {
             var lowering = _ofPrimary.StopAndStart(_primary, "the primary gets lower limits");
-            return [.. standbys, lowering, .. Standbys.Select(c => Follows(c.Node)), .. standbys, AllInForce()];
+            var following = Standbys.Select(c => _database.Follows(c.Node));
+            return [.. standbys, lowering, .. following, .. standbys, AllInForce()];
         }
-        return [.. standbys, await MoveAsync(target: null), Follows(_primary), AllInForce()];
+        var switchover = await new SwitchoverPlan(_job, _database, target: null).ChooseTargetAsync();
+        return [.. standbys, switchover, _database.Follows(_primary), AllInForce()];
     }
 
     private JobStep Restart(string node)
@@ -143,24 +105,9 @@ internal sealed class JobPlans : IJobPlan
         return new JobStep($"The standby on {node} restarts{(isNeeded ? ": commits wait for it" : "")}.", async () =>
         {
             await _job.OnAsync(node, CopyStep.Restart);
-            await UntilFollowsAsync(node);
+            await _database.UntilFollowsAsync(node);
         });
     }
-
-    private JobStep Follows(string node) => new($"{node} follows as a standby.", () => UntilFollowsAsync(node));
-
-    /// <summary>Waits until commits wait for the node again, if they did before the job.</summary>
-    private Task UntilFollowsAsync(string node) => _job.UntilAsync(StandbyPatience, status =>
-    {
-        var line = _job.LineIn(status);
-        var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
-        var wasAwaited = _line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == _primary))
-            && copy?.IsRemote != true;
-        var follows = copy is { Role: CopyRole.Standby, DelayMs: not null }
-            && (!wasAwaited || (copy.IsAwaited && line!.IsListInForce));
-        // With failback, the primary may have returned already.
-        return follows || line?.Primary == node ? null : $"{node} does not follow the primary: {copy?.Note}";
-    });
 
     private JobStep AllInForce() => new("Each server reports its settings.", async () =>
     {
@@ -181,7 +128,7 @@ internal sealed class JobPlans : IJobPlan
             var move = _job.Database.Kind.Command($"{DatabaseJobs.Switchover} {_job.Database.Nickname}");
             throw new JobException(RefusalCode.Invalid, $"{node} has the primary; first run {move}");
         }
-        if (!Nodes.Contains(node)) throw NotYet($"{node} is down");
+        if (!Nodes.Contains(node)) throw new JobException(RefusalCode.NotYet, $"{node} is down");
         var told = 0;
         async Task TellProgressAsync()
         {
@@ -191,7 +138,7 @@ internal sealed class JobPlans : IJobPlan
         return new JobStep($"{node} copies all data from {_primary}. What it has now is set aside.", async () =>
         {
             await _job.OnAsync(node, CopyStep.Replace, TellProgressAsync);
-            await UntilFollowsAsync(node);
+            await _database.UntilFollowsAsync(node);
         });
     }
 }

@@ -1,0 +1,85 @@
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
+
+namespace Drcm.Node.Service.Databases;
+
+/// <summary>A database that has a primary, as a job finds it before its first step.</summary>
+internal sealed class RunningDatabase
+{
+    /// <summary>A standby that streams may take over within a second, unless it has much to replay.</summary>
+    private static readonly TimeSpan FollowTimeout = TimeSpan.FromMinutes(5);
+
+    private readonly Job _job;
+
+    /// <exception cref="JobException">No job can be done on the database now.</exception>
+    public RunningDatabase(Job job, ClusterStatus status)
+    {
+        var (state, id) = (job.State, job.Database);
+        (_job, Slot) = (job, job.SlotIn(status));
+        Line = job.LineIn(status) ?? throw NotYet($"{id} is stopped by an operator; see drcm why {id}");
+        Primary = Line.Primary ?? throw NotYet(Line.WhyNoPrimary ?? $"{id} has no primary at this moment");
+        if (Line.Copies.FirstOrDefault(c => Maintenance.Covers(state, id, new NodeId(c.Node))) is { } maintained)
+        {
+            throw new JobException(
+                RefusalCode.Maintenance, $"{id} is in maintenance on {maintained.Node}; see drcm maintenance off");
+        }
+        var up = status.Nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Name);
+        Nodes = [.. Line.Copies.Select(c => c.Node).Intersect(up, StringComparer.Ordinal)];
+    }
+
+    public SlotId Slot { get; }
+
+    public DatabaseLine Line { get; }
+
+    /// <summary>The node of the primary.</summary>
+    public string Primary { get; }
+
+    /// <inheritdoc cref="IJobPlan.Nodes"/>
+    public ImmutableArray<string> Nodes { get; }
+
+    /// <summary>Checks the node that the operator has named, if any.</summary>
+    /// <exception cref="JobException">The database is not on that node.</exception>
+    public void CheckNode(string? node)
+    {
+        ImmutableArray<string> all = [.. Line.Copies.Select(c => c.Node)];
+        if (node is not null && !all.Contains(node))
+        {
+            throw new JobException(
+                RefusalCode.NotFound, $"{node} has no copy of {Line.Database}; {Nearest.Remedy(node, all)}");
+        }
+    }
+
+    /// <summary>The step that waits until a node follows the primary.</summary>
+    public JobStep Follows(string node) => new($"{node} follows as a standby.", () => UntilFollowsAsync(node));
+
+    /// <summary>Waits until commits wait for the node again, if they did before the job.</summary>
+    public Task UntilFollowsAsync(string node) => _job.UntilAsync(FollowTimeout, status =>
+    {
+        var line = _job.LineIn(status);
+        var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
+        var wasAwaited = Line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == Primary))
+            && copy?.IsRemote != true;
+        var follows = copy is { Role: CopyRole.Standby, DelayMs: not null }
+            && (!wasAwaited || (copy.IsAwaited && line!.IsListInForce));
+        // With failback, the primary may have returned already.
+        return follows || line?.Primary == node ? null : $"{node} does not follow the primary: {copy?.Note}";
+    });
+
+    /// <inheritdoc cref="IJobPlan.ResultAsync"/>
+    public async Task<ImmutableArray<string>> ResultAsync(bool namesPrimary) =>
+        _job.LineIn(await _job.StatusAsync()) switch
+        {
+            { } line when DatabaseFindings.PendingRestart(line) is { } pending =>
+                [$"Done. {pending}: {DatabaseFindings.RestartOf(line)}"],
+            { Primary: { } primary } line when namesPrimary =>
+                [$"Done. {primary} is the primary of {line.Database}."],
+            _ => ["Done."],
+        };
+
+    private static JobException NotYet(string why) => new(RefusalCode.NotYet, why);
+}
