@@ -11,7 +11,7 @@ internal static class OtherDataWarnings
         try
         {
             var request = new PostgresOtherDataRequest(ConfigText: file);
-            return [.. await client.OneAsync(request, answer => answer.Warnings, cancellationToken)];
+            return (await client.OneAsync(request, answer => answer.Postgres, cancellationToken)).Warnings;
         }
         catch (ControlException e) when (e.Code == ExitCodes.Usage)
         {

@@ -19,7 +19,7 @@ internal sealed class PeerDoor(NodeId self, ClusterDefinition stored, LogIndex s
     private static readonly ImmutableArray<string> HandoverWords =
     [
         ControlProtocol.SyncReport, ControlProtocol.DiskReport, ControlProtocol.DataReport,
-        .. ControlProtocol.CopyReports, ControlProtocol.AlertsDelivered,
+        ControlProtocol.PostgresDeleted, ControlProtocol.PostgresSetAside, ControlProtocol.AlertsDelivered,
     ];
 
     /// <summary>Why a node that is not in the configuration may not ask.</summary>

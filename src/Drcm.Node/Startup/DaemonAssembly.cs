@@ -37,7 +37,6 @@ using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
 using Drcm.Node.Spool.Safety;
 using Drcm.Node.Spool.Storage;
-using Drcm.Node.Startup.Drbd;
 using Drcm.Node.Startup.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;

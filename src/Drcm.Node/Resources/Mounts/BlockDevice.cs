@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Drcm.Node.Host.Native;
-using Drcm.Node.Resources.Mounts.Drbd;
 using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Mounts;

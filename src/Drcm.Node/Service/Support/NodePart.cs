@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using Drcm.Node.History.Audit;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Scripts;
-using Drcm.Node.Service.Support.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;

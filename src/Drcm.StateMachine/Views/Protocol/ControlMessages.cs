@@ -48,10 +48,6 @@ public sealed record ControlAnswer(
 {
     public static ControlAnswer End { get; } = new(Done: true);
 
-    /// <summary>The warnings of a plan for a database; null: this line has no plan.</summary>
-    [JsonIgnore]
-    public IReadOnlyList<string>? Warnings => Postgres?.Warnings;
-
     public static ControlAnswer Refused(string error, string remedy, int code) =>
         new(Error: error, Remedy: remedy, Code: code);
 }

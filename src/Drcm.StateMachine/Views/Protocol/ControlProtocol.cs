@@ -184,7 +184,7 @@ public static partial class ControlProtocol
     public static TimeSpan? PatienceFor(ControlRequest request) => request.Command switch
     {
         // A push takes as long as its files need, and a database first writes what it has in memory.
-        SyncRun or ServerRestart or DatabaseJob or AuditVerify or AuditRebuild or AuditReport => null,
+        SyncRun or PostgresRestart or DatabaseJob or AuditVerify or AuditRebuild or AuditReport => null,
         Events when request is EventsRequest { Follow: true } => null,
         // A daemon that works answers these within milliseconds, even if it is busy.
         Status or Ping or VersionCommand or State or Events or Why or ConfigPreview or SyncStatus

@@ -3,11 +3,13 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Tidy;
 
-/// <summary>The code of a product that replicates data is in folders of its name. Outside of them, only the tables that
-/// list all kinds name it. Imports read the files of other cluster managers, whose words they need.</summary>
+/// <summary>The code of a product that replicates data is in folders of its name. Outside of them, few files name it:
+/// tables of all kinds, requests, and the wiring.
+/// Imports read the files of other cluster managers, whose words they need.</summary>
 public sealed class ProductNameTests
 {
-    private const int FilesMax = 12;
+    /// <summary>Raise this limit rather than hide a name behind an alias, or in a folder with one file.</summary>
+    private const int FilesMax = 22;
 
     private static readonly string Source = Path.GetFullPath(Path.Combine(Here(), "../../../../src"));
 

@@ -33,12 +33,4 @@ public static partial class ControlProtocol
     /// <summary>Between nodes only: a node reports to the leader why its copy of a database counts for
     /// nothing.</summary>
     public const string PostgresSetAside = "postgres_set_aside";
-
-    private const string ServerRestart = PostgresRestart;
-
-    /// <summary>Asks which nodes have another database in the place of a copy that a file adds.</summary>
-    public static string OtherData => PostgresOtherData;
-
-    /// <summary>The words with which a node reports about its own copy of a database.</summary>
-    public static ImmutableArray<string> CopyReports { get; } = [PostgresDeleted, PostgresSetAside];
 }

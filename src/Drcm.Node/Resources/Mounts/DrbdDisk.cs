@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Configuration.Model;
 
-namespace Drcm.Node.Resources.Mounts.Drbd;
+namespace Drcm.Node.Resources.Mounts;
 
 /// <summary>The disk of a DRBD resource on this host.</summary>
 internal static class DrbdDisk

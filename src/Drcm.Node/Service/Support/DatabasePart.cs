@@ -4,7 +4,7 @@ using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
 
-namespace Drcm.Node.Service.Support.Postgres;
+namespace Drcm.Node.Service.Support;
 
 /// <summary>The settings and the log of a replicated PostgreSQL for a report. They are read as their owner.</summary>
 /// <param name="Files">Null: they were not found, and <paramref name="WhyNot"/> has the reason.</param>

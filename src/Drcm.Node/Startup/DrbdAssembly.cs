@@ -7,7 +7,7 @@ using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Requests;
 
-namespace Drcm.Node.Startup.Drbd;
+namespace Drcm.Node.Startup;
 
 /// <summary>Connects DRBD with the log, the other nodes and the control socket.</summary>
 internal static class DrbdAssembly
