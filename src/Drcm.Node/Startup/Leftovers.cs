@@ -31,10 +31,11 @@ internal sealed partial class Leftovers
         _isSameBoot = _runTable.IsSameBoot;
         // Leftovers are only stopped, so no neighbours are asked and no lease is needed.
         var addresses = new AddressHolder(new NeighbourProbe()) { LinksOf = new InterfaceRecord(identity.Local.RunDir, _isSameBoot).Of };
-        _actions = DaemonAssembly.Actions(identity, new StartedGroups(identity.Local.RunDir, _isSameBoot), addresses, _ => null,
+        _actions = ResourcesAssembly.Actions(
+            identity, new StartedGroups(identity.Local.RunDir, _isSameBoot), addresses, _ => null,
             new ResourceLogs(identity.Local, TimeProvider.System), loggers,
             safety: new DataSafety(identity.Local.SpoolDir));
-        _crontabs = DaemonAssembly.Crontabs(identity, loggers);
+        _crontabs = ResourcesAssembly.Crontabs(identity, loggers);
         _logger = loggers.CreateLogger<Leftovers>();
     }
 
