@@ -7,6 +7,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 export DOTNET_TieredPGO=0
 results=$PWD/artifacts/$(basename "$0")
 packaged=$PWD/artifacts/package/bin
+releases=${DRCM_RELEASES:-../shared/releases}
 busy=()
 
 # What tests would skip without.
@@ -15,6 +16,9 @@ tools=(iproute2 nftables util-linux procps iputils-ping kmod e2fsprogs tzdata cu
     nginx mariadb-server redis-server bird2 jq apparmor systemd psmisc pgbackrest pgbouncer acl attr)
 
 say() { printf '[%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
+
+# lacks_recordings TEST: the test needs the recorded days of earlier releases, which a clone cannot build.
+lacks_recordings() { [[ $1 = *ReleaseFixtureTests.* ]] && ! compgen -G "$releases/*/cluster.tar.gz" >/dev/null; }
 
 begin() {
     rm -rf "$results"

@@ -109,7 +109,7 @@ links='s,](\.\./etc/examples/,](../examples/,g; s,](\.\./ops/,](../examples/,g; 
 links+='; s,\[\([^][]*\)](\.\./\.\./src/[^)]*),\1,g'
 while IFS= read -r file; do
     generate "$doc/${file#"$root/"}" sed "$links" "$file"
-done < <(find "$root"/{docs,README.md,CHANGELOG.md,CONTRIBUTING.md} -name '*.md' -type f | sort)
+done < <(find "$root"/{docs,README.md,CHANGELOG.md,CONTRIBUTING.md,SECURITY.md} -name '*.md' -type f | sort)
 for file in "$root"/etc/examples/*; do put 644 "$file" "$doc/examples/$(basename "$file")"; done
 while IFS= read -r file; do
     put 644 "$file" "$doc/examples/${file#"$root/ops/"}"

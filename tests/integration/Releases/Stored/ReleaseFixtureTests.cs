@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Releases.Upgrades;
@@ -9,12 +8,11 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Stored;
 
-/// <summary>A day of work of each earlier release, with a snapshot at 10,000 entries. It lies outside of the repository, in <c>../shared/releases</c>.</summary>
+/// <summary>A day of work of each earlier release, with a snapshot at 10,000 entries. It is outside of the
+/// repository, in <see cref="EarlierReleases.Folder"/>.</summary>
 [Calm]
 public sealed class ReleaseFixtureTests : IDisposable
 {
-    private static readonly string Releases = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "../../../../../shared/releases"));
-
     private readonly TemporaryDirectory _files = new();
 
     public void Dispose() => _files.Dispose();
@@ -26,9 +24,10 @@ public sealed class ReleaseFixtureTests : IDisposable
     [InlineData(EarlierReleases.Fourth)]
     public async Task Fixture_OpenedByThisRelease_SaysWhatTheReleasePrinted(string release)
     {
-        var directory = Path.Combine(Releases, release);
-        Assert.SkipUnless(Directory.Exists(directory), $"{directory} is not here");
-        using (var packed = File.OpenRead(Path.Combine(directory, "cluster.tar.gz")))
+        var directory = Path.Combine(EarlierReleases.Folder, release);
+        var recording = Path.Combine(directory, "cluster.tar.gz");
+        Assert.SkipUnless(File.Exists(recording), $"needs the recorded day of release {release}, {recording}");
+        using (var packed = File.OpenRead(recording))
         using (var plain = new GZipStream(packed, CompressionMode.Decompress)) await TarFile.ExtractToDirectoryAsync(plain, _files.Root, overwriteFiles: false, TestContext.Current.CancellationToken);
         var cluster = Printed(directory, "status.json").GetProperty("cluster");
 
@@ -42,8 +41,6 @@ public sealed class ReleaseFixtureTests : IDisposable
         if (release is not (EarlierReleases.First or EarlierReleases.Second))
             StoredWishes.AssertAsPrinted(state, Printed(directory, "status.json"));
     }
-
-    private static string Here([CallerFilePath] string file = "") => file;
 
     private static JsonElement Printed(string directory, string name)
     {

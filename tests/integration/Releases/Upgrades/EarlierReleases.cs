@@ -26,7 +26,10 @@ public sealed class EarlierReleases : IDisposable
     /// <summary>The release before this one. <c>.ci/run</c> has the stories of mixed clusters with it.</summary>
     public const string Previous = Fourth;
 
-    private static readonly string Packages = Path.GetFullPath(Path.Combine(RepositoryScripts.Root, "..", "shared", "releases"));
+    /// <summary>The folder with a subfolder for each release. docs/internals/tests.md says how to fill it.</summary>
+    internal static string Folder { get; } = Path.GetFullPath(Path.Combine(
+        RepositoryScripts.Root,
+        Environment.GetEnvironmentVariable("DRCM_RELEASES") is { Length: > 0 } named ? named : "../shared/releases"));
 
     private readonly TemporaryDirectory _directory = new();
     private readonly Lock _unpacking = new();
@@ -43,7 +46,7 @@ public sealed class EarlierReleases : IDisposable
     /// <returns>Path of its Debian package. If that is missing, the test is skipped with the reason.</returns>
     internal static string PackageOf(string release)
     {
-        var package = Path.Combine(Packages, release, "drcm_amd64.deb");
+        var package = Path.Combine(Folder, release, "drcm_amd64.deb");
         Assert.SkipUnless(File.Exists(package), $"needs the package of release {release}, {package}");
         return package;
     }
