@@ -64,7 +64,7 @@ internal static class ClusterCommand
                 case "--words" or "--lasting":
                     options = options with
                     {
-                        Rules = options.Rules with { Statements = StatementRules.All },
+                        Rules = options.Rules with { Statements = new StatementRules { SamplesPerSecond = 1 } },
                         IsLasting = options.IsLasting || args[i] == "--lasting",
                     };
                     break;

@@ -63,7 +63,7 @@ internal sealed class DiskStatus : ReplicaStatus
         foreach (var (copy, shown) in disk.Copies.Zip(line.Copies))
         {
             var node = ("node", copy.Node.Value);
-            yield return new(Ready, shown.WhyNot is null, [name, node]);
+            yield return new(Ready, shown is { WhyNot: null, State: not null }, [name, node]);
             if (shown.State is not null && copy.Report?.OutOfSync * DiskCopyLine.Kilo is { } bytes)
                 yield return new(OutOfSync, bytes, [name, node]);
         }

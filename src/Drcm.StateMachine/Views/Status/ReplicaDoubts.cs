@@ -42,7 +42,12 @@ internal static class ReplicaDoubts
     {
         var silent = SilentAmong(status, line.Copies.Select(copy => copy.Node));
         var why = silent.Find(node => node.Name == line.Owner)?.Doubt ?? VoterMargin.DoubtWithout(status, line.Owner);
-        return line with { Copies = [.. line.Copies.Select(Aged)] };
+        var isBlocked = why is null && line.Owner is { } owner && !VoterMargin.HasQuorumWithout(status, owner);
+        return line with
+        {
+            Copies = [.. line.Copies.Select(Aged)],
+            WhyHeld = line.WhyHeld ?? (isBlocked ? "the other nodes would have no quorum" : null),
+        };
 
         DiskCopyLine Aged(DiskCopyLine copy) => silent.Find(node => node.Name == copy.Node) is { } own
             ? new DiskCopyLine(copy.Node, null, null, false, null, null, own.Doubt) { IsUncertain = true }

@@ -33,6 +33,12 @@ public sealed record VoterMargin(int Voters, int Up, int Reliable, int MayFail)
             : others.Select(node => node.Doubt).FirstOrDefault(doubt => doubt is not null);
     }
 
+    /// <summary>Whether the other voters that are up can decide a failover from this node.</summary>
+    internal static bool HasQuorumWithout(ClusterStatus status, string lost) =>
+        status.Cluster.Pair is { MayGoAlone: true, LacksRouter: false }
+        || status.Nodes.Count(node => node is { IsVoter: true, IsUp: true } && node.Name != lost) * 2
+            > status.Nodes.Count(node => node.IsVoter);
+
     private static bool IsReliable(ClusterStatus status, NodeLine node) =>
         node is { IsUp: true, Doubt: null, Standby: not StandbyKind.Shutdown }
         && (node.Name != status.Cluster.Node || status.LogTrouble is null);

@@ -36,6 +36,9 @@ public sealed class StatementTests
     [InlineData(12, true, false)]
     [InlineData(2, true, true)]
     [InlineData(13, true, true)]
+    [InlineData(53, true, true)]
+    [InlineData(80, true, true)]
+    [InlineData(93, true, true)]
     [InlineData(16, false, false)]
     public void Run_SeedThatShowedAFalseStatement_Holds(int seed, bool isLasting, bool hasData) => Holds(
         new ClusterOptions { IsLasting = isLasting, HasDatabase = hasData, HasDisk = hasData }.StoryOf((ulong)seed));

@@ -10,6 +10,9 @@ internal sealed record StatementRules
 {
     public static StatementRules All { get; } = new();
 
+    /// <summary>How often a status is checked, on average.</summary>
+    public double SamplesPerSecond { get; init; } = 4;
+
     public Func<ClusterStatus, ClusterStatus> Status { get; init; } = status => status;
 
     public Func<ClusterStatus, NodeSnapshot, IEnumerable<ReplicaReading>> Metrics { get; init; } =

@@ -11,9 +11,6 @@ namespace Drcm.Simulation.Cluster.Statements;
 /// must have been true within the time to detect a fault. It changes nothing in the world.</summary>
 internal sealed class StatusChecks(World world, ulong seed, StatementRules rules)
 {
-    /// <summary>About four looks in a second.</summary>
-    private const double LookChance = 0.02;
-
     /// <summary>The longest time that a datagram of the simulation travels.</summary>
     private static readonly TimeSpan InTransit = TimeSpan.FromMilliseconds(800);
 
@@ -37,7 +34,7 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
     public void Advance(WorldHost[] hosts)
     {
         foreach (var each in hosts) Facts.Record(each);
-        if (!_random.Chance(LookChance)) return;
+        if (!_random.Chance(rules.SamplesPerSecond * World.Step.TotalSeconds)) return;
         var host = hosts[_random.Below(hosts.Length)];
         // A daemon that has just started or resumed needs the same time to detect a fault.
         if (Facts.AwakeFor(host.Id) > Detection) Compare(StatusOf(host));

@@ -84,8 +84,17 @@ internal static class SlotFindings
             yield return Several(Critical, "not-running", [.. waiting], $"not running, because {waiting.Key} has to run first");
         var moving = Grouped(status, s => s is { Phase: SlotPhase.Assigned or SlotPhase.Revoked, IsFailing: false, Halted: null }
             && !IsHeldUp(status, s));
-        if (!moving.IsEmpty) yield return Several(Degraded, "moving", moving, "starting or stopping");
+        if (moving.IsEmpty) yield break;
+        yield return Lines(status, moving).Select(s => WhyStuck(status, s)).OfType<string>().FirstOrDefault() is { } why
+            ? Several(Critical, "moving", moving, "starting or stopping", $"that may not end while {why}")
+            : Several(Degraded, "moving", moving, "starting or stopping");
     }
+
+    /// <summary>Why the leader may never learn the result of a start or stop; null: nothing speaks for that.</summary>
+    private static string? WhyStuck(ClusterStatus status, SlotLine slot) =>
+        (status.At - slot.Since)?.TotalMilliseconds > status.Cluster.DeadAfterMs
+            ? status.Nodes.FirstOrDefault(node => node.Name == slot.Owner && !node.ExpiredBy.IsEmpty)?.Doubt
+            : null;
 
     private static IEnumerable<Finding> Running(ClusterStatus status)
     {
