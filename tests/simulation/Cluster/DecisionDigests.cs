@@ -5,7 +5,7 @@ using Drcm.StateMachine.Events;
 namespace Drcm.Simulation.Cluster;
 
 /// <summary>Prints for each seed a hash of all that its leaders have decided. Two programs that print the same have
-/// the same events, reasons, refusals and notes, in the same order.</summary>
+/// the same events and kinds of refusals, in the same order. The wording of reasons does not count.</summary>
 internal static class DecisionDigests
 {
     public static int Run(ClusterOptions options)
@@ -31,13 +31,17 @@ internal static class DecisionDigests
                 return decision;
             },
         };
-        new ClusterRun(options.StoryOf(seed), options.Rules with { Decisions = hashed }).Run(options.MustSettle);
-        return $"seed {seed}: {count} decisions, {Convert.ToHexStringLower(hash.GetHashAndReset())}";
+        var run = new ClusterRun(options.StoryOf(seed), options.Rules with { Decisions = hashed }).Run(options.MustSettle);
+        return $"seed {seed}: {count} decisions, {Convert.ToHexStringLower(hash.GetHashAndReset())} {run.Violation}"
+            .TrimEnd();
     }
 
     private static byte[] BytesOf(Decision decision) =>
     [
-        .. decision.Events.IsEmpty ? [] : EventCodec.Encode(new EventBatch(default, "leader", decision.Events)),
-        .. decision.Refusals.Select(r => r.Sentence).Concat(decision.Notes).SelectMany(Encoding.UTF8.GetBytes),
+        .. decision.Events.IsEmpty ? [] : EventCodec.Encode(new EventBatch(default, "leader", Bare(decision))),
+        .. decision.Refusals.Select(refusal => (byte)refusal.Code),
     ];
+
+    private static ImmutableArray<ReasonedEvent> Bare(Decision decision) =>
+        [.. decision.Events.Select(e => e with { Reason = "-" })];
 }
