@@ -80,8 +80,8 @@ internal static class CheckBench
 
             async Task<TimeSpan> FirstAsync(Func<string, bool> isWanted, TimeSpan since)
             {
-                using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-                return (await asker.FirstAsync(isWanted, since, patience.Token)).ReceivedAt;
+                using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+                return (await asker.FirstAsync(isWanted, since, timeout.Token)).ReceivedAt;
             }
         }
         foreach (var service in services) await service.DisposeAsync();

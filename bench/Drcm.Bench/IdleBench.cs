@@ -16,7 +16,7 @@ internal static class IdleBench
     {
         var (timing, none) = (ClusterTiming.Default, CancellationToken.None);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            timing, RingConfiguration.Text(ClusterConfiguration.Nodes, addresses: 1, timing), _ => { }, none, program: OwnCopy);
+            timing, RingConfiguration.Text(ClusterConfiguration.Nodes, addresses: 1, timing), _ => { }, none, program: LocalReplica);
         await cluster.UntilAtHomeAsync(none);
         var leader = await cluster.LeaderAsync(none);
         await Task.Delay(WarmUp);
@@ -35,7 +35,7 @@ internal static class IdleBench
     }
 
     /// <summary>Real hosts do not share the pages of their programs.</summary>
-    private static string OwnCopy(int host)
+    private static string LocalReplica(int host)
     {
         var folder = Directory.CreateTempSubdirectory($"programs{host}-").FullName;
         var programs = Path.GetDirectoryName(TestPrograms.Daemon)!;

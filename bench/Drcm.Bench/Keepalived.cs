@@ -57,7 +57,7 @@ internal static class Keepalived
     private static async Task BeHomeAsync(TestNetwork network, IPAddress[] addresses)
     {
         using var observer = new AddressObserver(network, addresses[^1]);
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        await observer.WaitForAsync(addresses[^1], patience.Token, network.Hosts[0].Name);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        await observer.WaitForAsync(addresses[^1], timeout.Token, network.Hosts[0].Name);
     }
 }

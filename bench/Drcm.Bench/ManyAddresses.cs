@@ -55,10 +55,10 @@ internal static class ManyAddresses
         {
             if (run > 1) await again();
             using var asker = await network.Client.AskAllAsync(addresses, none);
-            await WithinPatienceAsync(asker, owner.Name);
+            await WithinTimeoutAsync(asker, owner.Name);
             var gone = network.Now;
             await owner.PowerOffAsync(none);
-            var answers = await WithinPatienceAsync(asker, backup.Name);
+            var answers = await WithinTimeoutAsync(asker, backup.Name);
             first.Add((answers[0] - gone).TotalMilliseconds);
             last.Add((answers[^1] - answers[0]).TotalMilliseconds);
             Console.WriteLine($"{name}, run {run}: first answer after {first[^1]:0} ms, last {last[^1]:0} ms later");
@@ -67,12 +67,12 @@ internal static class ManyAddresses
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name,-12}{Middle(first),16}{Middle(last),18}{ready.TotalMilliseconds,14:0}{share,22:0.00}"));
     }
 
-    private static async Task<TimeSpan[]> WithinPatienceAsync(AddressesAsker asker, string host)
+    private static async Task<TimeSpan[]> WithinTimeoutAsync(AddressesAsker asker, string host)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         try
         {
-            return await asker.AllAsync(host, patience.Token);
+            return await asker.AllAsync(host, timeout.Token);
         }
         catch (OperationCanceledException e)
         {

@@ -21,7 +21,7 @@ internal static class MoveBench
             await TakeoverBench.BeHealthyAsync(cluster);
             var owner = cluster.Daemons[run % cluster.Daemons.Length];
             using var asker = cluster.Network.Client.Ask(ClusterConfiguration.AddressOf(owner.Host.Number));
-            await cluster.WithinPatienceAsync("the owner answers", ct => asker.FirstAsync(h => h == owner.Name, TimeSpan.Zero, ct), none);
+            await cluster.WithinTimeoutAsync("the owner answers", ct => asker.FirstAsync(h => h == owner.Name, TimeSpan.Zero, ct), none);
             var begun = cluster.Network.Now;
             if (how == PlannedMove.Shutdown) await owner.TerminateAsync(none);
             else await AskAsync(owner, Other(cluster, owner).Name);
@@ -53,7 +53,7 @@ internal static class MoveBench
     /// <summary>Time without an answer: from the last answer of any other host to the first one of the new owner.</summary>
     private static async Task<double> SilenceAsync(ClusterOfHosts cluster, AddressAsker asker, Func<string, bool> isNew, TimeSpan since)
     {
-        var first = await cluster.WithinPatienceAsync("the new owner answers", ct => asker.FirstAsync(isNew, since, ct), CancellationToken.None);
+        var first = await cluster.WithinTimeoutAsync("the new owner answers", ct => asker.FirstAsync(isNew, since, ct), CancellationToken.None);
         return (first.ReceivedAt - asker.Answers.Last(a => a.ReceivedAt < first.ReceivedAt).ReceivedAt).TotalMilliseconds;
     }
 }

@@ -13,7 +13,7 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
 
     private const int LinesShown = 40;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
 
     /// <summary>How many daemons, from the first one on, have to run.</summary>
     private int _enabled = hosts.Daemons.Length;
@@ -62,7 +62,7 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
             }
             var status = await Operator.AttendAsync(by, none);
             if (status is not null && condition(status)) return status;
-            if (Stopwatch.GetElapsedTime(began) > Patience) throw new TimeoutException(Tell(by, status));
+            if (Stopwatch.GetElapsedTime(began) > Timeout) throw new TimeoutException(Tell(by, status));
             await Task.Delay(TimeSpan.FromMilliseconds(3 * Daemons.Length), none);
         }
     }
@@ -77,7 +77,7 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
 
     private static string Tell(HostDaemon by, ClusterStatus? status) => string.Join('\n',
     [
-        $"not within {Patience.TotalSeconds} s; {by.Name} {by.Standing}, leader {status?.Cluster.Leader}",
+        $"not within {Timeout.TotalSeconds} s; {by.Name} {by.Standing}, leader {status?.Cluster.Leader}",
         .. status?.Nodes.CountBy(n => n.Status).Select(c => $"{c.Value} nodes {c.Key}") ?? [],
         .. status?.Slots.CountBy(s => s.Phase).Select(c => $"{c.Value} resources {c.Key}") ?? [],
         .. by.LastLines(30),

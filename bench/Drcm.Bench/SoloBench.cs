@@ -25,10 +25,10 @@ internal static class SoloBench
             await Task.Delay(ProofSilences * timing.DeadAfter);
             var victim = cluster.Daemons[run % 2];
             using var asker = cluster.Network.Client.Ask(ClusterConfiguration.AddressOf(victim.Host.Number));
-            await cluster.WithinPatienceAsync("the owner answers", ct => asker.FirstAsync(h => h == victim.Name, TimeSpan.Zero, ct), none);
+            await cluster.WithinTimeoutAsync("the owner answers", ct => asker.FirstAsync(h => h == victim.Name, TimeSpan.Zero, ct), none);
             var gone = cluster.Network.Now;
             await victim.PowerOffAsync(none);
-            var first = await cluster.WithinPatienceAsync("the other node answers", ct => asker.FirstAsync(h => h != victim.Name, gone, ct), none);
+            var first = await cluster.WithinTimeoutAsync("the other node answers", ct => asker.FirstAsync(h => h != victim.Name, gone, ct), none);
             answers.Add((first.ReceivedAt - gone).TotalMilliseconds);
             silences.Add((first.ReceivedAt - asker.Answers.Last(a => a.Host == victim.Name).ReceivedAt).TotalMilliseconds);
             Console.WriteLine($"run {run,3}: {answers[^1],7:0} ms, client silent for {silences[^1]:0} ms");

@@ -39,11 +39,11 @@ internal static class TakeoverBench
         var leader = await cluster.LeaderAsync(none);
         var victim = cluster.Daemons.First(d => (d.Name == leader) == (whose == Victim.Leader));
         using var asker = cluster.Network.Client.Ask(ClusterConfiguration.AddressOf(victim.Host.Number));
-        await cluster.WithinPatienceAsync("the owner answers", ct => asker.FirstAsync(h => h == victim.Name, TimeSpan.Zero, ct), none);
+        await cluster.WithinTimeoutAsync("the owner answers", ct => asker.FirstAsync(h => h == victim.Name, TimeSpan.Zero, ct), none);
         var gone = cluster.Network.Now;
         if (how == Fate.PowerOff) await victim.PowerOffAsync(none);
         else await victim.FreezeUntilDeadAsync(none);
-        var first = await cluster.WithinPatienceAsync("another node answers", ct => asker.FirstAsync(h => h != victim.Name, gone, ct), none);
+        var first = await cluster.WithinTimeoutAsync("another node answers", ct => asker.FirstAsync(h => h != victim.Name, gone, ct), none);
         var last = asker.Answers.Last(a => a.Host == victim.Name);
         return (first.ReceivedAt - gone, first.ReceivedAt - last.ReceivedAt);
     }

@@ -152,10 +152,10 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
 
     private async Task ResignAsync()
     {
-        using var patience = new CancellationTokenSource(ResignMax);
+        using var timeout = new CancellationTokenSource(ResignMax);
         try
         {
-            await parts.Log.ResignAsync(patience.Token);
+            await parts.Log.ResignAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {
@@ -316,7 +316,7 @@ internal sealed record DaemonParts(
     LinkMonitor Links,
     CheckMonitor Checks,
     ReadinessMonitor Readiness,
-    OwnCopies Databases,
+    LocalReplicas Databases,
     Func<CancellationToken, Task> FollowDisks,
     ExitMonitor<ResourceId> Exits,
     ResourceLogs Logs,

@@ -17,15 +17,15 @@ public sealed class ChaosRun : IAsyncDisposable
     private const int StoryLines = 120;
 
     /// <summary>A node that had trouble gets no resources for another half minute. The rest of this limit allows for a busy machine.</summary>
-    private static readonly TimeSpan SettlePatience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(120);
 
     /// <summary>After this time the next fault is injected, even if not everything is at home again.</summary>
-    private static readonly TimeSpan StepPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>A failed stop is tried again after half a minute at the latest.</summary>
-    private static readonly TimeSpan StrayPatience = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan StrayTimeout = TimeSpan.FromSeconds(45);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly ChaosOptions _options;
     private readonly ClusterOfHosts _cluster;
@@ -133,7 +133,7 @@ public sealed class ChaosRun : IAsyncDisposable
         await _injector.HealAsync(cancellationToken);
         await UntilInForceAsync(applying, cancellationToken);
         var isSettled = true;
-        if (change is null) isSettled = await TrySettleAsync(StepPatience, cancellationToken);
+        if (change is null) isSettled = await TrySettleAsync(StepTimeout, cancellationToken);
         else await SettleAsync($"another cm.cfg, {step}", cancellationToken);
         _times.Add(step, isSettled && change is null && _file.Away == 0, _watch, asker.LongestSilence(now));
         FindViolations(step.ToString());
@@ -153,9 +153,9 @@ public sealed class ChaosRun : IAsyncDisposable
         var since = _cluster.Network.Now;
         while (!applying.IsCompleted)
         {
-            if (_cluster.Network.Now - since > SettlePatience) throw new TimeoutException(await _cluster.TellAsync("cm.cfg does not come into force", cancellationToken));
+            if (_cluster.Network.Now - since > SettleTimeout) throw new TimeoutException(await _cluster.TellAsync("cm.cfg does not come into force", cancellationToken));
             await _injector.KeepRunningAsync(cancellationToken);
-            await Task.WhenAny(applying, Task.Delay(LookInterval, cancellationToken));
+            await Task.WhenAny(applying, Task.Delay(PollInterval, cancellationToken));
         }
         await applying;
     }
@@ -179,7 +179,7 @@ public sealed class ChaosRun : IAsyncDisposable
             await _injector.InjectAsync(step.Faults[0], cancellationToken);
             await Task.Delay(step.Hold, cancellationToken);
             // On a busy machine, the other node takes over later.
-            while (_watch.Violations.Count == 0 && _cluster.Network.Now - begun < SettlePatience) await Task.Delay(LookInterval, cancellationToken);
+            while (_watch.Violations.Count == 0 && _cluster.Network.Now - begun < SettleTimeout) await Task.Delay(PollInterval, cancellationToken);
             _times.Add(step, isComparable: false, _watch, TimeSpan.Zero);
             FindViolations(step.ToString());
             return Report(_cluster.Network.Now - begun, []);
@@ -212,12 +212,12 @@ public sealed class ChaosRun : IAsyncDisposable
     /// <summary>Waits until everything is at home again, and restarts ended daemons meanwhile. If the cluster does not recover, that is a problem of its own.</summary>
     private async Task SettleAsync(string after, CancellationToken cancellationToken)
     {
-        if (!await TrySettleAsync(SettlePatience, cancellationToken) && _problems.Count == 0)
-            _problems.Add(await _cluster.TellAsync($"not at home {SettlePatience.TotalSeconds:0} s after {after}", cancellationToken));
+        if (!await TrySettleAsync(SettleTimeout, cancellationToken) && _problems.Count == 0)
+            _problems.Add(await _cluster.TellAsync($"not at home {SettleTimeout.TotalSeconds:0} s after {after}", cancellationToken));
     }
 
     /// <summary>Waits until exactly the resources of the file run. A resource that runs elsewhere while every daemon reports that all is at home is always a problem.</summary>
-    private async Task<bool> TrySettleAsync(TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<bool> TrySettleAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var since = _cluster.Network.Now;
         var homes = _file.Homes();
@@ -229,18 +229,18 @@ public sealed class ChaosRun : IAsyncDisposable
             if (isAtHome && strays.Count == 0 && _watch.AreHeld(homes.Keys)) break;
             var now = _cluster.Network.Now;
             strayingSince = strays.Count == 0 ? null : strayingSince ?? now;
-            if (now - strayingSince > StrayPatience)
+            if (now - strayingSince > StrayTimeout)
             {
                 _problems.Add(await _cluster.TellAsync($"left running though no row says so: {string.Join(", ", strays)}", cancellationToken));
                 return false;
             }
-            if (strays.Count == 0 && now - since > patience)
+            if (strays.Count == 0 && now - since > timeout)
             {
-                Tell(FormattableString.Invariant($"-- not everything is at home after {patience.TotalSeconds:0} s"));
+                Tell(FormattableString.Invariant($"-- not everything is at home after {timeout.TotalSeconds:0} s"));
                 return false;
             }
             await _injector.KeepRunningAsync(cancellationToken);
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
         Tell(FormattableString.Invariant($"-- settled after {(_cluster.Network.Now - since).TotalMilliseconds:0} ms"));
         return true;

@@ -6,14 +6,14 @@ namespace Drcm.TestHosts;
 internal static class Echo
 {
     /// <param name="netns">Network namespace that asks.</param>
-    /// <param name="patience">How long to wait for the answer.</param>
-    internal static Task<bool> IsAnsweredAsync(string netns, IPAddress address, TimeSpan patience) =>
+    /// <param name="timeout">How long to wait for the answer.</param>
+    internal static Task<bool> IsAnsweredAsync(string netns, IPAddress address, TimeSpan timeout) =>
         Task.Run(() => Namespaces.Within(netns, () =>
         {
             using var ping = new Ping();
             try
             {
-                return ping.Send(address, (int)patience.TotalMilliseconds).Status == IPStatus.Success;
+                return ping.Send(address, (int)timeout.TotalMilliseconds).Status == IPStatus.Success;
             }
             catch (PingException)
             {

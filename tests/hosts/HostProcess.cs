@@ -8,7 +8,7 @@ public sealed class HostProcess : IAsyncDisposable
     /// <summary>Limit for kept output. Later lines are dropped.</summary>
     private const int OutputCharsMax = 4 * 1024 * 1024;
 
-    internal static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+    internal static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly Process _entrance;
     private readonly StringBuilder _output = new();
@@ -70,7 +70,7 @@ public sealed class HostProcess : IAsyncDisposable
         {
             // If the program was stopped before it died, nsenter may stop itself only now, and has to be continued again.
             if (Processes.StartTime(OuterId) == 0) ContinueEntrance();
-            await Task.WhenAny(ended, Task.Delay(LookInterval, cancellationToken));
+            await Task.WhenAny(ended, Task.Delay(PollInterval, cancellationToken));
         }
         await ended;
     }

@@ -11,7 +11,7 @@ public static partial class ProgramFile
     private const int SetLease = 1024;
     private const int ReadLease = 0;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     public static void Write(string path, string text)
     {
@@ -30,7 +30,7 @@ public static partial class ProgramFile
     {
         File.SetUnixFileMode(path, ForAll);
         using var file = File.OpenHandle(path);
-        if (!SpinWait.SpinUntil(() => Control(file, SetLease, ReadLease) == 0, Patience)) throw new IOException($"{path} stays open for writing");
+        if (!SpinWait.SpinUntil(() => Control(file, SetLease, ReadLease) == 0, Timeout)) throw new IOException($"{path} stays open for writing");
     }
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]

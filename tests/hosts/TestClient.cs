@@ -18,7 +18,7 @@ public sealed class TestClient
         Tool.RunAsync(["nsenter", "--net=" + Namespaces.PathOf(Netns), "--", .. argv], "", cancellationToken);
 
     /// <summary>Whether the address answers an ICMP echo request within this time.</summary>
-    public Task<bool> IsAnsweredByAsync(IPAddress address, TimeSpan patience) => Echo.IsAnsweredAsync(Netns, address, patience);
+    public Task<bool> IsAnsweredByAsync(IPAddress address, TimeSpan timeout) => Echo.IsAnsweredAsync(Netns, address, timeout);
 
     /// <summary>A socket of the client's network.</summary>
     public Socket OpenSocket(AddressFamily family, SocketType type, ProtocolType protocol) =>

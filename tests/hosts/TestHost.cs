@@ -147,7 +147,7 @@ public sealed class TestHost : IAsyncDisposable
     public Task PlugInAsync(CancellationToken cancellationToken) => _network.SetPortAsync(Port, isUp: true, cancellationToken);
 
     /// <summary>Whether the address answers an ICMP echo request within this time.</summary>
-    public Task<bool> IsAnsweredByAsync(IPAddress address, TimeSpan patience) => Echo.IsAnsweredAsync(Netns, address, patience);
+    public Task<bool> IsAnsweredByAsync(IPAddress address, TimeSpan timeout) => Echo.IsAnsweredAsync(Netns, address, timeout);
 
     /// <summary>A socket of the host's network.</summary>
     public Socket OpenSocket(AddressFamily family, SocketType type, ProtocolType protocol) =>
@@ -197,7 +197,7 @@ public sealed class TestHost : IAsyncDisposable
         while (!off.IsCompleted)
         {
             foreach (var process in _started) process.ContinueEntrance();
-            await Task.WhenAny(off, Task.Delay(HostProcess.LookInterval));
+            await Task.WhenAny(off, Task.Delay(HostProcess.PollInterval));
         }
         _started.Clear();
     }

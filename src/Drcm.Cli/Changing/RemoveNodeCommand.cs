@@ -16,7 +16,7 @@ namespace Drcm.Cli.Changing;
 internal static class RemoveNodeCommand
 {
     /// <summary>The voters change in a few entries of the log, and perhaps after an election.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
@@ -179,7 +179,7 @@ internal static class RemoveNodeCommand
         var request = new NodeDismissRequest(name, former.Text);
         var began = Stopwatch.GetTimestamp();
         var answer = await client.CommandAsync(request, cancellationToken);
-        while (answer.Refusal == NotYet && Stopwatch.GetElapsedTime(began) < Patience)
+        while (answer.Refusal == NotYet && Stopwatch.GetElapsedTime(began) < Timeout)
         {
             await Task.Delay(Pause, cancellationToken);
             answer = await client.CommandAsync(request, cancellationToken);

@@ -10,7 +10,7 @@ namespace Drcm.Cli.Configuration;
 internal static class ClusterCheck
 {
     /// <summary>Longer than <c>drcmd ready</c> waits for a node.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
 
     /// <summary>What all nodes find with their own cm.cfg, and between each other.</summary>
     /// <param name="config">The cm.cfg that names the nodes.</param>
@@ -93,7 +93,7 @@ internal static class ClusterCheck
         try
         {
             var start = new ProcessStartInfo(DaemonProgram.Find(), ["ready", "--config", Path.GetFullPath(config)]);
-            var run = ProgramRun.ToEnd(start, Patience, file);
+            var run = ProgramRun.ToEnd(start, Timeout, file);
             whyNot = run.Exit == 0 ? "" : run.Errors.Split('\n')[0] is { Length: > 0 } said ? said : "drcmd ready has failed";
             return
             [

@@ -127,14 +127,14 @@ internal sealed partial class LinuxHost : IHostFacts
     {
         { Exit: { } code } run => OcfExit.WhyNotValid(code, run.Output + run.Errors),
         null => problem,
-        _ => $"its {OcfCall.ValidateAll} did not end within {OcfMetadata.Patience.TotalSeconds:0} s",
+        _ => $"its {OcfCall.ValidateAll} did not end within {OcfMetadata.Timeout.TotalSeconds:0} s",
     };
 
     public string Show(string program, params string[] arguments)
     {
         try
         {
-            var run = ProgramRun.ToEnd(AgentStart(program, [.. arguments]), OcfMetadata.Patience);
+            var run = ProgramRun.ToEnd(AgentStart(program, [.. arguments]), OcfMetadata.Timeout);
             return run.Output + run.Errors;
         }
         catch (Win32Exception)
@@ -150,7 +150,7 @@ internal sealed partial class LinuxHost : IHostFacts
         foreach (var pair in environment.Select(e => e.Split('=', 2))) start.Environment[pair[0]] = pair[1];
         try
         {
-            return ProgramRun.ToEnd(start, OcfMetadata.Patience);
+            return ProgramRun.ToEnd(start, OcfMetadata.Timeout);
         }
         catch (Win32Exception e)
         {
@@ -163,7 +163,7 @@ internal sealed partial class LinuxHost : IHostFacts
     {
         try
         {
-            var run = ProgramRun.ToEnd(AgentStart(path, AgentMetadata.Arguments), AgentMetadata.Patience, AgentMetadata.Input);
+            var run = ProgramRun.ToEnd(AgentStart(path, AgentMetadata.Arguments), AgentMetadata.Timeout, AgentMetadata.Input);
             return AgentMetadata.Read(path, run.Exit, run.Output + run.Errors);
         }
         catch (Win32Exception e)

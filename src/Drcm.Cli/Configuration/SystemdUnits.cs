@@ -17,10 +17,10 @@ internal sealed class SystemdUnits
     private const string ServiceSuffix = ".service";
 
     /// <summary>systemctl answers within milliseconds, or hangs.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>More time for each unit. systemd reads the files of a unit that is not running, which takes up to 20 ms on a busy host.</summary>
-    private static readonly TimeSpan PatiencePerUnit = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TimeoutPerUnit = TimeSpan.FromMilliseconds(100);
 
     private static readonly string[] Suffixes = [ServiceSuffix, ".target", ".socket", ".timer", ".path", ".mount", ".automount", ".swap", ".slice", ".scope", ".device"];
 
@@ -43,7 +43,7 @@ internal sealed class SystemdUnits
         if (all.Length == 0) return;
         string[] names = [.. all.Where(u => !IsPattern(u)).SelectMany(FilesOf).Distinct().Select(f => f.Replace("\\", "\\\\", StringComparison.Ordinal))];
         if (names.Sum(n => n.Length + 1) > CharsMax) names = [];
-        var files = Run(["list-unit-files", "--no-legend", "--no-pager", "--", .. names], Patience)?.Split('\n').Select(l => l.Split(' ')[0]).ToHashSet(StringComparer.Ordinal);
+        var files = Run(["list-unit-files", "--no-legend", "--no-pager", "--", .. names], Timeout)?.Split('\n').Select(l => l.Split(' ')[0]).ToHashSet(StringComparer.Ordinal);
         foreach (var unit in all) _shown[unit] = files is null ? null : $"{HostUses.UnitNotFound}\n";
         if (files is null) return;
         foreach (var some in all.Where(u => !IsPattern(u) && FilesOf(u).Any(files.Contains)).Chunk(AtOnce)) ShowAll(some);
@@ -55,7 +55,7 @@ internal sealed class SystemdUnits
     {
         if (units.Length == 0) return;
         // The answer has one block for each unit, in the order of the units, with an empty line between them.
-        var blocks = (Run(["show", "--no-pager", $"--property={string.Join(',', HostUses.Properties)}", "--", .. units], Patience + (PatiencePerUnit * units.Length)) ?? "").TrimEnd('\n').Split("\n\n");
+        var blocks = (Run(["show", "--no-pager", $"--property={string.Join(',', HostUses.Properties)}", "--", .. units], Timeout + (TimeoutPerUnit * units.Length)) ?? "").TrimEnd('\n').Split("\n\n");
         if (blocks.Length == units.Length || units.Length == 1)
         {
             foreach (var (unit, block) in units.Zip(blocks)) _shown[unit] = block.Length > 0 ? block + "\n" : null;
@@ -80,12 +80,12 @@ internal sealed class SystemdUnits
     private static bool IsPattern(string unit) => unit.AsSpan().ContainsAny("*?[");
 
     /// <summary>Output of systemctl; null: this host does not run systemd, or systemd does not answer.</summary>
-    private string? Run(string[] arguments, TimeSpan patience)
+    private string? Run(string[] arguments, TimeSpan timeout)
     {
         if (_isSilent || !Directory.Exists("/run/systemd/system")) return null;
         try
         {
-            var run = ProgramRun.ToEnd(new ProcessStartInfo("systemctl", arguments), patience);
+            var run = ProgramRun.ToEnd(new ProcessStartInfo("systemctl", arguments), timeout);
             _isSilent = run.Exit is null;
             // 1 without a message: no unit file has such a name.
             return run.Exit == 0 || (run.Exit == 1 && run.Errors.Length == 0) ? run.Output : null;

@@ -7,7 +7,7 @@ internal sealed class DemoCluster : IDisposable
 {
     private const int LogLinesShown = 12;
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly DemoDirectory _directory;
     private readonly bool _keepsDirectory;
@@ -55,7 +55,7 @@ internal sealed class DemoCluster : IDisposable
             if (status is not null && condition(status)) return status;
             await ThrowIfADaemonEndedAsync(cancellationToken);
             if (Stopwatch.GetElapsedTime(started) > timeout) throw Late(timeout, waitingFor(status));
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class DemoCluster : IDisposable
     {
         var seen = Observer.WhenAsync(condition);
         var started = Stopwatch.GetTimestamp();
-        while (await Task.WhenAny(seen, Task.Delay(LookInterval, cancellationToken)) != seen)
+        while (await Task.WhenAny(seen, Task.Delay(PollInterval, cancellationToken)) != seen)
         {
             cancellationToken.ThrowIfCancellationRequested();
             await ThrowIfADaemonEndedAsync(cancellationToken);

@@ -17,7 +17,7 @@ public sealed partial class ClusterLog
 
     /// <summary>How long a late voter asks again for the answers that it lacks, before it leaves the members.</summary>
     private static readonly TimeSpan SilentVoterMax = TimeSpan.FromSeconds(5);
-    private readonly JoinPatience _patience;
+    private readonly JoinTimeout _timeout;
     private readonly ChangeSignal _looking = new();
     private string? _waiting;
     private long? _lacksAnswersSince;
@@ -61,7 +61,7 @@ public sealed partial class ClusterLog
                 case DotNextLog voter:
                     pause = HasJustLostLeader ? LookMin * 2 : VoterLook;
                     await LookForLostLogsAsync(voter);
-                    await LookWhetherTakenOutAsync(voter, _patience.IsForsaken(voter, voter.LastIndex));
+                    await LookWhetherTakenOutAsync(voter, _timeout.IsForsaken(voter, voter.LastIndex));
                     break;
                 default:
                     break;
@@ -138,10 +138,10 @@ public sealed partial class ClusterLog
     {
         if (voter.IsInForce)
         {
-            _patience.Join();
+            _timeout.Join();
         }
 
-        if (_patience.IsAsked || (voter.Leadership.Leader is not null && voter.IsInForce))
+        if (_timeout.IsAsked || (voter.Leadership.Leader is not null && voter.IsInForce))
         {
             return;
         }
@@ -158,16 +158,16 @@ public sealed partial class ClusterLog
         {
             _formerMembers = [.. voter.Members.Select(m => m.Name).Union([_options.Self])];
             // Before its log was closed, this node may have answered a leader that is adding it again, or has done so. Such answers counted, so the log has to stay.
-            await SwitchFromAsync<DotNextLog>(() => _patience.IsAsked || voter.NewestListIndex > seen ? NewVoter(_options.Members, null) : NewLearnerInPlaceOfVoter(), _stop.Token);
+            await SwitchFromAsync<DotNextLog>(() => _timeout.IsAsked || voter.NewestListIndex > seen ? NewVoter(_options.Members, null) : NewLearnerInPlaceOfVoter(), _stop.Token);
         }
     }
 
     private async Task<Dictionary<string, Hello>> HelloAsync(IEnumerable<string> nodes, HelloState state)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        patience.CancelAfter(HelloMax);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        timeout.CancelAfter(HelloMax);
         var question = new Hello(state, HasMet: false, 0, BeginningDigest, MemberList.Empty).ToBytes();
-        var answers = await Task.WhenAll(nodes.Select(async n => (Name: n, Answer: await HelloAsync(n, question, patience.Token))));
+        var answers = await Task.WhenAll(nodes.Select(async n => (Name: n, Answer: await HelloAsync(n, question, timeout.Token))));
         return answers.Where(a => a.Answer is not null).ToDictionary(a => a.Name, a => a.Answer!, StringComparer.Ordinal);
     }
 

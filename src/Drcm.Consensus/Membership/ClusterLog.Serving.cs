@@ -53,7 +53,7 @@ public sealed partial class ClusterLog
     private async ValueTask<ReadOnlyMemory<byte>> OnJoinAsync(PeerRequest request, CancellationToken cancellationToken)
     {
         var join = JoinRequest.Read(request.Body.Span) ?? throw new IOException("the join request is none of this release");
-        _patience.Ask();
+        _timeout.Ask();
         if (Current is FollowedLog)
         {
             await SwitchFromAsync<FollowedLog>(

@@ -35,7 +35,7 @@ public sealed partial class ClusterLog : IReplicatedLog
     public ClusterLog(ClusterLogOptions options, ILogger logger)
     {
         (_options, _logger, _nodes, _generation) = (options, logger, options.Nodes, options.Generation);
-        _patience = new(options.Clock);
+        _timeout = new(options.Clock);
         if (!options.Nodes.ContainsKey(options.Self))
         {
             throw new ArgumentException($"'{options.Self}' is not among the nodes", nameof(options));

@@ -17,7 +17,7 @@ public sealed record ClusterLogOptions : DotNextLogOptions
     /// bytes of UTF-8.</summary>
     public string Digest { get; init; } = "";
 
-    /// <summary>Clock for <see cref="JoinPatience"/>.</summary>
+    /// <summary>Clock for <see cref="JoinTimeout"/>.</summary>
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <param name="members">The members of a new cluster.</param>

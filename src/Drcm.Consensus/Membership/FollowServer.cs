@@ -9,7 +9,7 @@ namespace Drcm.Consensus.Membership;
 internal sealed class FollowServer(DotNextLog log)
 {
     /// <summary>How long a learner that has every entry waits for new ones before it gets an empty answer.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(500);
     private const int PartBytesMax = LogLimits.EntryBytesMax / 2;
 
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest request, CancellationToken cancellationToken)
@@ -21,7 +21,7 @@ internal sealed class FollowServer(DotNextLog log)
         }
 
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.After);
-        var patience = Task.Delay(Patience, cancellationToken);
+        var timeout = Task.Delay(Timeout, cancellationToken);
         while (true)
         {
             var next = log.NextAdvance;
@@ -31,12 +31,12 @@ internal sealed class FollowServer(DotNextLog log)
                 return Answer([], PartOf(snapshot, wanted));
             }
 
-            if (entries.Count > 0 || patience.IsCompleted)
+            if (entries.Count > 0 || timeout.IsCompleted)
             {
                 return Answer(entries, null);
             }
 
-            await Task.WhenAny(next, patience);
+            await Task.WhenAny(next, timeout);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }

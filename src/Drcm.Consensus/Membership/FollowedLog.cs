@@ -153,11 +153,11 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
             return;
         }
 
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
-        patience.CancelAfter(LookAfter);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        timeout.CancelAfter(LookAfter);
         try
         {
-            await AskAsync(source, new(FollowRequest.NothingYet, 0, 0), patience.Token);
+            await AskAsync(source, new(FollowRequest.NothingYet, 0, 0), timeout.Token);
         }
         catch (Exception e) when (e is PeerUnreachableException or OperationCanceledException)
         {

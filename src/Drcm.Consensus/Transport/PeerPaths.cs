@@ -30,9 +30,9 @@ public sealed class PeerPaths
         Volatile.Write(ref _best, ImmutableDictionary<IPEndPoint, IPEndPoint>.Empty);
     }
 
-    /// <param name="patience">Time limit of the caller. Cancellation ends the remaining attempts.</param>
+    /// <param name="timeout">Time limit of the caller. Cancellation ends the remaining attempts.</param>
     /// <exception cref="SocketException">No address accepted the connection. This is the error of the last attempt that failed.</exception>
-    internal async ValueTask<Socket> ConnectAsync(IPEndPoint main, IPAddress? localAddress, TimeSpan patience, CancellationToken cancellationToken)
+    internal async ValueTask<Socket> ConnectAsync(IPEndPoint main, IPAddress? localAddress, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (!Volatile.Read(ref _others).TryGetValue(main, out var others)) return await SocketSetup.ConnectAsync(main, localAddress, cancellationToken);
         var first = Volatile.Read(ref _best).GetValueOrDefault(main, main);
@@ -47,7 +47,7 @@ public sealed class PeerPaths
         ];
         try
         {
-            return await RaceAsync(all, main, patience, tries, losers.Token);
+            return await RaceAsync(all, main, timeout, tries, losers.Token);
         }
         finally
         {
@@ -57,7 +57,7 @@ public sealed class PeerPaths
     }
 
     private async Task<Socket> RaceAsync(
-        ImmutableArray<(IPEndPoint At, IPAddress? From)> all, IPEndPoint main, TimeSpan patience, List<Task<(Socket Socket, IPEndPoint At)>> tries, CancellationToken cancellationToken)
+        ImmutableArray<(IPEndPoint At, IPAddress? From)> all, IPEndPoint main, TimeSpan timeout, List<Task<(Socket Socket, IPEndPoint At)>> tries, CancellationToken cancellationToken)
     {
         Exception? failure = null;
         var next = 0;
@@ -69,7 +69,7 @@ public sealed class PeerPaths
                 tries.Add(TryAsync(at, from, cancellationToken));
             }
             if (tries.Count == 0) throw failure!;
-            var headStart = next < all.Length ? Task.Delay(patience / HeadStarts, cancellationToken) : Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+            var headStart = next < all.Length ? Task.Delay(timeout / HeadStarts, cancellationToken) : Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
             var ended = await Task.WhenAny([.. tries, headStart]);
             if (ended is not Task<(Socket Socket, IPEndPoint At)> done)
             {

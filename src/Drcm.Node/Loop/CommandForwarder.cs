@@ -31,7 +31,7 @@ internal sealed class CommandForwarder
         Call.Serve(peers, AnswerAsync, why => CommandAnswer.Refused(RefusalCode.Invalid, why));
     }
 
-    /// <summary>Answers within <see cref="ControlProtocol.CommandPatience"/>, or slightly later.</summary>
+    /// <summary>Answers within <see cref="ControlProtocol.CommandTimeout"/>, or slightly later.</summary>
     /// <param name="actor">Who asked: <c>operator:NAME</c>.</param>
     /// <returns>Null: there is no leader.</returns>
     public async Task<CommandAnswer?> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
@@ -43,8 +43,8 @@ internal sealed class CommandForwarder
         // An older leader would only say that it does not know the command.
         if (command is WishCommand { End: { } end } && end.Refused(_loop.State) is { } refusal)
             return CommandAnswer.Refused(refusal.Code, refusal.Sentence);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ControlProtocol.CommandPatience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ControlProtocol.CommandTimeout);
         var wasSent = false;
         try
         {
@@ -54,19 +54,19 @@ internal sealed class CommandForwarder
                 {
                     // A node of a pair that continues alone leads its own log. There, the confirmation frees the slots of the other node,
                     // and also replaces an arbitrator that does not answer (T4).
-                    if (leader == _self && command is ConfirmFenced word) _ = await VouchedAsync(word, patience.Token);
+                    if (leader == _self && command is ConfirmFenced word) _ = await VouchedAsync(word, timeout.Token);
                     if (leader != _self
-                        && await WhyNotReadByAsync(_loop, leader, command, patience.Token) is [_, ..] reasons)
+                        && await WhyNotReadByAsync(_loop, leader, command, timeout.Token) is [_, ..] reasons)
                         return CommandAnswer.Refused(RefusalCode.NeedsUpgrade, reasons);
                     wasSent = true;
-                    var answer = await SendAsync(leader, actor, request, command, patience.Token);
+                    var answer = await SendAsync(leader, actor, request, command, timeout.Token);
                     if (answer.Outcome == CommandOutcome.Unknown) return await FindOutAsync(command, answer, cancellationToken);
                     if (answer.Outcome != CommandOutcome.NotLeading) return answer;
                     wasSent = false;
                 }
                 // The confirmation is refused until the other node has been silent for D, so it is repeated.
-                if (command is ConfirmFenced fenced && await VouchedAsync(fenced, patience.Token)) return Vouched(fenced);
-                await Task.Delay(RetryPause, patience.Token);
+                if (command is ConfirmFenced fenced && await VouchedAsync(fenced, timeout.Token)) return Vouched(fenced);
+                await Task.Delay(RetryPause, timeout.Token);
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -128,12 +128,12 @@ internal sealed class CommandForwarder
     private async Task<CommandAnswer> FindOutAsync(Command command, CommandAnswer unknown, CancellationToken cancellationToken)
     {
         if (command is not Configure configure) return unknown;
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ControlProtocol.CommandPatience / 2);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ControlProtocol.CommandTimeout / 2);
         try
         {
-            await _log.ReadBarrierAsync(patience.Token);
-            var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(patience.Token);
+            await _log.ReadBarrierAsync(timeout.Token);
+            var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(timeout.Token);
             if (CanonicalText.AreOfSameFile(state.DefinitionText, configure.Definition) && state.ConfigurationFile == configure.File)
                 return new CommandAnswer(CommandOutcome.Committed, state.ConfiguredAt.Value, [$"found in the log ({unknown.Lines[0]})"]);
         }

@@ -200,13 +200,13 @@ internal sealed partial class NodeLoop : INodeEffects
         _memberChanges++;
         try
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-            patience.CancelAfter(MemberChangePatience);
-            whyNot = await ChangeAsync(step, definition, patience.Token);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
+            timeout.CancelAfter(MemberChangeTimeout);
+            whyNot = await ChangeAsync(step, definition, timeout.Token);
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or PeerUnreachableException)
         {
-            whyNot = e is OperationCanceledException ? $"it took more than {MemberChangePatience.TotalSeconds} s" : e.Message;
+            whyNot = e is OperationCanceledException ? $"it took more than {MemberChangeTimeout.TotalSeconds} s" : e.Message;
         }
         Post(now =>
         {

@@ -28,10 +28,10 @@ internal sealed partial class NodeLoop : IDisposable
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(20);
 
     /// <summary>How long the node's own parts wait for the result of a command that they propose.</summary>
-    private static readonly TimeSpan ProposalPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>A new member first receives a copy of the log. A large log takes time on a slow network.</summary>
-    private static readonly TimeSpan MemberChangePatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MemberChangeTimeout = TimeSpan.FromMinutes(2);
 
     private readonly InputQueue _queue = new(QueueMax);
     /// <summary>Inputs that the loop creates itself while it carries out an effect; bounded by the effects of one step.</summary>
@@ -114,7 +114,7 @@ internal sealed partial class NodeLoop : IDisposable
     {
         try
         {
-            await SubmitAsync($"node:{_parts.Options.Self}", command, cancellationToken).WaitAsync(ProposalPatience, cancellationToken);
+            await SubmitAsync($"node:{_parts.Options.Self}", command, cancellationToken).WaitAsync(ProposalTimeout, cancellationToken);
         }
         catch (TimeoutException)
         {

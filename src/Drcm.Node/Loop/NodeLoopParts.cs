@@ -46,7 +46,7 @@ internal sealed record NodeLoopParts(
     MountMonitor Mounts,
     LinkMonitor Links,
     CheckMonitor Checks,
-    OwnCopies Databases,
+    LocalReplicas Databases,
     FenceAgents Fencing,
     ArbitrationProbe Arbitration,
     RouterPath Router,

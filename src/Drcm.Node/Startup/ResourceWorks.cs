@@ -18,7 +18,7 @@ internal sealed class ResourceWorks(CrontabPlace crontabs, AddressHolder address
     public Func<IpAddressDefinition, string?> TakeRemoval { get; init; } = _ => null;
 
     /// <summary>Null: this program drives no databases.</summary>
-    public OwnCopies? Databases { get; init; }
+    public LocalReplicas? Databases { get; init; }
 
     public ResourceWork Of(ResourceDefinition resource) => resource switch
     {

@@ -23,7 +23,7 @@ namespace Drcm.Node.Startup;
 
 /// <summary>The parts that start and stop resources, and that write their data and files.</summary>
 internal sealed record ResourcesAssembly(
-    ResourceLogs Logs, ConfigurationWriter Configuration, DataSafety Safety, OwnCopies Databases,
+    ResourceLogs Logs, ConfigurationWriter Configuration, DataSafety Safety, LocalReplicas Databases,
     ActionExecutor Executor, CopyHistory PushHistory, PushGates Gates, Replicator Replicator,
     ExitMonitor<ResourceId> Exits)
 {
@@ -37,7 +37,7 @@ internal sealed record ResourcesAssembly(
         var configuration = new ConfigurationWriter(identity.ConfigFile, local.SpoolDir, applied, edited, loggers.CreateLogger<ConfigurationWriter>());
         var safetyLog = loggers.CreateLogger<DataSafety>();
         var safety = new DataSafety(local.SpoolDir) { Notice = text => safetyLog.LogWarning("{Text}", text) };
-        var databases = new OwnCopies(identity.Id, spool.Opened.Incarnation) { Watch = protection.Primaries };
+        var databases = new LocalReplicas(identity.Id, spool.Opened.Incarnation) { Watch = protection.Primaries };
         var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases, safety);
         var copies = new CopyHistory(local.SpoolDir);
         var gates = new PushGates(local.RunDir, local.ClusterGroup);
@@ -75,7 +75,7 @@ internal sealed record ResourcesAssembly(
         };
 
     public static ActionExecutor Actions(NodeIdentity identity, StartedGroups groups, AddressHolder addresses, Func<IpAddressDefinition, string?> takeRemoval, ResourceLogs logs, ILoggerFactory loggers,
-        OwnCopies? databases = null, DataSafety? safety = null)
+        LocalReplicas? databases = null, DataSafety? safety = null)
     {
         var crontabs = Crontabs(identity, loggers, safety);
         return new ActionExecutor(

@@ -83,8 +83,8 @@ internal sealed class ServiceAssembly
         words.AddAlerts(Alerts);
         words.AddDirectories(_node.Resources.Replicator);
         SetAsideAssembly.AddRemoval(words, SetAside);
-        PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<OwnCopies>(), safety);
-        var steps = new CopySteps(identity.Id, log.Requests, databases);
+        PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<LocalReplicas>(), safety);
+        var steps = new NodeJobSteps(identity.Id, log.Requests, databases);
         var jobs = new JobParts(_loop, _view, _commands, _forecasts, steps, identity.ConfigFile);
         new JobHandler(identity.Id, jobs, loggers.CreateLogger<JobHandler>()).AddTo(words.Routes);
         var disks = DrbdAssembly.Assemble(words, safety, () => log.Leadership.IsSelf);

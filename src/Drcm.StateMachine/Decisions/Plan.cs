@@ -108,7 +108,7 @@ internal sealed class Plan(ClusterState state)
             return;
         }
         if (cause.Target is not null && Topology.Of(State.Definition!).Slots.GetValueOrDefault(slots[0].Id) is { } first
-            && _board.Of?.Replicas.HandsOverBeforeMove(this, first.Unit, cause, all) == true) return;
+            && _board.Of?.Replicas.SwitchesOverBeforeMove(this, first.Unit, cause, all) == true) return;
         foreach (var slot in slots) Emit(new SlotRevoked(slot.Id, slot.Token), CauseText.Of(cause, names.IsEmpty ? slot.Id.ToString() : all, names.Length > 1), cause);
     }
 

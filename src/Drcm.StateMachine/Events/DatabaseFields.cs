@@ -35,7 +35,7 @@ internal static class DatabaseFields
             : [],
     };
 
-    public static CopyReport Report(ref StoredFields f, CopyReport? r) => new(
+    public static ReplicaReport Report(ref StoredFields f, ReplicaReport? r) => new(
         f.Name(r?.Database), f.Name(r?.Copy), f.Member(r?.Role), f.Part(r?.End ?? default, End))
     {
         Entry = f.Index(r?.Entry),
@@ -52,13 +52,13 @@ internal static class DatabaseFields
         IsHung = f.HasMore(r?.IsHung == true) && f.Flag(r?.IsHung),
         IsStray = f.HasMore(r?.IsStray == true) && f.Flag(r?.IsStray),
         Stalled = f.HasMore(r?.Stalled.IsEmpty == false) ? Copies(ref f, r?.Stalled) : [],
-        IsHasty = f.HasMore(r?.IsHasty == true) && f.Flag(r?.IsHasty),
+        HasAsyncCommits = f.HasMore(r?.HasAsyncCommits == true) && f.Flag(r?.HasAsyncCommits),
         HasGivenUp = f.HasMore(r?.HasGivenUp == true) && f.Flag(r?.HasGivenUp),
         Archive = f.HasValue(r?.Archive is not null) ? f.Part(r?.Archive, Archive) : null,
         IsArchiveBehind = f.HasMore(r?.IsArchiveBehind == true) && f.Flag(r?.IsArchiveBehind),
         IsLate = f.HasMore(r?.IsLate == true) && f.Flag(r?.IsLate),
         Late = f.HasMore(r?.Late.IsEmpty == false) ? Copies(ref f, r?.Late) : [],
-        SiteSlots = f.HasMore(r?.SiteSlots.Length > 0) ? f.Text(r?.SiteSlots) : "",
+        UserSlots = f.HasMore(r?.UserSlots.Length > 0) ? f.Text(r?.UserSlots) : "",
         IgnoresSettings = f.HasMore(r?.IgnoresSettings == true) && f.Flag(r?.IgnoresSettings),
         Settings = f.HasValue(r?.Settings is not null) ? f.Part(r?.Settings, Settings) : null,
         LacksTablespace = f.HasMore(r?.LacksTablespace == true) && f.Flag(r?.LacksTablespace),
@@ -70,8 +70,8 @@ internal static class DatabaseFields
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>
         new(f.Name(u?.Database), f.Index(u?.After), f.Node(u?.Node), f.Name(u?.Copy), f.Part(u?.End ?? default, End));
 
-    private static CopySettings Settings(ref StoredFields f, CopySettings? s) => new(
-        f.Text(s?.Used), f.Text(s?.Refused), f.Text(s?.Pending), f.Text(s?.Differing), f.Flag(s?.Lowers));
+    private static ReplicaSettings Settings(ref StoredFields f, ReplicaSettings? s) => new(
+        f.Text(s?.Used), f.Text(s?.Refused), f.Text(s?.Pending), f.Text(s?.Differing), f.Flag(s?.HasLowerLimit));
 
     private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) => new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))
     {
@@ -88,7 +88,7 @@ internal static class DatabaseFields
 
     private static LeftHistory Left(ref StoredFields f, LeftHistory? h) => new(f.Time(h?.Until), f.Number(h?.Timeline));
 
-    private static PlannedMove Move(ref StoredFields f, PlannedMove? m) => new(f.Index(m?.At), f.Node(m?.Node), f.Name(m?.Copy));
+    private static Switchover Move(ref StoredFields f, Switchover? m) => new(f.Index(m?.At), f.Node(m?.Node), f.Name(m?.Copy));
 
     private static ImmutableArray<string> Copies(ref StoredFields f, IReadOnlyCollection<string>? copies) =>
         f.List(copies, Limits.NodesMax, static (ref f, c) => f.Name(c));

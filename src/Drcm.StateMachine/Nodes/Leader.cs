@@ -10,7 +10,7 @@ namespace Drcm.StateMachine.Nodes;
 internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, LeaseCore lease, PairCore pair, OwnConfiguration file, FenceRuns fencing, Func<Command, Decision> decide)
 {
     /// <summary>A proposal whose fate is unknown is decided again after this long; the expected version keeps it from taking effect twice.</summary>
-    private static readonly TimeSpan ProposalPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Pause after a proposal without effect, so that a log engine that refuses proposals does not keep the processor busy.</summary>
     private static readonly TimeSpan ProposalPause = TimeSpan.FromMilliseconds(20);
@@ -195,7 +195,7 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
         NoteRefusals([.. decision.Refusals.Select(r => r.Sentence)]);
         if (decision.Events.IsEmpty) return false;
         _reportsProposed = 0;
-        _waitsUntil = now + ProposalPatience;
+        _waitsUntil = now + ProposalTimeout;
         _decidedAfter = LogIndex.None;
         _proposal = (_state.Version, actor);
         effects.Propose(_state.Version, decision.Events, actor);

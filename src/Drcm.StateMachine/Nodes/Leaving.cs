@@ -12,7 +12,7 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
 {
     /// <summary>If no other node takes a slot for this long, in units of D, the node stops its resources itself. Without a lease there is no majority
     /// either, and one D is enough.</summary>
-    private const int HandoverPatience = 4;
+    private const int HandoverTimeout = 4;
 
     private TimeSpan _progressAt;
     /// <summary>Stops that had failed before. Waiting for them would only delay a restart, during which the addresses are down.</summary>
@@ -53,8 +53,8 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
             _held = held.Count;
             _progressAt = now;
         }
-        var patience = pair.MayStart(now) ? DeadAfter(state) * HandoverPatience : DeadAfter(state);
-        if (IsClosing || !((held.Count == 0 && IsStandbyKnown(state)) || now - _progressAt > patience)) return false;
+        var timeout = pair.MayStart(now) ? DeadAfter(state) * HandoverTimeout : DeadAfter(state);
+        if (IsClosing || !((held.Count == 0 && IsReplicaKnown(state)) || now - _progressAt > timeout)) return false;
         var stopping = held.Where(s => s.Phase is not (SlotPhase.Assigned or SlotPhase.Started)).ToArray();
         if (stopping.Length > 0) effects.Note($"still stopping {Words.List([.. stopping.Select(s => s.Id.Resource).Distinct()])}");
         if (stopping.Length < held.Count) effects.Note($"no other node took over {held.Count - stopping.Length} slots in time: stopping them here");
@@ -67,7 +67,7 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
         if (!IsClosing || _isOver) return;
         var isReleased = reconciler.HasReleasedAllBut(_unstopped);
         // Resources that cannot be stopped are left after a while; they stay unknown to the cluster.
-        var rest = (DeadAfter(state) * HandoverPatience * 2) - (now - _progressAt);
+        var rest = (DeadAfter(state) * HandoverTimeout * 2) - (now - _progressAt);
         var isStuck = !isReleased && (reconciler.IsIdle || reconciler.IsStuck);
         if (isStuck && !_hasToldStuck) effects.Note($"not all resources have stopped; trying for {Math.Max(0, rest.TotalSeconds):0} s more");
         _hasToldStuck |= isStuck;
@@ -88,7 +88,7 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
     private bool IsRemoved(ClusterState state) => state.Definition?.Nodes.Any(n => n.Id == options.Self) == false
         && !state.Slots.Values.Any(s => s.Owner == options.Self);
 
-    private bool IsStandbyKnown(ClusterState state) => IsRemoved(state) || IsOnStandby(state);
+    private bool IsReplicaKnown(ClusterState state) => IsRemoved(state) || IsOnStandby(state);
 
     private bool IsOnStandby(ClusterState state) =>
         state.Nodes.TryGetValue(options.Self, out var self) && (self.Standby is StandbyKind.Operator or StandbyKind.Shutdown || self.Status != NodeStatus.Up);

@@ -13,7 +13,7 @@ public sealed class OwnHost
     private readonly Reconciler _reconciler;
     private readonly OwnReadiness _readiness = new();
     private readonly OwnChecks _checks;
-    private ImmutableArray<UnfitReport> _unfitCopies = [];
+    private ImmutableArray<UnfitReport> _unfitReplicas = [];
     private ImmutableArray<UnfitReport> _unfitDisks = [];
 
     internal OwnHost(NodeCoreOptions options, TimeSpan now, INodeEffects effects, Reconciler reconciler)
@@ -40,7 +40,7 @@ public sealed class OwnHost
     /// <param name="known">This node in the log.</param>
     internal ImmutableArray<UnfitReport> Unfit(ClusterState state, NodeState? known)
     {
-        var all = _checks.Reports(state.Definition, state.Level).AddRange(DatabaseReasons.ToSend(_unfitCopies, known))
+        var all = _checks.Reports(state.Definition, state.Level).AddRange(DatabaseReasons.ToSend(_unfitReplicas, known))
             .AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
         return all.Length <= UnfitReport.CountMax ? all : [.. all.OrderBy(u => HostFault.Of(u.What) is not null).Take(UnfitReport.CountMax)];
     }
@@ -50,7 +50,7 @@ public sealed class OwnHost
     private bool Runs(string what) =>
         ResourceId.TryParse(what, out var resource) && _reconciler.Reports.Any(r => r.Slot.Resource == resource);
 
-    internal ImmutableArray<CopyReport> Databases { get; private set; } = [];
+    internal ImmutableArray<ReplicaReport> Databases { get; private set; } = [];
 
     internal ImmutableArray<DiskReport> Disks { get; private set; } = [];
 
@@ -98,10 +98,10 @@ public sealed class OwnHost
 
     /// <summary>The present state of this host's copies of replicated databases.</summary>
     /// <param name="unfit">Copies that cannot do what the log orders.</param>
-    public void DatabasesSeen(ImmutableArray<CopyReport> databases, ImmutableArray<UnfitReport> unfit)
+    public void DatabasesSeen(ImmutableArray<ReplicaReport> databases, ImmutableArray<UnfitReport> unfit)
     {
-        Databases = [.. databases.Take(CopyReport.CountMax)];
-        _unfitCopies = unfit;
+        Databases = [.. databases.Take(ReplicaReport.CountMax)];
+        _unfitReplicas = unfit;
     }
 
     /// <summary>The DRBD resources of this node. Nothing is known about their copies yet.</summary>

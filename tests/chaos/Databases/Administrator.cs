@@ -9,7 +9,7 @@ namespace Drcm.Chaos.Databases;
 internal static class Administrator
 {
     /// <summary>Ends a script that waits for a server that hangs.</summary>
-    private const int PatienceSeconds = 60;
+    private const int TimeoutSeconds = 60;
 
     /// <summary>On a busy machine, the primary may have changed since the server was chosen.</summary>
     private const string OnlyOnStandby = """
@@ -101,7 +101,7 @@ internal static class Administrator
     private static async Task<string?> RunAsync(TestHost host, string script, string way, CancellationToken cancellationToken)
     {
         var ran = await host.RunAsync(
-            ["timeout", "--foreground", $"{PatienceSeconds}", .. CopiedDatabase.AsOwner.Split(' '), "bash", "-euc", $"{Tools}\n{script}", "by-hand", way], cancellationToken);
+            ["timeout", "--foreground", $"{TimeoutSeconds}", .. CopiedDatabase.AsOwner.Split(' '), "bash", "-euc", $"{Tools}\n{script}", "by-hand", way], cancellationToken);
         return ran.ExitCode == 0 ? null : $"exit {ran.ExitCode}: {ran.Output.Trim().ReplaceLineEndings("; ")}";
     }
 }

@@ -15,15 +15,15 @@ public sealed class DatabaseRun : IAsyncDisposable
     private const int StoryLines = 120;
 
     /// <summary>Limit for a move, in addition to the mount: detection, release, fencing and database recovery on a busy machine.</summary>
-    private static readonly TimeSpan MovePatience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(120);
 
     /// <summary>Within this time a fence agent has switched the host off, unless the limit of six times an hour is reached.</summary>
-    private static readonly TimeSpan FencePatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FenceTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Time between two moves, in which rows are written.</summary>
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly (string Kind, Func<HostDaemon, CancellationToken, Task> Begin, List<double> Seconds)[] _kinds;
     private readonly DatabaseOptions _options;
@@ -122,7 +122,7 @@ public sealed class DatabaseRun : IAsyncDisposable
     private async Task<bool> HelpAsync(HostDaemon owner, TimeSpan since, CancellationToken cancellationToken)
     {
         var other = _cluster.Daemons[owner.Host.Number % Hosts];
-        if (_cluster.Network.Now - since < FencePatience || await ClusterOfHosts.TryStatusAsync(other, cancellationToken) is not { } status
+        if (_cluster.Network.Now - since < FenceTimeout || await ClusterOfHosts.TryStatusAsync(other, cancellationToken) is not { } status
             || !status.Slots.Any(s => s.Phase == SlotPhase.Unknown && s.Owner == owner.Name)) return false;
         await _board.CutPowerAsync(owner, cancellationToken);
         try
@@ -170,8 +170,8 @@ public sealed class DatabaseRun : IAsyncDisposable
         var since = _cluster.Network.Now;
         while (_problems.Count == 0 && !await condition())
         {
-            if (_cluster.Network.Now - since > _options.Mount + MovePatience) _problems.Add(await _cluster.TellAsync($"not in time: {what}", cancellationToken));
-            await Task.Delay(LookInterval, cancellationToken);
+            if (_cluster.Network.Now - since > _options.Mount + MoveTimeout) _problems.Add(await _cluster.TellAsync($"not in time: {what}", cancellationToken));
+            await Task.Delay(PollInterval, cancellationToken);
         }
     }
 

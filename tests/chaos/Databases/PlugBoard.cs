@@ -5,7 +5,7 @@ namespace Drcm.Chaos.Databases;
 /// <summary>Switches the hosts' power. Fence agents request this with files, the test calls the methods.</summary>
 internal sealed class PlugBoard : IAsyncDisposable
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly ClusterOfHosts _cluster;
     private readonly string _directory;
@@ -42,7 +42,7 @@ internal sealed class PlugBoard : IAsyncDisposable
                 if (disk is null) return;
             }
             // All hosts share one kernel, so the next mount would reuse the one that was cut off.
-            while (IsInUse()) await Task.Delay(LookInterval, cancellationToken);
+            while (IsInUse()) await Task.Delay(PollInterval, cancellationToken);
         }
         finally
         {
@@ -92,7 +92,7 @@ internal sealed class PlugBoard : IAsyncDisposable
                     Fenced++;
                     _tell($"{daemon.Name} was fenced");
                 }
-                await Task.Delay(LookInterval, _end.Token);
+                await Task.Delay(PollInterval, _end.Token);
             }
         }
         catch (OperationCanceledException)

@@ -16,9 +16,9 @@ internal sealed class RowWriter : IAsyncDisposable
     public const string Table = "ledger";
 
     /// <summary>Limit for a connection. If no host has the address, the kernel would search for it for seconds.</summary>
-    private static readonly TimeSpan ConnectPatience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly TestNetwork _network;
@@ -74,12 +74,12 @@ internal sealed class RowWriter : IAsyncDisposable
         PostgresConnection? connection = null;
         for (var number = _first; !_end.IsCancellationRequested; number += _step)
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-            patience.CancelAfter(connection is null ? ConnectPatience : AnswerPatience);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+            timeout.CancelAfter(connection is null ? ConnectTimeout : AnswerTimeout);
             try
             {
-                connection ??= await ConnectAsync(patience.Token);
-                var host = await connection.AskAsync($"INSERT INTO {Table} VALUES ({number}) RETURNING current_setting('cluster_name')", patience.Token);
+                connection ??= await ConnectAsync(timeout.Token);
+                var host = await connection.AskAsync($"INSERT INTO {Table} VALUES ({number}) RETURNING current_setting('cluster_name')", timeout.Token);
                 _newest = new WrittenRow(number, _network.Now, host.Single());
                 _written.Enqueue(_newest);
             }

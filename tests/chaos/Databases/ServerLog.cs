@@ -6,7 +6,7 @@ namespace Drcm.Chaos.Databases;
 /// <summary>Finds errors in the log of PostgreSQL, for example a second server on the same data, or missing files.</summary>
 internal static partial class ServerLog
 {
-    private const int PatienceMilliseconds = 1000;
+    private const int TimeoutMilliseconds = 1000;
 
     public static IEnumerable<string> Complaints(TestHost host)
     {
@@ -14,10 +14,10 @@ internal static partial class ServerLog
         return !File.Exists(log) ? [] : File.ReadLines(log).Where(l => Complaint().IsMatch(l) && !Ordinary().IsMatch(l)).Select(l => $"PostgreSQL on {host.Name}: {l}");
     }
 
-    [GeneratedRegex("FATAL|PANIC|lock file|shared memory block|checkpoint record|invalid page|could not (open|read|write|access|fsync)", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
+    [GeneratedRegex("FATAL|PANIC|lock file|shared memory block|checkpoint record|invalid page|could not (open|read|write|access|fsync)", RegexOptions.ExplicitCapture, TimeoutMilliseconds)]
     private static partial Regex Complaint();
 
     /// <summary>Ordinary messages to clients that connect too early, or that are connected when the server stops.</summary>
-    [GeneratedRegex("the database system is |terminating connection due to administrator command|terminating background worker", RegexOptions.None, PatienceMilliseconds)]
+    [GeneratedRegex("the database system is |terminating connection due to administrator command|terminating background worker", RegexOptions.None, TimeoutMilliseconds)]
     private static partial Regex Ordinary();
 }

@@ -50,12 +50,12 @@ internal sealed partial class GateReader : IDisposable
     public void Dispose() => Free(_context);
 
     /// <summary>Limit for one match, far more than nft's output needs. It keeps a pattern that does not fit from delaying the observer.</summary>
-    private const int PatienceMilliseconds = 1000;
+    private const int TimeoutMilliseconds = 1000;
 
-    [GeneratedRegex(@"set (?<name>gated4|open4|lease) \{[^{}]*?(elements = \{(?<elements>[^}]*)\}\s*)?\}", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
+    [GeneratedRegex(@"set (?<name>gated4|open4|lease) \{[^{}]*?(elements = \{(?<elements>[^}]*)\}\s*)?\}", RegexOptions.ExplicitCapture, TimeoutMilliseconds)]
     private static partial Regex Set();
 
-    [GeneratedRegex(@"\d+\.\d+\.\d+\.\d+", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
+    [GeneratedRegex(@"\d+\.\d+\.\d+\.\d+", RegexOptions.ExplicitCapture, TimeoutMilliseconds)]
     private static partial Regex Element();
 
     [LibraryImport(Library, EntryPoint = "nft_ctx_new")]

@@ -25,9 +25,9 @@ internal sealed class PairTable : IAsyncDisposable
 
     private const int StoryLines = 60;
 
-    private static readonly TimeSpan SettlePatience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(90);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly ClusterOfHosts _cluster;
     private readonly FaultInjector _injector;
@@ -127,9 +127,9 @@ internal sealed class PairTable : IAsyncDisposable
         var since = _cluster.Network.Now;
         while (!await IsAtHomeAsync(cancellationToken))
         {
-            if (_cluster.Network.Now - since > SettlePatience) return false;
+            if (_cluster.Network.Now - since > SettleTimeout) return false;
             await _injector.KeepRunningAsync(cancellationToken);
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
         _story.Tell(_cluster.Network.Now, FormattableString.Invariant($"-- at home after {(_cluster.Network.Now - since).TotalSeconds:0.0} s"));
         return true;

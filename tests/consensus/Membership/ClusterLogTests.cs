@@ -140,7 +140,7 @@ public sealed class ClusterLogTests
         var aside = Path.Combine(cluster.DirectoryOf(taken), "raft.removed");
         await UntilAsync(cluster[taken], l => l.Role == LogRole.Learner && Directory.Exists(aside), limit.Token);
         Directory.Delete(aside, recursive: true);
-        cluster.Clock.Advance(JoinPatience.Max * 2);
+        cluster.Clock.Advance(JoinTimeout.Max * 2);
         await cluster.AddAsync(taken, limit.Token);
         await UntilAsync(cluster[taken], l => l.Role == LogRole.Voter, limit.Token);
         await cluster.StopAsync(cluster.Names.First(n => n != taken && cluster[n] != leader));

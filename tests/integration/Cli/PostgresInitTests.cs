@@ -110,5 +110,5 @@ public sealed class PostgresInitTests
     };
 
     private static CopyLine Copy(string node, bool isAwaited, int? copied) =>
-        new(node, node, CopyRole.Standby, isAwaited, "", null, 0, null, copied, "");
+        new(node, node, ReplicaRole.Standby, isAwaited, "", null, 0, null, copied, "");
 }

@@ -21,10 +21,10 @@ public sealed class AddressStories
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var frozen = cluster.Daemons[0];
         using var asker = cluster.Network.Client.Ask(Front1);
-        await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
         var frozenAt = cluster.Network.Now;
         await FreezeAsync(frozen);
-        var first = await cluster.WithinPatienceAsync("another answers", ct => asker.FirstAsync(h => h != "node1", frozenAt, ct), Test);
+        var first = await cluster.WithinTimeoutAsync("another answers", ct => asker.FirstAsync(h => h != "node1", frozenAt, ct), Test);
         Assert.Contains(Front1, frozen.Host.Within(NetlinkAddresses.List).Select(a => a.Address));
         Assert.DoesNotContain(asker.Answers, a => a.Host == "node1" && a.ReceivedAt >= first.SentAt);
     }
@@ -44,7 +44,7 @@ public sealed class AddressStories
             survivor, "a start was refused",
             s => s.Slots.Any(x => x.Slot == "ip:front1@node1" && x.LastFailure.Contains("is in use by another host (02:00:00:88:00:0b)", StringComparison.Ordinal)), Test);
         var now = cluster.Network.Now;
-        await cluster.WithinPatienceAsync("node1 still answers", ct => asker.FirstAsync(h => h == "node1", now, ct), Test);
+        await cluster.WithinTimeoutAsync("node1 still answers", ct => asker.FirstAsync(h => h == "node1", now, ct), Test);
         Assert.DoesNotContain(asker.Answers, a => a.Host != "node1");
     }
 
@@ -54,12 +54,12 @@ public sealed class AddressStories
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Calm, Test);
         var owner = cluster.Daemons[0];
         using var observer = cluster.Observe();
-        await cluster.WithinPatienceAsync("its home node has it", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
+        await cluster.WithinTimeoutAsync("its home node has it", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
         Assert.Equal(0, (await owner.Host.RunAsync(["ip", "addr", "del", $"{Front1}/24", "dev", "eth0"], Test)).ExitCode);
         await cluster.UntilEventAsync(
             owner, "an event names it",
             e => e.Event == "address.disturbed" && e.Detail?.Contains($"{Front1} was removed from eth0, not by drcm", StringComparison.Ordinal) == true, Test);
-        await cluster.WithinPatienceAsync("it is back", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
+        await cluster.WithinTimeoutAsync("it is back", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
         // On a busy machine, the observer may miss the moment in which the address is gone.
         var changes = observer.Changes.Where(c => c.Address.Equals(Front1)).ToArray();
         if (changes is [_, var away, var back]) TestContext.Current.TestOutputHelper?.WriteLine($"put back after {(back.At - away.At).TotalMilliseconds:0} ms");
@@ -78,9 +78,9 @@ public sealed class AddressStories
         foreach (var daemon in (HostDaemon[])[owner, other]) Assert.Equal(0, (await daemon.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", "lo"], Test)).ExitCode);
         await cluster.UntilAsync(other, "status names both", s => s.Disturbances.Count(d => d.Detail.Contains($"this host has {Front1} as its own on lo", StringComparison.Ordinal)) == 2, Test);
         using var asker = cluster.Network.Client.Ask(Front1);
-        await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
         await owner.PowerOffAsync(Test);
-        await cluster.WithinPatienceAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
         Assert.Contains(other.Host.Within(NetlinkAddresses.List), a => a.Interface == "lo" && a.Address.Equals(Front1));
         await cluster.RepairAsync(Test);
         foreach (var daemon in (HostDaemon[])[owner, other]) await daemon.Host.RunAsync(["ip", "addr", "del", $"{Front1}/32", "dev", "lo"], Test);

@@ -32,13 +32,13 @@ public sealed class CheckStories
         foreach (var daemon in cluster.Daemons) programs.Add(await RunAsync(daemon));
         await cluster.UntilAllAsync("the program is good everywhere", s => s.Unfit.IsEmpty && IsOn(s, Web1, "node1") && IsOn(s, Mail1, "node2"), Test);
         using var asker = cluster.Network.Client.Ask(Web);
-        await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
 
         programs[0].Kill(9);
         var status = await cluster.UntilAllAsync("the address is on node2", s => IsOn(s, Web1, "node2"), Test);
         Assert.Contains(Health.Of(status).Sentences, s => s.StartsWith("check:frontend is bad on node1: no process frontend runs.", StringComparison.Ordinal));
         Assert.True(IsOn(status, Mail1, "node2"));
-        await cluster.WithinPatienceAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
 
         // No node is better than node3 when all have lost it: nothing moves any more.
         programs[1].Kill(9);

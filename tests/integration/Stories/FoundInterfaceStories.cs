@@ -36,7 +36,7 @@ public sealed class FoundInterfaceStories
         Assert.Equal(0, observer.DoubleSamples);
 
         Task AnswersAsync(string host, TimeSpan after) =>
-            cluster.WithinPatienceAsync($"{host} answers", ct => asker.FirstAsync(h => h == host, after, ct), Test);
+            cluster.WithinTimeoutAsync($"{host} answers", ct => asker.FirstAsync(h => h == host, after, ct), Test);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class FoundInterfaceStories
             home.Host, "ip address del 10.99.0.1/24 dev eth0 && ip address add 10.99.0.1/24 dev eth0", Test);
         if (isDaemonAway) await home.StartAsync(Test);
 
-        await cluster.WithinPatienceAsync("the floating address is the second one", UntilSecondAsync, Test);
+        await cluster.WithinTimeoutAsync("the floating address is the second one", UntilSecondAsync, Test);
         var route = await home.Host.RunAsync(["ip", "route", "get", "10.99.0.2"], Test);
         Assert.Contains(" src 10.99.0.1 ", route.Output, StringComparison.Ordinal);
 

@@ -27,7 +27,7 @@ public sealed class GuardStories
         await daemon.KillAsync(Test);
         await cluster.UntilAllAsync("node1 owns nothing", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
         await cluster.RepairAsync(Test);
-        await cluster.WithinPatienceAsync("node1 alone has its address", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
+        await cluster.WithinTimeoutAsync("node1 alone has its address", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
         Assert.Equal(0, observer.DoubleSamples);
     }
 
@@ -66,13 +66,13 @@ public sealed class GuardStories
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var daemon = cluster.Daemons[0];
         using var asker = cluster.Network.Client.Ask(Front1);
-        await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
         await cluster.UntilAsync("it relies on the gate", () => Held().Any(a => !a.Expires), Test);
         var killedAt = cluster.Network.Now;
         daemon.ExpectEnd();
         // Killed one after the other, the guard might still release the address for the dead daemon.
         await daemon.Host.RunAsync(["sh", "-c", "pkill -STOP -x drcmd; pkill -KILL -x drcmd"], Test);
-        var answer = await cluster.WithinPatienceAsync("another answers", ct => asker.FirstAsync(h => h != "node1", killedAt, ct), Test);
+        var answer = await cluster.WithinTimeoutAsync("another answers", ct => asker.FirstAsync(h => h != "node1", killedAt, ct), Test);
         Assert.NotEmpty(Held());
         Assert.DoesNotContain(asker.Answers, a => a.Host == "node1" && a.ReceivedAt >= answer.SentAt);
         if (first == "daemon") await daemon.StartAsync(Test);

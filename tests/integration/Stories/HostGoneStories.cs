@@ -19,17 +19,17 @@ public sealed class HostGoneStories
         var (gone, survivor) = (cluster.Daemons[0], cluster.Daemons[1]);
         using var observer = cluster.Observe();
         using var asker = cluster.Network.Client.Ask(Front1);
-        await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
         var lost = cluster.Network.Now;
         await gone.PowerOffAsync(Test);
-        var answer = await cluster.WithinPatienceAsync("another answers", ct => asker.FirstAsync(h => h != "node1", lost, ct), Test);
+        var answer = await cluster.WithinTimeoutAsync("another answers", ct => asker.FirstAsync(h => h != "node1", lost, ct), Test);
         Record("host gone to first answer elsewhere", answer.ReceivedAt - lost);
         await cluster.UntilAsync(survivor, "node1 owns nothing", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
         Assert.Equal(AllResources(), await EverythingSeenAsync(cluster));
 
         await cluster.RepairAsync(Test);
-        var back = await cluster.WithinPatienceAsync("node1 has it again", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
-        await cluster.WithinPatienceAsync("node1 answers again", ct => asker.FirstAsync(h => h == "node1", back.At, ct), Test);
+        var back = await cluster.WithinTimeoutAsync("node1 has it again", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
+        await cluster.WithinTimeoutAsync("node1 answers again", ct => asker.FirstAsync(h => h == "node1", back.At, ct), Test);
         var silence = asker.LongestSilence(answer.ReceivedAt);
         Record("silence at failback", silence);
         TestRecord.InTime(silence < cluster.Timing.DeadAfter, $"silent for {silence}");
@@ -61,11 +61,11 @@ public sealed class HostGoneStories
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var (cut, survivor) = (cluster.Daemons[0], cluster.Daemons[1]);
         using var observer = cluster.Observe();
-        await cluster.WithinPatienceAsync("node1 has it", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
+        await cluster.WithinTimeoutAsync("node1 has it", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
         await cut.Host.CutLinkAsync(direction, Test);
         var status = await cluster.UntilAsync(survivor, "node1 owns nothing", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
         var next = status.Slots.Single(s => s.Slot == "ip:front1@node1").Owner!;
-        await cluster.WithinPatienceAsync("the next owner has it", ct => observer.WaitForAsync(Front1, ct, next), Test);
+        await cluster.WithinTimeoutAsync("the next owner has it", ct => observer.WaitForAsync(Front1, ct, next), Test);
         Assert.Equal(0, observer.DoubleSamples);
         var holders = observer.Changes.Where(c => c.Address.Equals(Front1)).Select(c => string.Join('+', c.Holders)).ToArray();
         Assert.Equal(["node1", ""], holders[..2]);

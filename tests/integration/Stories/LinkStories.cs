@@ -22,17 +22,17 @@ public sealed class LinkStories
         await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, Configuration, _ => { }, Test, isPair: true);
         await cluster.UntilAtHomeAsync(Test);
         using var asker = cluster.Network.Client.Ask(Web);
-        await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
 
         await cluster.Daemons[0].Host.UnplugAsync(Test);
         var status = await cluster.UntilAllAsync("it runs on node2", s => IsOn(s, "node2"), Test);
         Assert.Contains("eth0 of node1 has no carrier, so its floating addresses run on other nodes; check its cable and its switch port.", Health.Of(status).Sentences);
-        await cluster.WithinPatienceAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
 
         await cluster.Daemons[1].Host.CutLinkAsync(LinkDirection.Both, Test);
         status = await cluster.UntilAllAsync("it runs on node3", s => IsOn(s, "node3"), Test);
         Assert.Contains(status.Links, l => l is { Node: "node2", Problem: "eth0 of node2 reaches none of its neighbours in link_check" });
-        await cluster.WithinPatienceAsync("node3 answers", ct => asker.FirstAsync(h => h == "node3", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node3 answers", ct => asker.FirstAsync(h => h == "node3", TimeSpan.Zero, ct), Test);
 
         // The address stays on the last node, because clients reach no other node either.
         await cluster.Daemons[2].Host.UnplugAsync(Test);

@@ -28,8 +28,8 @@ public sealed class ManyAddressStories
         Assert.Equal("", (await owner.Host.RunAsync(["timeout", "2", "ip", "monitor", "address"], Test)).Output);
 
         using var asker = await cluster.Network.Client.AskAllAsync(addresses, Test);
-        await cluster.WithinPatienceAsync("the owner answers for all", ct => asker.AllAsync(owner.Name, ct), Test);
+        await cluster.WithinTimeoutAsync("the owner answers for all", ct => asker.AllAsync(owner.Name, ct), Test);
         await owner.PowerOffAsync(Test);
-        await cluster.WithinPatienceAsync("the backup answers for all", ct => asker.AllAsync(backup.Name, ct), Test);
+        await cluster.WithinTimeoutAsync("the backup answers for all", ct => asker.AllAsync(backup.Name, ct), Test);
     }
 }

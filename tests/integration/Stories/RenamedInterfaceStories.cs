@@ -24,13 +24,13 @@ public sealed class RenamedInterfaceStories
         await cluster.UntilAtHomeAsync(Test);
         var owner = cluster.Daemons[0];
         using var asker = cluster.Network.Client.Ask(Web);
-        await cluster.WithinPatienceAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
 
         await RunAsync(owner, $"for i in {string.Join(' ', own)}; do ip addr add {Web}/32 dev $i; done; ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up");
         if (isDaemonKilled) await owner.KillAsync(Test);
         var renamedAt = cluster.Network.Now;
 
-        await cluster.WithinPatienceAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", renamedAt, ct), Test);
+        await cluster.WithinTimeoutAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", renamedAt, ct), Test);
         Assert.Equal(own, owner.Host.Within(NetlinkAddresses.List).Where(a => a.Address.Equals(Web)).Select(a => a.Interface));
 
         await RunAsync(owner, "ip link set lan0 down; ip link set lan0 name eth0; ip link set eth0 up");

@@ -8,7 +8,7 @@ namespace Drcm.Simulation.Databases;
 internal sealed class PairedCopy(int number, DatabaseRules rules)
 {
     private LogIndex _used;
-    private CopyRole _role = CopyRole.Standby;
+    private ReplicaRole _role = ReplicaRole.Standby;
     private int _timeline = 1;
 
     public NodeId Node { get; } = new($"n{number}");
@@ -29,13 +29,13 @@ internal sealed class PairedCopy(int number, DatabaseRules rules)
 
     public bool HasWatched { get; set; } = true;
 
-    public bool IsPrimary => Report(isTogether: false).Role == CopyRole.Primary;
+    public bool IsPrimary => Report(isTogether: false).Role == ReplicaRole.Primary;
 
     public WalEnd End => new(_timeline, Wal.Length + 1);
 
-    public void Crash() => (IsUp, HasWatched, _role) = (false, false, CopyRole.Down);
+    public void Crash() => (IsUp, HasWatched, _role) = (false, false, ReplicaRole.Down);
 
-    public void Start() => (IsUp, _role) = (true, CopyRole.Standby);
+    public void Start() => (IsUp, _role) = (true, ReplicaRole.Standby);
 
     public void Write(char by) => Wal += by;
 
@@ -58,23 +58,23 @@ internal sealed class PairedCopy(int number, DatabaseRules rules)
     public void Receive(PairedCopy primary) => (Wal, _timeline) = (primary.Wal, primary._timeline);
 
     /// <summary>Does what the log demands, and reports it.</summary>
-    public CopyReport Report(bool isTogether)
+    public ReplicaReport Report(bool isTogether)
     {
-        var own = new CopyReport(DatabaseLog.Name, Copy, _role, End) { Used = _used };
-        var order = CopyOrders.Of(Log.Database, Node, own);
+        var own = new ReplicaReport(DatabaseLog.Name, Copy, _role, End) { Used = _used };
+        var order = ReplicaOrders.Of(Log.Database, Node, own);
         if (order is Promote)
         {
-            (_used, _role) = (order.Entry, CopyRole.Primary);
+            (_used, _role) = (order.Entry, ReplicaRole.Primary);
             _timeline++;
             return Report(isTogether);
         }
-        if (order is not Serve) _role = CopyRole.Standby;
+        if (order is not Serve) _role = ReplicaRole.Standby;
         return own with
         {
             Entry = order.Entry,
             Role = _role,
-            IsSilent = order is FallSilent,
-            Receipt = isTogether ? WalReceipt.Streaming : WalReceipt.Lost,
+            IsSilent = order is DetachReplica,
+            Receipt = isTogether ? StreamState.Streaming : StreamState.Lost,
             IsInForce = order is Serve,
             Flushed = isTogether && order is Serve serve ? [.. serve.List.Copies] : [],
         };

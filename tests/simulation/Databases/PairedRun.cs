@@ -97,7 +97,7 @@ internal sealed class PairedRun
     {
         var view = new DatabaseView
         {
-            Copies = [.. nodes.Select(n => new HeardCopy(n.Node, n.Report(nodes.Length > 1)))],
+            Copies = [.. nodes.Select(n => new ReportedReplica(n.Node, n.Report(nodes.Length > 1)))],
             Up = [.. nodes.Select(n => n.Node)],
             IsAlone = leader.IsAlone,
             HasWatched = leader.HasWatched || !_rules.Watch,

@@ -36,7 +36,7 @@ internal sealed class SetBackJudge(DatabaseWorld world)
         var answers = view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt).ToArray();
         if (answers.FirstOrDefault(a => a.Report.Copy == last.Copy) is not { Report.End: var end }) return;
         if (answers.Any(a => a.Report.End > end)) return;
-        var isEarly = view.TakeoverFor < PlannedTarget.AnswerTime
+        var isEarly = view.TakeoverFor < SwitchoverTarget.AnswerTime
             && (chosen == last.Node || chosen != database.Move?.Node);
         if (isEarly && view.Copies.Except(answers).Any(c => view.IsUp(c) && IsSuccessor(c))) return;
         var wal = world.Of(chosen).Wal;
@@ -44,7 +44,7 @@ internal sealed class SetBackJudge(DatabaseWorld world)
         if (chosen == last.Node && world.Acknowledged != wal) _continued.Add(wal);
         world.GiveUpBeyond(wal);
 
-        bool IsSuccessor(HeardCopy copy) => database.Successors.Copies.Contains(copy.Report.Copy);
+        bool IsSuccessor(ReportedReplica copy) => database.Successors.Copies.Contains(copy.Report.Copy);
     }
 
     /// <param name="former">The WAL that the copy had before it was rewound or replaced.</param>

@@ -4,7 +4,7 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Simulation.Databases;
 
-/// <summary>A node's PostgreSQL, with the part of drcmd that drives it as <see cref="CopyOrder"/> demands.</summary>
+/// <summary>A node's PostgreSQL, with the part of drcmd that drives it as <see cref="ReplicaOrder"/> demands.</summary>
 internal sealed class SimulatedCopy(DatabaseWorld world, int number)
 {
     /// <summary>The WAL of restored or upgraded data, by their name as a copy.</summary>
@@ -35,9 +35,9 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
 
     public NodeId Node { get; } = new($"n{number + 1}");
 
-    public string Copy { get; private set; } = $"n{number + 1}.1{CopyName.WithSlot}";
+    public string Copy { get; private set; } = $"n{number + 1}.1{ReplicaName.WithSlot}";
 
-    public CopyRole Role => Server.Role;
+    public ReplicaRole Role => Server.Role;
 
     public string Wal => Server.Wal;
 
@@ -66,7 +66,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
     /// <summary>Somebody restores an old backup. drcmd notices that WAL is missing, and gives the copy another name.</summary>
     public void Restore()
     {
-        if (Role is CopyRole.Primary or CopyRole.Promoting) return;
+        if (Role is ReplicaRole.Primary or ReplicaRole.Promoting) return;
         Stop();
         Server.CutTo(1 + world.Random.Below(Wal.Length));
         (_loss, _served) = (LogIndex.None, LogIndex.None);
@@ -76,14 +76,14 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
     /// <summary>The daemon of a primary stores how much WAL it has.</summary>
     public void Look()
     {
-        if (Role == CopyRole.Primary) _known = Wal.Length;
+        if (Role == ReplicaRole.Primary) _known = Wal.Length;
     }
 
     /// <summary>A primary crashes, and loses flushed WAL of its own timeline. Its spool stays as it is.</summary>
     public void SetBack()
     {
         var own = Wal.Length - Wal.IndexOf(Wal[^1], StringComparison.Ordinal);
-        if (Role != CopyRole.Primary || own < 2) return;
+        if (Role != ReplicaRole.Primary || own < 2) return;
         Stop();
         Server.CutTo(Wal.Length - 1 - world.Random.Below(Math.Min(own - 1, 8)));
         world.SetBacks.Note(this, _served, isRemembered: Wal.Length < _known);
@@ -102,21 +102,21 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
             : null;
 
     /// <summary>Restores an earlier part of its WAL beside the data, on a timeline above that one.</summary>
-    public CopyReport RestoreBeside(int highest)
+    public ReplicaReport RestoreBeside(int highest)
     {
         var backup = Wal[..(1 + world.Random.Below(Wal.Length))];
-        var name = $"{Node}.{++_names}{CopyName.WithSlot}";
+        var name = $"{Node}.{++_names}{ReplicaName.WithSlot}";
         var wal = _restored[name] = backup + world.Timelines.BeginRestored(backup, after: highest);
-        return new CopyReport(DatabaseLog.Name, name, CopyRole.Down, new WalEnd(world.Timelines.Of(wal), wal.Length));
+        return new ReplicaReport(DatabaseLog.Name, name, ReplicaRole.Down, new WalEnd(world.Timelines.Of(wal), wal.Length));
     }
 
     /// <summary>A primary that has stopped upgrades its data.</summary>
     /// <returns>Null: it is no such primary.</returns>
     public (UpgradedCopy Copy, string Wal)? UpgradeBeside()
     {
-        if (Role != CopyRole.Down || _upgraded is not null) return null;
+        if (Role != ReplicaRole.Down || _upgraded is not null) return null;
         if (Order() is not StayStopped stop || stop.Entry != _served) return null;
-        _upgraded = $"{Node}.{++_names}{CopyName.WithSlot}";
+        _upgraded = $"{Node}.{++_names}{ReplicaName.WithSlot}";
         var wal = _restored[_upgraded] = Wal + world.Timelines.BeginUpgraded();
         return (new UpgradedCopy(DatabaseLog.Name, _served, Node, _upgraded, new WalEnd(1, wal.Length)), wal);
     }
@@ -136,7 +136,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
             _restored.Remove(undone);
             _upgraded = null;
         }
-        if (Role == CopyRole.Down)
+        if (Role == ReplicaRole.Down)
         {
             Start();
             return;
@@ -144,9 +144,9 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         switch (Order())
         {
             case StayStopped: Stop(); break;
-            case FallSilent when Role != CopyRole.Standby: Stop(); break;
-            case FallSilent: EndReceiver(); break;
-            case Follow when Role != CopyRole.Standby: Stop(); break;
+            case DetachReplica when Role != ReplicaRole.Standby: Stop(); break;
+            case DetachReplica: EndReceiver(); break;
+            case Follow when Role != ReplicaRole.Standby: Stop(); break;
             case Follow order: Connect(order); break;
             case Promote when Server.IsFull: break;
             case Promote order:
@@ -154,14 +154,14 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
                 Server.BeginPromotion();
                 _used = order.Entry;
                 break;
-            case HandOver order when Role == CopyRole.Primary && Server.ConfirmedBy(order.To) >= Wal.Length: Stop(); break;
-            case HandOver: break;
-            case Serve order when Role == CopyRole.Promoting: BecomePrimary(order.List); break;
+            case SwitchOver order when Role == ReplicaRole.Primary && Server.ConfirmedBy(order.To) >= Wal.Length: Stop(); break;
+            case SwitchOver: break;
+            case Serve order when Role == ReplicaRole.Promoting: BecomePrimary(order.List); break;
             case Serve order: Server.Use(order.List); break;
         }
     }
 
-    public CopyReport Report()
+    public ReplicaReport Report()
     {
         var order = Order();
         var report = Identity() with { Entry = order.Entry };
@@ -169,9 +169,9 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         return order switch
         {
             _ when IsGivenUp(order) => report,
-            FallSilent => report with { IsSilent = IsSilent },
+            DetachReplica => report with { IsSilent = IsSilent },
             Follow follow => report with { Receipt = ReceiptOf(follow), ReachesLostPrimary = Reaches(follow) },
-            Serve { List: var list } when Role == CopyRole.Primary => report with
+            Serve { List: var list } when Role == ReplicaRole.Primary => report with
             {
                 IsInForce = world.Rules.Force ? Server.Enforces(list) : Server.Has(list),
                 InForceSince = Server.InForceSince,
@@ -181,32 +181,32 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         };
     }
 
-    private bool Reaches(Follow order) => world.HasMishaps && Role == CopyRole.Standby && _connectedFor == order.Entry
-        && Server.Source is { Role: CopyRole.Primary };
+    private bool Reaches(Follow order) => world.HasMishaps && Role == ReplicaRole.Standby && _connectedFor == order.Entry
+        && Server.Source is { Role: ReplicaRole.Primary };
 
-    private bool IsSilent => Role == CopyRole.Standby && (Server.Source is null || !world.Rules.Ended) && (Server.Tail.Length == 0 || !world.Rules.Flushed);
+    private bool IsSilent => Role == ReplicaRole.Standby && (Server.Source is null || !world.Rules.Ended) && (Server.Tail.Length == 0 || !world.Rules.Flushed);
 
     private WalEnd End
     {
         get
         {
-            var wal = world.Rules.Whole || Role != CopyRole.Standby ? Wal : Wal[..Server.Replayed];
+            var wal = world.Rules.Whole || Role != ReplicaRole.Standby ? Wal : Wal[..Server.Replayed];
             if (!world.Rules.Flushed) wal += Server.Tail;
             return new WalEnd(world.Timelines.Of(wal), wal.Length);
         }
     }
 
-    private CopyReport Identity() => new(DatabaseLog.Name, Copy, Role, End) { Used = _used, IsUnable = Server.IsFull };
+    private ReplicaReport Identity() => new(DatabaseLog.Name, Copy, Role, End) { Used = _used, IsUnable = Server.IsFull };
 
-    private CopyOrder Order() => CopyOrders.Of(world.Log.At(_applied), Node, Identity());
+    private ReplicaOrder Order() => ReplicaOrders.Of(world.Log.At(_applied), Node, Identity());
 
-    private bool IsGivenUp(CopyOrder order) => world.Rules.History && order.Loss is { } loss && loss.Copy != Copy && loss.At != _loss;
+    private bool IsGivenUp(ReplicaOrder order) => world.Rules.History && order.Loss is { } loss && loss.Copy != Copy && loss.At != _loss;
 
-    private WalReceipt ReceiptOf(Follow order)
+    private StreamState ReceiptOf(Follow order)
     {
-        if (Role != CopyRole.Standby || _connectedFor != order.Entry) return WalReceipt.Lost;
-        if (Server.Source is { Role: not CopyRole.Down }) return WalReceipt.Streaming;
-        return world.Random.Chance(0.5) ? WalReceipt.Waiting : WalReceipt.Lost;
+        if (Role != ReplicaRole.Standby || _connectedFor != order.Entry) return StreamState.Lost;
+        if (Server.Source is { Role: not ReplicaRole.Down }) return StreamState.Streaming;
+        return world.Random.Chance(0.5) ? StreamState.Waiting : StreamState.Lost;
     }
 
     private void Stop()
@@ -234,22 +234,22 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
     private void Connect(Follow order)
     {
         var source = world.Of(order.Primary).Server;
-        if (!world.Rules.Newer && source.Role != CopyRole.Down) Server.Rewind(source);
+        if (!world.Rules.Newer && source.Role != ReplicaRole.Down) Server.Rewind(source);
         if (_connectedFor == order.Entry) return;
         Server.Flush();
         if (IsGivenUp(order))
         {
             Server.Source = null;
-            if (source.Role != CopyRole.Primary) return;
+            if (source.Role != ReplicaRole.Primary) return;
             Replace(source);
         }
         _loss = order.Loss?.At ?? LogIndex.None;
         if (!Lineage.Contains(order.History, End) && world.Rules.Lineage)
         {
             Server.Source = null;
-            if (source.Role == CopyRole.Down) return;
+            if (source.Role == ReplicaRole.Down) return;
             var (former, isKept) = (Wal, world.Rules.Late && Lineage.SetBackTo(order.History, End) is not null);
-            if (source.Role == CopyRole.Primary && (isKept || world.Random.Chance(0.2))) Replace(source);
+            if (source.Role == ReplicaRole.Primary && (isKept || world.Random.Chance(0.2))) Replace(source);
             else if (!isKept && source.End.Timeline > Server.End.Timeline) Server.Rewind(source);
             else return;
             world.SetBacks.CheckReturn(this, former, isKept);
@@ -265,7 +265,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
 
     private void Rename(bool isNew)
     {
-        if (isNew) Copy = $"{Node}.{++_names}{CopyName.WithSlot}";
+        if (isNew) Copy = $"{Node}.{++_names}{ReplicaName.WithSlot}";
         (Server.Source, _formerSource, _connectedFor) = (null, null, LogIndex.None);
     }
 

@@ -12,7 +12,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     /// <summary>The time that passes with each decision.</summary>
     private static readonly TimeSpan DecisionTime = TimeSpan.FromMilliseconds(500);
 
-    private readonly List<CopyReport>[] _sent = [.. world.Copies.Select(_ => new List<CopyReport>())];
+    private readonly List<ReplicaReport>[] _sent = [.. world.Copies.Select(_ => new List<ReplicaReport>())];
     private readonly int[] _heard = [.. world.Copies.Select(_ => -1)];
     private readonly bool[] _isUp = [.. world.Copies.Select(_ => true)];
     private TimeSpan _takeoverFor;
@@ -71,7 +71,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         var (database, next) = (world.Log.Database, world.Copies[node].Node);
         if (database.IsStopped) return false;
         if (next == database.Last.Node || database.Successors != database.List || View().Of(next) is not { } report) return false;
-        if (PlannedSuccessor.WhyNot(database, next, report) is not null) return false;
+        if (SwitchoverSuccessor.WhyNot(database, next, report) is not null) return false;
         return Append(new ReasonedEvent(
             new DatabaseMoveOrdered(database.Name, database.Last.At, next, report.Copy), $"{database.Last.Node} hands over to {next}"));
     }
@@ -114,7 +114,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
 
     private void SwitchOffPrimaries(DatabaseState database)
     {
-        foreach (var copy in world.Copies.Where(c => c.Node == database.Last.Node || c.Role == CopyRole.Primary))
+        foreach (var copy in world.Copies.Where(c => c.Node == database.Last.Node || c.Role == ReplicaRole.Primary))
             copy.Reboot();
     }
 
@@ -126,7 +126,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         Append(new ReasonedEvent(new DatabaseStopped(name), "an operator stops it"));
         var (database, view) = (world.Log.Database, View());
         var restored = copy.RestoreBeside(RestoredCopy.HighestTimeline(database, view));
-        if (RestoredCopy.Use(database, view, new HeardCopy(copy.Node, restored), "a backup").Used is { } used)
+        if (RestoredCopy.Use(database, view, new ReportedReplica(copy.Node, restored), "a backup").Used is { } used)
         {
             Append(used);
             SwitchOffPrimaries(database);
@@ -180,7 +180,7 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
 
     private DatabaseView Heard() => new()
     {
-        Copies = [.. world.Copies.Select((c, i) => (c.Node, Heard: _heard[i] < 0 ? null : _sent[i][_heard[i]])).Where(c => c.Heard is not null).Select(c => new HeardCopy(c.Node, c.Heard!))],
+        Copies = [.. world.Copies.Select((c, i) => (c.Node, Heard: _heard[i] < 0 ? null : _sent[i][_heard[i]])).Where(c => c.Heard is not null).Select(c => new ReportedReplica(c.Node, c.Heard!))],
         Up = [.. world.Copies.Where((_, i) => _isUp[i]).Select(c => c.Node)],
         Remote = _remote,
         Needed = Needed,
@@ -202,10 +202,10 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     {
         Copies = [.. view.Copies.Select(c => c with { Report = Misheard(database, c.Report) })],
         Remote = world.Rules.Remote || !database.AwaitsPrimary ? view.Remote : [],
-        TakeoverFor = world.Rules.Waits ? view.TakeoverFor : PlannedTarget.AnswerTime,
+        TakeoverFor = world.Rules.Waits ? view.TakeoverFor : SwitchoverTarget.AnswerTime,
     };
 
-    private CopyReport Misheard(DatabaseState database, CopyReport report)
+    private ReplicaReport Misheard(DatabaseState database, ReplicaReport report)
     {
         if (!world.Rules.Fresh && report.IsSilent) report = report with { Entry = database.TakeoverAt };
         if (!world.Rules.Newest && report.IsInForce) report = report with { Entry = database.ListAt };

@@ -11,7 +11,7 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     private SyncList _old = SyncList.Nobody;
     private SyncList _new = SyncList.Nobody;
 
-    public CopyRole Role { get; private set; } = CopyRole.Standby;
+    public ReplicaRole Role { get; private set; } = ReplicaRole.Standby;
 
     /// <summary>The disk is full, so no row is written or received.</summary>
     public bool IsFull { get; set; }
@@ -37,7 +37,7 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     {
         get
         {
-            if (Role != CopyRole.Primary) return null;
+            if (Role != ReplicaRole.Primary) return null;
             var list = List;
             if (list.IsNobody) return Wal;
             int[] flushed = [.. list.Copies.Concat(list.Copies.Select(Former)).Select(ConfirmedBy).OrderDescending()];
@@ -58,7 +58,7 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
 
     public void Write()
     {
-        if (Role == CopyRole.Primary && !IsFull) Wal += Wal[^1];
+        if (Role == ReplicaRole.Primary && !IsFull) Wal += Wal[^1];
     }
 
     public void Replay() => Replayed = Math.Min(Wal.Length, Replayed + 1);
@@ -70,7 +70,7 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     /// <param name="copy">Its <c>application_name</c>.</param>
     public void Receive(string copy)
     {
-        if (IsFull || Role != CopyRole.Standby || Source is not { Role: not CopyRole.Down } source) return;
+        if (IsFull || Role != ReplicaRole.Standby || Source is not { Role: not ReplicaRole.Down } source) return;
         var all = Wal + Tail;
         if (source.Wal.StartsWith(all, StringComparison.Ordinal) && source.Wal.Length > all.Length)
         {
@@ -86,24 +86,24 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     /// <summary>WAL that is not flushed is lost.</summary>
     public void Stop()
     {
-        (Role, Tail, _old, InForceSince) = (CopyRole.Down, "", SyncList.Nobody, 0);
+        (Role, Tail, _old, InForceSince) = (ReplicaRole.Down, "", SyncList.Nobody, 0);
         _confirmed.Clear();
     }
 
-    public void Start() => Role = CopyRole.Standby;
+    public void Start() => Role = ReplicaRole.Standby;
 
     /// <summary>Continues the timeline, with the list in its settings.</summary>
-    public void StartAsPrimary() => (Role, _old, InForceSince) = (CopyRole.Primary, _new, Wal.Length);
+    public void StartAsPrimary() => (Role, _old, InForceSince) = (ReplicaRole.Primary, _new, Wal.Length);
 
     public void BeginPromotion()
     {
         Flush();
-        Role = CopyRole.Promoting;
+        Role = ReplicaRole.Promoting;
     }
 
     public void BecomePrimary(SyncList list)
     {
-        Role = CopyRole.Primary;
+        Role = ReplicaRole.Primary;
         Wal += timelines.Begin(Wal);
         _confirmed.Clear();
         // Until all processes have read the list, some wait for nobody.

@@ -161,11 +161,11 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
 
         var payload = string.Create(CultureInfo.InvariantCulture, $"{member.Name}-{Interlocked.Increment(ref _number)}");
         History.Ask(payload, expectedVersion);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ProposalMax);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ProposalMax);
         try
         {
-            var outcome = await log.AppendAsync(expectedVersion, Encoding.UTF8.GetBytes(payload), patience.Token);
+            var outcome = await log.AppendAsync(expectedVersion, Encoding.UTF8.GetBytes(payload), timeout.Token);
             History.Answer(payload, outcome);
             return outcome.Status == AppendStatus.Committed ? outcome.Index : 0;
         }
@@ -185,12 +185,12 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
             var acknowledged = History.AcknowledgedIndex;
             if (member.Log is { } log && acknowledged > 0)
             {
-                using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                patience.CancelAfter(ProposalMax);
+                using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+                timeout.CancelAfter(ProposalMax);
                 try
                 {
-                    await log.ReadBarrierAsync(patience.Token);
-                    await using var reading = log.ReadCommittedAsync(acknowledged - 1, patience.Token).GetAsyncEnumerator(patience.Token);
+                    await log.ReadBarrierAsync(timeout.Token);
+                    await using var reading = log.ReadCommittedAsync(acknowledged - 1, timeout.Token).GetAsyncEnumerator(timeout.Token);
                     var next = reading.MoveNextAsync();
                     if (!next.IsCompleted)
                     {

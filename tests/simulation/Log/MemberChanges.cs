@@ -7,7 +7,7 @@ namespace Drcm.Simulation.Log;
 /// <param name="forgets">Broken variant: the member returns with an empty disk as if nothing had happened.</param>
 internal sealed class MemberChanges(Random random, SimNetwork network, IReadOnlyList<SimMember> members, History history, bool forgets)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
     private int _committed;
     private SimMember? _replaced;
     private bool _isOut;
@@ -92,10 +92,10 @@ internal sealed class MemberChanges(Random random, SimNetwork network, IReadOnly
             return 0;
         }
 
-        using CancellationTokenSource patience = new(Patience);
+        using CancellationTokenSource timeout = new(Timeout);
         try
         {
-            var outcome = await change(leader, patience.Token);
+            var outcome = await change(leader, timeout.Token);
             history.Note($"{asked.Name} is asked to {what}: {outcome.Status} at {outcome.Index} {outcome.Reason}");
             Interlocked.Add(ref _committed, outcome.Status == AppendStatus.Committed ? 1 : 0);
             return outcome.Status == AppendStatus.Committed ? Math.Max(outcome.Index, 1) : 0;

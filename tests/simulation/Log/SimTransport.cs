@@ -13,7 +13,7 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
     private const int BacklogMax = 64;
 
     /// <summary>Timeout for an answer, as a multiple of the timeout for a connection.</summary>
-    private const int RequestPatience = 10;
+    private const int RequestTimeout = 10;
     private readonly Channel<SimConnection> _incoming = Channel.CreateBounded<SimConnection>(BacklogMax);
     private readonly CancellationTokenSource _stop = new();
     private readonly RequestHandlers _handlers = new(new RequestDoor());
@@ -66,7 +66,7 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
     public async ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
-        deadline.CancelAfter(connectTimeout * RequestPatience);
+        deadline.CancelAfter(connectTimeout * RequestTimeout);
         SimTransport? other = null;
         try
         {

@@ -8,7 +8,7 @@ namespace Drcm.Cli.Changing.Auth;
 internal static class RotateCommand
 {
     private const int DefaultTimeout = 60;
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     public static Command Create()
     {
@@ -43,7 +43,7 @@ internal static class RotateCommand
             if (!asJson && said != progress.Step) Console.Out.WriteLine(Sentence(progress.Step));
             said = progress.Step;
             if (Stopwatch.GetElapsedTime(started) > timeout) return GiveUp(progress, timeout, asJson);
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
             progress = await ProgressAsync(client, progress, cancellationToken);
             leftOut.UnionWith(progress.LeftOut);
         }

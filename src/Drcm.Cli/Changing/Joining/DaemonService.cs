@@ -11,7 +11,7 @@ internal sealed class DaemonService
     private const string InitScript = "/etc/init.d/drcm";
 
     /// <summary>Longer than the unit may take to start or to stop.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     private readonly bool _hasSystemd = Directory.Exists("/run/systemd/system");
     private bool _wasEnabled;
@@ -55,7 +55,7 @@ internal sealed class DaemonService
     {
         try
         {
-            return ProgramRun.ToEnd(new ProcessStartInfo(words[0], words[1..]), Patience);
+            return ProgramRun.ToEnd(new ProcessStartInfo(words[0], words[1..]), Timeout);
         }
         catch (Win32Exception e)
         {

@@ -12,33 +12,33 @@ namespace Drcm.Cli.Changing.Joining;
 internal sealed class InvitingNode(IPEndPoint endPoint, InvitationToken token)
 {
     /// <summary>The node may wait for the new daemon, and apply two files.</summary>
-    public static readonly TimeSpan AnswerPatience = GuestRequest.ArrivalPatience + (3 * GuestWire.Patience);
+    public static readonly TimeSpan AnswerTimeout = GuestRequest.ArrivalTimeout + (3 * GuestWire.Timeout);
 
     /// <param name="node">If it has no address, it gets the one from which this host reaches the node.</param>
     /// <exception cref="ControlException">There is no answer.</exception>
     public async Task<GuestAnswer> AskAsync(GuestStep step, NewNode node, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(GuestWire.Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(GuestWire.Timeout);
         var (what, remedy) = ("cannot be reached", $"open TCP port {endPoint.Port} there for this host");
         var isOther = false;
         try
         {
             using var socket = await GuestWire.ConnectAsync(
-                () => new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp), endPoint, patience.Token);
+                () => new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp), endPoint, timeout.Token);
             (what, remedy) = ("does not answer a join", "the token may be used or expired: run drcm node invite there");
-            await socket.SendAsync(new[] { GuestWire.Mark }, patience.Token);
+            await socket.SendAsync(new[] { GuestWire.Mark }, timeout.Token);
             await using var tls = new SslStream(new NetworkStream(socket));
-            await tls.AuthenticateAsClientAsync(Verifying(() => isOther = true), patience.Token);
+            await tls.AuthenticateAsClientAsync(Verifying(() => isOther = true), timeout.Token);
 
             (what, remedy) = ("has not finished its answer", "repeat the command");
-            patience.CancelAfter(AnswerPatience);
+            timeout.CancelAfter(AnswerTimeout);
             if (node.Address.Length == 0)
                 node = node with { Address = $"{((IPEndPoint)socket.LocalEndPoint!).Address}" };
             var request = new GuestRequest(step, token.Secret.ToArray(), node, FeatureLevel.Newest);
-            await GuestWire.WriteAsync(tls, request, ControlJson.Default.GuestRequest, patience.Token);
+            await GuestWire.WriteAsync(tls, request, ControlJson.Default.GuestRequest, timeout.Token);
             return await GuestWire.ReadAsync(
-                tls, ControlJson.Default.GuestAnswer, GuestWire.AnswerBytesMax, patience.Token);
+                tls, ControlJson.Default.GuestAnswer, GuestWire.AnswerBytesMax, timeout.Token);
         }
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

@@ -85,7 +85,7 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
             }
             catch (ControlException e)
             {
-                (failure, isFinal) = (e, Stopwatch.GetElapsedTime(began) > InvitingNode.AnswerPatience);
+                (failure, isFinal) = (e, Stopwatch.GetElapsedTime(began) > InvitingNode.AnswerTimeout);
             }
             var isUp = await own.IsUpAsync(cancellationToken);
             if (isUp == true) return;

@@ -15,7 +15,7 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
 
     /// <summary>For a start, and for copying the log. Both take seconds.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     /// <returns>Null: no daemon answers.</returns>
     public static async Task<ClusterStatus?> TryStatusAsync(ControlClient daemon, CancellationToken cancellationToken)
@@ -90,7 +90,7 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
 
     private async Task<bool> UntilAsync(Func<ClusterStatus, bool> holds, CancellationToken cancellationToken)
     {
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Patience;)
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Timeout;)
         {
             if (await TryStatusAsync(NewHost.DaemonOf(file), cancellationToken) is { } status && holds(status))
                 return true;

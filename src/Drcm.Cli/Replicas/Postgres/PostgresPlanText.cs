@@ -19,14 +19,14 @@ internal static class PostgresPlanText
 
     /// <summary>The lines that are also shown with <c>--yes</c>.</summary>
     public static IEnumerable<string> Warnings(PostgresPlan plan) =>
-        plan.Others.Where(o => o.IsSilent || (!o.IsStandby && (o.WasPrimary || o.HasUserData))).Select(Of).Concat(plan.Warnings);
+        plan.Others.Where(o => o.IsSilent || (!o.IsReplica && (o.WasPrimary || o.HasUserData))).Select(Of).Concat(plan.Warnings);
 
     private static string Of(PostgresHost host) => host switch
     {
         { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data. "
             + "If it has other data, the status says what to do. "
             + "If it has had the primary since this node, start it first: it has NEWER ROWS, and its standbys would lose them too.",
-        { IsStandby: true } => $"{host.Node} is a standby of this database already, and copies nothing.",
+        { IsReplica: true } => $"{host.Node} is a standby of this database already, and copies nothing.",
         { WasPrimary: true } => $"{host.Node} HAD A PRIMARY of this database, so it may have NEWER ROWS "
             + $"in {host.Directory}. They are replaced, and set aside until you remove them. "
             + $"To continue with them, run this command on {host.Node} instead.",

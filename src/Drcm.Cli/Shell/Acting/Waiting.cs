@@ -14,7 +14,7 @@ internal sealed class Waiting
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
 
     /// <summary>A primary first writes a checkpoint, and waits until its successor has replayed nearly all.</summary>
-    private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan SwitchoverTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Number of resources that the result names for each node; the others are only counted.</summary>
     private const int NamesMax = 6;
@@ -125,7 +125,7 @@ internal sealed class Waiting
             if (now != seen || isUnderWay) (seen, since) = (now, _clock.GetTimestamp());
             if (handovers is [] && _clock.GetElapsedTime(since) > Quiet)
                 return [.. open.Select(o => o.Goal.WhyMissed(o.Now, status))];
-            if (_clock.GetElapsedTime(since) > HandoverPatience) return [.. handovers];
+            if (_clock.GetElapsedTime(since) > SwitchoverTimeout) return [.. handovers];
             await Task.Delay(Pause, _clock, cancellationToken);
         }
     }

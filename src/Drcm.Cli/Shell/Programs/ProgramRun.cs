@@ -10,7 +10,7 @@ internal sealed record ProgramRun(int? Exit, string Output, string Errors)
     private const int CharsMax = 64 * 1024 * 1024;
 
     /// <exception cref="System.ComponentModel.Win32Exception">The program cannot be started.</exception>
-    public static ProgramRun ToEnd(ProcessStartInfo start, TimeSpan patience, string input = "")
+    public static ProgramRun ToEnd(ProcessStartInfo start, TimeSpan timeout, string input = "")
     {
         (start.UseShellExecute, start.WorkingDirectory) = (false, "/");
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
@@ -26,9 +26,9 @@ internal sealed record ProgramRun(int? Exit, string Output, string Errors)
         lock (output)
         {
             // A background process of the program may keep the output open.
-            while (open > 0 && hasEnded) hasEnded = Monitor.Wait(output, patience);
+            while (open > 0 && hasEnded) hasEnded = Monitor.Wait(output, timeout);
         }
-        hasEnded = hasEnded && program.WaitForExit(patience);
+        hasEnded = hasEnded && program.WaitForExit(timeout);
         if (!hasEnded) program.Kill(entireProcessTree: true);
         lock (output) return new ProgramRun(hasEnded ? program.ExitCode : null, output.ToString(), errors.ToString());
 

@@ -21,13 +21,13 @@ internal static class DatabaseTable
         { SilentMs: not null } => new Cell("unknown", Tone.Bad),
         { Copied: { } part } => new Cell($"copying, {part} %", Tone.Warn),
         { Role: null } => new Cell("-", Tone.Bad),
-        { Role: CopyRole.Primary } when copy.Node == line.Primary => new Cell("primary", Tone.Good),
-        { Role: CopyRole.Primary } => new Cell("former primary", Tone.Bad),
-        { Role: CopyRole.Promoting } => new Cell("becomes primary", Tone.Warn),
-        { Role: CopyRole.Standby, IsRemote: true } =>
+        { Role: ReplicaRole.Primary } when copy.Node == line.Primary => new Cell("primary", Tone.Good),
+        { Role: ReplicaRole.Primary } => new Cell("former primary", Tone.Bad),
+        { Role: ReplicaRole.Promoting } => new Cell("becomes primary", Tone.Warn),
+        { Role: ReplicaRole.Standby, IsRemote: true } =>
             new Cell("remote standby", copy.DelayMs <= line.RemoteDelayMs ? Tone.Good : Tone.Warn),
-        { Role: CopyRole.Standby } => new Cell("standby", copy.Note.Length == 0 ? Tone.Good : Tone.Warn),
-        { Role: CopyRole.Down } => new Cell("stopped", Tone.Bad),
+        { Role: ReplicaRole.Standby } => new Cell("standby", copy.Note.Length == 0 ? Tone.Good : Tone.Warn),
+        { Role: ReplicaRole.Down } => new Cell("stopped", Tone.Bad),
         { Role: var role } => new Cell($"{role}", Tone.Warn),
     };
 

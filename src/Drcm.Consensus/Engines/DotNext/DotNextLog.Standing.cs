@@ -5,7 +5,7 @@ namespace Drcm.Consensus.Engines.DotNext;
 /// one regularly.</summary>
 public sealed partial class DotNextLog
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
     private readonly ChangeSignal _standingChanged = new();
     private volatile bool _isResigning;
@@ -61,10 +61,10 @@ public sealed partial class DotNextLog
         }
     }
 
-    private async Task StandAgainAsync(TimeSpan patience)
+    private async Task StandAgainAsync(TimeSpan timeout)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        deadline.CancelAfter(patience);
+        deadline.CancelAfter(timeout);
         try
         {
             await foreach (var leadership in WatchLeadershipAsync(deadline.Token))
@@ -100,7 +100,7 @@ public sealed partial class DotNextLog
             else if (_warming.IsCompleted && !Leadership.IsSelf) _warming = WarmAsync(engine);
             var isAsWanted = engine.Standby == StandsBy || !engine.IsMember
                 || await (StandsBy ? engine.EnableStandbyModeAsync(_stop.Token) : engine.RevertToNormalModeAsync(_stop.Token));
-            await Task.WhenAny(changed, isAsWanted ? CommonPause.EndAsync(LookInterval, _stop.Token) : Task.Delay(_options.Times.Heartbeat, _stop.Token));
+            await Task.WhenAny(changed, isAsWanted ? CommonPause.EndAsync(PollInterval, _stop.Token) : Task.Delay(_options.Times.Heartbeat, _stop.Token));
         }
     }
 }

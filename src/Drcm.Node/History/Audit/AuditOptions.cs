@@ -18,10 +18,10 @@ internal sealed record AuditOptions(string Path, TimeSpan KeepFor, long BytesMax
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a compaction waits for the history. Normally, the history is late by only a small part of this.</summary>
-    public TimeSpan ReachPatience { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan ReachTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a rebuild waits for the first entry of the log: a learner asks one voter after the other, and a snapshot comes in parts.</summary>
-    public TimeSpan FirstEntryPatience { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan FirstEntryTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Time between two searches for events that are too old.</summary>
     public TimeSpan RetentionInterval { get; init; } = TimeSpan.FromHours(1);

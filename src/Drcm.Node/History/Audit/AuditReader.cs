@@ -37,10 +37,10 @@ internal sealed class AuditReader : IDisposable
     }
 
     /// <summary>As <see cref="TryNext(out CommittedEntry)"/>, but gives the log time to answer: the log of a learner asks another node.</summary>
-    public bool TryNext(TimeSpan patience, CancellationToken cancellationToken, out CommittedEntry entry)
+    public bool TryNext(TimeSpan timeout, CancellationToken cancellationToken, out CommittedEntry entry)
     {
         if (TryNext(out entry)) return true;
-        Result(Task.WhenAny(_next!, Task.Delay(patience, cancellationToken)));
+        Result(Task.WhenAny(_next!, Task.Delay(timeout, cancellationToken)));
         return TryNext(out entry);
     }
 

@@ -10,14 +10,14 @@ namespace Drcm.Node.History.Audit;
 internal sealed partial class AuditWriter
 {
     /// <summary>Limit for rebuilding the rows of a whole log. A working disk needs seconds.</summary>
-    private static readonly TimeSpan RebuildPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RebuildTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Work for the thread between two transactions. It returns true if the file has to be reopened and the log read from its beginning.</summary>
     private readonly ConcurrentQueue<(Func<AuditDatabase, AuditProjector, bool> Run, TaskCompletionSource Done)> _requests = new();
 
     /// <summary>Completes when the history has reached this index, so that a crash after a compaction leaves no gap. Also completes at a time limit, because the daemon must
     /// not wait for a disk that hangs.</summary>
-    public Task ReachAsync(LogIndex index) => ReachAsync(index, _options.ReachPatience);
+    public Task ReachAsync(LogIndex index) => ReachAsync(index, _options.ReachTimeout);
 
     /// <summary>Compares the stored rows with the log as it is now.</summary>
     /// <param name="live">The projection of the node loop.</param>
@@ -55,16 +55,16 @@ internal sealed partial class AuditWriter
         if (!isRead)
         {
             return new AuditAnswer(
-                false, [$"the log gave no entry within {_options.FirstEntryPatience.TotalSeconds} s, so the history was not rebuilt and is unchanged. Check the quorum with drcm status, then try again"]);
+                false, [$"the log gave no entry within {_options.FirstEntryTimeout.TotalSeconds} s, so the history was not rebuilt and is unchanged. Check the quorum with drcm status, then try again"]);
         }
-        await ReachAsync(written, RebuildPatience);
+        await ReachAsync(written, RebuildTimeout);
         return new AuditAnswer(Applied >= written, [$"rebuilt from entry {begin.Value + 1} to {Applied}; older rows are unchanged"]);
 
         bool Rewind(AuditDatabase database, AuditProjector projector)
         {
             using var reader = new AuditReader(_log, _news);
             // Only rows whose entries the log still has may be deleted. Without the first entry of the log, they are unknown, and no row is deleted.
-            isRead = reader.TryNext(_options.FirstEntryPatience, _stopping.Token, out var first);
+            isRead = reader.TryNext(_options.FirstEntryTimeout, _stopping.Token, out var first);
             if (!isRead) return false;
             (written, begin) = (projector.Applied, first.IsSnapshot ? new LogIndex(first.Index) : LogIndex.None);
             AuditRewind.Run(database, begin);
@@ -73,10 +73,10 @@ internal sealed partial class AuditWriter
         }
     }
 
-    private async Task ReachAsync(LogIndex index, TimeSpan patience)
+    private async Task ReachAsync(LogIndex index, TimeSpan timeout)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         while (true)
         {
             var advance = _advance.Next;

@@ -15,7 +15,7 @@ namespace Drcm.Node.History.Audit;
 internal sealed partial class AuditWriter : IDisposable
 {
     /// <summary>Longest wait for the open transaction when the daemon ends: a disk that hangs must not keep it from ending.</summary>
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(3);
 
     private readonly IReplicatedLog _log;
     private readonly AuditOptions _options;
@@ -71,7 +71,7 @@ internal sealed partial class AuditWriter : IDisposable
         _stopping.Cancel();
         _news.Set();
         // A thread that hangs on its disk ends with the process.
-        if (_thread.IsAlive && !_thread.Join(EndPatience)) return;
+        if (_thread.IsAlive && !_thread.Join(EndTimeout)) return;
         _news.Dispose();
         _stopping.Dispose();
     }

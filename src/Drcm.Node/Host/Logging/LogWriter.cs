@@ -8,7 +8,7 @@ internal sealed class LogWriter : IDisposable
     internal const int CharsMax = 2 * 1024 * 1024;
 
     /// <summary>How long a daemon that ends waits for the disk.</summary>
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Queue<(Action<string> Append, string Text)> _waiting = new();
 
@@ -48,7 +48,7 @@ internal sealed class LogWriter : IDisposable
             _isEnding = true;
             Monitor.Pulse(_waiting);
         }
-        _thread.Join(EndPatience);
+        _thread.Join(EndTimeout);
     }
 
     private void Add(Action<string> append, string text)

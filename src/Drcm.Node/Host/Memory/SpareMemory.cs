@@ -7,7 +7,7 @@ namespace Drcm.Node.Host.Memory;
 internal sealed class SpareMemory(OwnMemory memory)
 {
     /// <summary>The pace of the daemon's other periodic checks.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
     /// <summary>After 30 s, the first check of the host's readiness is over as well.</summary>
     private const int FirstReturnLook = 15;
@@ -34,7 +34,7 @@ internal sealed class SpareMemory(OwnMemory memory)
         var memory = new SpareMemory(new OwnMemory());
         while (true)
         {
-            await CommonPause.EndAsync(LookInterval, cancellationToken);
+            await CommonPause.EndAsync(PollInterval, cancellationToken);
             memory.CollectIfIdle();
         }
     }

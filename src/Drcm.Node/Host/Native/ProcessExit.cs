@@ -19,9 +19,9 @@ internal readonly record struct ProcessExit(int Code)
     private static readonly int[] Requests = [1, 2, 13, 15];
 
     /// <summary>The kernel knows the exit code when the parent has taken it. Most parents do that at once.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     public bool IsFailure => Code != 0 && !Requests.Contains(Code - SignalBase);
 
@@ -36,8 +36,8 @@ internal readonly record struct ProcessExit(int Code)
         {
             if ((info.Mask & ExitCode) != 0) return new ProcessExit(Posix.ExitCode(info.Status));
             // The kernel reports no exit codes, or the parent does not take this one.
-            if (seen.HasHungUp || Stopwatch.GetElapsedTime(since) > Patience) return null;
-            await Task.Delay(LookInterval, cancellationToken);
+            if (seen.HasHungUp || Stopwatch.GetElapsedTime(since) > Timeout) return null;
+            await Task.Delay(PollInterval, cancellationToken);
         }
         return null;
     }

@@ -42,7 +42,7 @@ internal sealed class DaemonSocket(string path, Func<Exception, ControlException
             // The daemon closed the connection before it read the request. The reason can still be read.
         }
         var reader = PipeReader.Create(stream);
-        while (await NextAsync(reader, ControlProtocol.PatienceFor(request), cancellationToken) is { } answer)
+        while (await NextAsync(reader, ControlProtocol.TimeoutFor(request), cancellationToken) is { } answer)
         {
             if (answer.Done == true) yield break;
             if (answer.Error is { } error)
@@ -75,10 +75,10 @@ internal sealed class DaemonSocket(string path, Func<Exception, ControlException
 
     /// <returns>Null: the connection has ended.</returns>
     private async Task<ControlAnswer?> NextAsync(
-        PipeReader reader, TimeSpan? patience, CancellationToken cancellationToken)
+        PipeReader reader, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (patience is { } bound) limit.CancelAfter(bound);
+        if (timeout is { } bound) limit.CancelAfter(bound);
         try
         {
             while (true)

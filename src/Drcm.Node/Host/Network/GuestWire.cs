@@ -26,7 +26,7 @@ internal static class GuestWire
     private const int RootPortMin = 665;
 
     /// <summary>For the handshake and a request. They take milliseconds, unless a host is overloaded.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Connects from a port of root.</summary>
     /// <param name="open">Makes a socket for one attempt.</param>

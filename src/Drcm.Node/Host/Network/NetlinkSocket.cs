@@ -41,7 +41,7 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     private const int BufferBytes = 64 * 1024;
 
     /// <summary>Time limit for an answer. The kernel answers at once unless another program holds its lock.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly byte[] _buffer = new byte[BufferBytes];
     private readonly Descriptor _socket;
@@ -60,7 +60,7 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         var socket = Posix.Socket(FamilyNetlink, RawCloseOnExec, protocol);
         if (socket.IsInvalid) throw Failure("netlink socket");
         var time = stackalloc long[2];
-        (time[0], time[1]) = ((long)Patience.TotalSeconds, 0);
+        (time[0], time[1]) = ((long)Timeout.TotalSeconds, 0);
         _ = Posix.SetOption(socket, SocketLevel, ReceiveTimeout, time, 2 * sizeof(long));
         var bytes = NewsBytes;
         // Without this privilege the buffer keeps its usual size, and the kernel reports lost messages.

@@ -27,7 +27,7 @@ internal static class BuiltInScript
 
     /// <summary>Whether the script is one of the site's own, written for the DataReel Cluster Manager. Its exit code shows whether the resource has started, even if the daemon
     /// sees no sign of it.</summary>
-    internal static bool IsOfSite(ResourceDefinition resource) =>
+    internal static bool IsCustom(ResourceDefinition resource) =>
         resource is ScriptedDefinition { Agent: null, Probe: ProbeKind.BuiltIn } scripted && !IsAutoAddress(scripted)
         && !HasLine(scripted, line => line.StartsWith(Mark, StringComparison.Ordinal) || line.StartsWith(CheckedMark, StringComparison.Ordinal));
 

@@ -9,7 +9,7 @@ namespace Drcm.Node.Host.Scripts;
 internal static class ProcessGroups
 {
     /// <summary>Interval of the checks while waiting for a group to become empty. Each check reads /proc.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The group that a process leads; null if the process is already gone.</summary>
     internal static ProcessGroup? OfLeader(int pid) =>
@@ -62,7 +62,7 @@ internal static class ProcessGroups
         do
         {
             Kill(group, Posix.SigKill);
-            if (await WaitEmptyAsync(group, LookInterval, cancellationToken)) return true;
+            if (await WaitEmptyAsync(group, PollInterval, cancellationToken)) return true;
         }
         while (Stopwatch.GetElapsedTime(since) < limit);
         return IsEmpty(group);
@@ -74,7 +74,7 @@ internal static class ProcessGroups
         while (!IsEmpty(group))
         {
             if (Stopwatch.GetElapsedTime(since) >= limit) return false;
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
         return true;
     }

@@ -28,10 +28,10 @@ internal static class ChosenPlaces
     private static async Task<bool> IsListeningAsync(IPEndPoint log)
     {
         using var socket = new Socket(log.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        using var patience = new CancellationTokenSource(AnswerMax);
+        using var timeout = new CancellationTokenSource(AnswerMax);
         try
         {
-            await socket.ConnectAsync(log, patience.Token);
+            await socket.ConnectAsync(log, timeout.Token);
             return true;
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)

@@ -31,7 +31,7 @@ internal sealed class ArbitrationProbe : IDisposable
 
     /// <summary>Asks all addresses at the same moment. Accepts only answers to these questions, not late answers to an earlier sample. Runs on its own thread, because it waits in
     /// the kernel and must not wait for a busy thread pool.</summary>
-    /// <returns>As soon as all have answered, at the latest after <see cref="SampleQuestion.Patience"/>. An address that could not be asked counts as not answering. Throws only if
+    /// <returns>As soon as all have answered, at the latest after <see cref="SampleQuestion.Timeout"/>. An address that could not be asked counts as not answering. Throws only if
     /// cancelled.</returns>
     public Task<SampleAnswer> AskAsync(SampleQuestion question, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(() => Ask(question, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -72,8 +72,8 @@ internal sealed class ArbitrationProbe : IDisposable
                 if (route is { } way && (IsV4(address) || question.Peer.Contains(address))) _neighbours.Ask(address, way);
             }
             AskOnTheWay(arbitrators, routes, question);
-            if (MonotonicClock.Now - question.SentAt > question.Patience * LatePart) return default;
-            var until = question.SentAt + (question.Patience * AnswerPart);
+            if (MonotonicClock.Now - question.SentAt > question.Timeout * LatePart) return default;
+            var until = question.SentAt + (question.Timeout * AnswerPart);
             bool isLast;
             do
             {

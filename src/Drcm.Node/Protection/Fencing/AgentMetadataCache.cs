@@ -24,7 +24,7 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
 
     /// <param name="agent">Name or path.</param>
     /// <param name="isNeeded">True: a node is about to be fenced, so an agent that could not be used is asked again at once.</param>
-    /// <returns>Ends within <see cref="AgentMetadata.Patience"/>, and never throws.</returns>
+    /// <returns>Ends within <see cref="AgentMetadata.Timeout"/>, and never throws.</returns>
     public Task<AgentMetadata> AskAsync(string agent, bool isNeeded)
     {
         if (LaunchPlan.Find(agent) is not { } path) return Task.FromResult(AgentMetadata.Missing);
@@ -51,7 +51,7 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
                 Action = ScriptAction.Status,
                 Context = new ScriptContext(self, LogIndex.None, "reading the metadata of a fence agent"),
                 Words = [path, .. AgentMetadata.Arguments],
-                Timeout = AgentMetadata.Patience,
+                Timeout = AgentMetadata.Timeout,
                 Input = AgentMetadata.Input,
             },
             CancellationToken.None);

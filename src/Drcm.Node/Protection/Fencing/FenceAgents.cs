@@ -35,7 +35,7 @@ internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
         if (facts.Reach == FenceReach.Nothing) return NotReached($"{step.Agent.Agent} stops nothing that runs on {step.Node}");
         if (facts.Reach == FenceReach.Storage && step.OnStorage.IsEmpty)
             return NotReached($"{step.Agent.Agent} only cuts {step.Node} off its storage, which releases none of these resources: its host still runs");
-        step = step with { Agent = HastyOptions.LeftOut(step.Agent, facts) };
+        step = step with { Agent = AsyncOptions.LeftOut(step.Agent, facts) };
         var action = step.Agent.Reboots ? "reboot" : "off";
         if (!facts.Knows(action)) return NotReached($"{step.Agent.Agent} has no action {action}");
         var done = await RunAsync(step, action, facts.ActionLimit(step.Agent), cancellationToken);

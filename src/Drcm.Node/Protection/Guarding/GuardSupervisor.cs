@@ -15,7 +15,7 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     public const string External = "external";
 
     /// <summary>Time for a guard to start on a busy host. After that, an error is logged, and the start is tried again.</summary>
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>A guard that is not allowed a real-time priority may be late by this much without being frozen.</summary>
     private static readonly TimeSpan SilenceLeast = TimeSpan.FromMilliseconds(250);
@@ -119,8 +119,8 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
 
     private void Replace(TimeSpan now)
     {
-        if (_startedAt is { } since && now - since < StartPatience) return;
-        if (_startedAt is not null) LogNoGuard(StartPatience.TotalSeconds, Remedy);
+        if (_startedAt is { } since && now - since < StartTimeout) return;
+        if (_startedAt is not null) LogNoGuard(StartTimeout.TotalSeconds, Remedy);
         _startedAt = now;
         if (_isExternal) return;
         var problem = GuardStarter.Start(GuardStarter.Program, _link.RunDir);

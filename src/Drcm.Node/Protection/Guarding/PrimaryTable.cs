@@ -14,7 +14,7 @@ internal sealed unsafe class PrimaryTable : IDisposable
 {
     public const string FileName = "primaries";
 
-    public const int Places = CopyReport.CountMax;
+    public const int Places = ReplicaReport.CountMax;
 
     /// <summary>The first words: number and start time of the daemon, and the end of its lease.</summary>
     private const int DaemonId = 0, DaemonStart = 1, LeaseEnd = 2, HeaderWords = 3;

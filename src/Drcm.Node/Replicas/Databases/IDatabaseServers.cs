@@ -10,7 +10,7 @@ internal interface IDatabaseServers
     /// <param name="progressed">Called when the next report will tell something new.</param>
     /// <exception cref="ReplicaException">There is none, or this node cannot run it. It may be repeated.</exception>
     /// <exception cref="IOException">A disk refuses.</exception>
-    Task<ICopyDriver> OpenAsync(
+    Task<IReplicaDriver> OpenAsync(
         DatabaseDefinition row, Func<bool> hasBegun, bool isMaintained, MoveCommands moves, Action progressed,
         CancellationToken cancellationToken);
 
@@ -19,5 +19,5 @@ internal interface IDatabaseServers
 
     /// <summary>An operator wants a new copy where the node finds no data any more.</summary>
     /// <exception cref="IOException">The spool refuses.</exception>
-    void GiveUpCopy(DatabaseDefinition row);
+    void GiveUpReplica(DatabaseDefinition row);
 }

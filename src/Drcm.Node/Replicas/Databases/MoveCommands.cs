@@ -13,7 +13,7 @@ namespace Drcm.Node.Replicas.Databases;
 internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string> notice) : IAsyncDisposable
 {
     /// <summary>Paused clients wait at most this long for a primary and its address. Then they get errors.</summary>
-    public static readonly TimeSpan ReachPatience = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan ReachTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>The pause after a failure doubles from a second up to this.</summary>
     public static readonly TimeSpan RetryIntervalMax = TimeSpan.FromSeconds(30);
@@ -26,7 +26,7 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
     private readonly Lock _lock = new();
     private Task _running = Task.CompletedTask;
     private CancellationTokenSource _cancel = new();
-    private MoveScene? _scene;
+    private SwitchoverFacts? _scene;
     private bool _isPrimary;
     private bool _isDisposed;
 
@@ -43,7 +43,7 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
     public string? Problem { get; private set; }
 
     /// <summary>The node has applied another entry of the log. Returns at once.</summary>
-    public void Follow(MoveScene? scene)
+    public void Follow(SwitchoverFacts? scene)
     {
         lock (_lock)
         {
@@ -87,13 +87,13 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
     }
 
     /// <summary>The handover has ended. Returns at once.</summary>
-    /// <param name="isHandedOver">The server stops. False: it serves on.</param>
-    public void End(bool isHandedOver)
+    /// <param name="isSwitchedOver">The server stops. False: it serves on.</param>
+    public void End(bool isSwitchedOver)
     {
         lock (_lock)
         {
             if (_undo is null) return;
-            _debt = new Debt(time.GetTimestamp()) { Undo = _undo, Ended = isHandedOver ? _scene?.Last : null };
+            _debt = new Debt(time.GetTimestamp()) { Undo = _undo, Ended = isSwitchedOver ? _scene?.Last : null };
             if (_scene is { } scene) _served = (scene.Last, scene.Row.AfterMove);
             _undo = null;
             Step();
@@ -126,7 +126,7 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         var command = scene.Row.AfterMove.Length > 0 ? scene.Row.AfterMove : debt.Undo;
         var isServed = scene.IsReachable && scene.Last != debt.Ended && (_isPrimary || !isOwn);
         if (command.Length == 0) (_debt, Problem) = (null, null);
-        else if (time.GetElapsedTime(debt.Since) >= (debt.Pause ?? (isServed ? TimeSpan.Zero : ReachPatience)))
+        else if (time.GetElapsedTime(debt.Since) >= (debt.Pause ?? (isServed ? TimeSpan.Zero : ReachTimeout)))
         {
             var running = _debt = debt with { IsRunning = true };
             Start(Call(scene, "after_move", command, AfterTimeout), result => Settle(running, result));
@@ -164,7 +164,7 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
             CancellationToken.None);
     }
 
-    private ScriptCall Call(MoveScene scene, string key, string command, TimeSpan limit) => new()
+    private ScriptCall Call(SwitchoverFacts scene, string key, string command, TimeSpan limit) => new()
     {
         Resource = default,
         Action = ScriptAction.Start,

@@ -8,13 +8,13 @@ namespace Drcm.Node.Replicas.Databases;
 /// <summary>The role of the primary as a resource. The log promotes and ends a primary (docs/internals/postgres.md); the resource only
 /// follows, so that its group is where the primary is.</summary>
 /// <param name="copies">Null: this program drives no databases.</param>
-internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : ResourceWork(row)
+internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? copies) : ResourceWork(row)
 {
     /// <summary>The part of <c>stop_timeout</c> for the server. The rest is for the answer.</summary>
     private const double StopShare = 0.8;
 
     public override ProbeResult Probe() =>
-        copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsHandingOver: true })
+        copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true })
         ? new ProbeResult(ProbeState.Active, "")
         : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
 
@@ -33,7 +33,7 @@ internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : R
         copy.HasRole = action == ScriptAction.Start;
         if (action == ScriptAction.Stop) await AwaitEndAsync(copy, cancellationToken);
         // Otherwise a start right after a repair would count the old problem as a new failure.
-        var (began, grace) = (copy.Time.GetTimestamp(), copy.IsProblemOld ? LastingProblem.Patience : TimeSpan.Zero);
+        var (began, grace) = (copy.Time.GetTimestamp(), copy.IsProblemOld ? LastingProblem.Timeout : TimeSpan.Zero);
         while (copy is { HasRole: true, IsPrimary: false })
         {
             if (copy.Problem is { } problem && copy.Time.GetElapsedTime(began) >= grace) return new WorkStep(problem);
@@ -52,10 +52,10 @@ internal sealed class PrimaryWork(DatabaseDefinition row, OwnCopies? copies) : R
     }
 
     /// <summary>A long last checkpoint is no failed stop. The server goes on stopping by itself.</summary>
-    private async Task AwaitEndAsync(OwnCopy copy, CancellationToken cancellationToken)
+    private async Task AwaitEndAsync(LocalReplica copy, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(row.StopTimeout.Time * StopShare, copy.Time);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-        await copy.UntilPrimaryStoppedAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        await copy.UntilPrimaryStoppedAsync(timeLimit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
     /// <summary>A process that still exists after this time is stuck in the kernel.</summary>
     private static readonly TimeSpan DeathLimit = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute;
 
@@ -66,7 +66,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
             for (var signal = Posix.SigTerm; EndAll(closed, signal); signal = MonotonicClock.Now - since < Grace ? 0 : Posix.SigKill)
             {
                 if (MonotonicClock.Now - since > DeathLimit) return false;
-                await Task.Delay(LookInterval, TimeProvider.System, cancellationToken);
+                await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
             }
             return true;
         }

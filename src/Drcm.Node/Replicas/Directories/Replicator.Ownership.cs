@@ -48,8 +48,8 @@ internal sealed partial class Replicator
             // Without this record, the next push to this node sets files aside.
             BestEffort.Do(() => _copies.Records.Stopping(CopyPlace.Of(row), side.Token));
             using var timeout = new CancellationTokenSource(row.Handover, _time);
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-            await PushToAllAsync(state, row, side.Token, new PushOptions(Limit: row.Handover, IsHandover: true), patience.Token);
+            using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+            await PushToAllAsync(state, row, side.Token, new PushOptions(Limit: row.Handover, IsHandover: true), timeLimit.Token);
         }
         await HandOverListsAsync(state, request.Resource.Id, cancellationToken);
     }

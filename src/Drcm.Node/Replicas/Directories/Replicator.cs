@@ -17,7 +17,7 @@ namespace Drcm.Node.Replicas.Directories;
 internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 {
     /// <summary>Interval of the checks for pushes that are due. The end of the lease and the stop of the resource end a push without waiting for a check.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Interval of the checks while there is nothing to replicate.</summary>
     private static readonly TimeSpan IdleLookInterval = TimeSpan.FromSeconds(2);
@@ -74,7 +74,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         {
             while (true)
             {
-                await CommonPause.EndAsync(IsIdle() ? IdleLookInterval : LookInterval, cancellationToken);
+                await CommonPause.EndAsync(IsIdle() ? IdleLookInterval : PollInterval, cancellationToken);
                 if (IsIdle()) continue;
                 var state = await _look().WaitAsync(cancellationToken);
                 // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all pushes.

@@ -7,37 +7,37 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>Gives each row of <c>[CM_POSTGRES]</c> its <see cref="CopyDriver"/>.</summary>
-/// <param name="siteOf">Finds the files of a row on this node.</param>
-internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken, Task<CopySite>> siteOf)
+/// <summary>Gives each row of <c>[CM_POSTGRES]</c> its <see cref="PostgresDriver"/>.</summary>
+/// <param name="contextOf">Finds the files of a row on this node.</param>
+internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken, Task<ReplicaContext>> contextOf)
     : IDatabaseServers
 {
-    public async Task<ICopyDriver> OpenAsync(
+    public async Task<IReplicaDriver> OpenAsync(
         DatabaseDefinition row, Func<bool> hasBegun, bool isMaintained, MoveCommands moves, Action progressed,
         CancellationToken cancellationToken)
     {
-        var site = await siteOf((PostgresDefinition)row, cancellationToken) with { Moves = moves };
+        var context = await contextOf((PostgresDefinition)row, cancellationToken) with { Moves = moves };
         var isEarly = !hasBegun();
         if (isEarly)
         {
-            if (!isMaintained) await new FormerServer(site).PutBackAsync(cancellationToken);
+            if (!isMaintained) await new FormerServer(context).PutBackAsync(cancellationToken);
             // What the node remembers is about a former database of that name.
-            site.Memory.BeginAnew();
-            site.Settings.Forget();
+            context.Memory.BeginAnew();
+            context.Settings.Forget();
         }
-        _ = BestEffort.Do(() => KeptData.SetAsideUnrecorded(site));
-        if (KeptData.Unrecorded(site) is [_, ..] folders)
+        _ = BestEffort.Do(() => KeptData.SetAsideUnrecorded(context));
+        if (KeptData.Unrecorded(context) is [_, ..] folders)
         {
-            site.Notice($"{site.Database}: drcm has no record of {string.Join(", ", folders)}, "
+            context.Notice($"{context.Database}: drcm has no record of {string.Join(", ", folders)}, "
                 + "and never deletes what it has not recorded");
         }
-        return new CopyDriver(site) { Progressed = progressed, IsMaintained = isMaintained, IsFoundEarly = isEarly };
+        return new PostgresDriver(context) { Progressed = progressed, IsMaintained = isMaintained, IsOpenedBeforeInit = isEarly };
     }
 
-    /// <summary>Receives the nickname of a database, see <see cref="GiveUpCopy"/>.</summary>
+    /// <summary>Receives the nickname of a database, see <see cref="GiveUpReplica"/>.</summary>
     public Action<string> GivesUp { get; init; } = _ => { };
 
-    public void GiveUpCopy(DatabaseDefinition row) => GivesUp(row.Id.Nickname);
+    public void GiveUpReplica(DatabaseDefinition row) => GivesUp(row.Id.Nickname);
 
     public async Task EndAsync(DatabaseDefinition row)
     {

@@ -13,7 +13,7 @@ namespace Drcm.Node.Replicas.Postgres;
 internal sealed class PrimaryWatch : IPrimaryWatch
 {
     /// <summary>A refusal can end the lease at any time (O8).</summary>
-    private static readonly TimeSpan LookIntervalMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollIntervalMax = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly PrimaryTable _table;
@@ -120,7 +120,7 @@ internal sealed class PrimaryWatch : IPrimaryWatch
 
     private static async Task PauseAsync(TimeSpan leased, CancellationToken end)
     {
-        var ticks = Math.Clamp(leased.Ticks, PrimaryDeadline.ProbeInterval.Ticks, LookIntervalMax.Ticks);
+        var ticks = Math.Clamp(leased.Ticks, PrimaryDeadline.ProbeInterval.Ticks, PollIntervalMax.Ticks);
         await Task.Delay(new TimeSpan(ticks), TimeProvider.System, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -55,7 +55,7 @@ internal sealed partial class ActionExecutor(
 
     private ResourceProbe PatientProbe => new(async (call, cancellationToken) => await _patientTurns.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken));
 
-    private readonly SiteScripts _site = new(r => workOf(r).Probe());
+    private readonly CustomScripts _site = new(r => workOf(r).Probe());
 
     /// <summary>Null: nothing is replicated.</summary>
     public IReplicatedDirectories? Replicated { get; set; }

@@ -11,7 +11,7 @@ namespace Drcm.Node.Resources.Actions;
 internal sealed class HostShutdown(bool isSystemd, Func<ImmutableArray<string>, Task<string>> run)
 {
     /// <summary>Both commands answer within milliseconds. The handover waits for them.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     public static HostShutdown Of(NodeId self)
     {
@@ -20,7 +20,7 @@ internal sealed class HostShutdown(bool isSystemd, Func<ImmutableArray<string>, 
         return new HostShutdown(Directory.Exists("/run/systemd/system"), async words => (await runner.RunAsync(
             new ScriptCall
             {
-                Resource = default, Action = ScriptAction.Status, Context = context, Words = words, Timeout = Patience,
+                Resource = default, Action = ScriptAction.Status, Context = context, Words = words, Timeout = Timeout,
             },
             CancellationToken.None)).Output);
     }

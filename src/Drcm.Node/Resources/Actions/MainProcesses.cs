@@ -10,7 +10,7 @@ namespace Drcm.Node.Resources.Actions;
 internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRunner runner)
 {
     /// <summary>systemctl answers within milliseconds, or hangs.</summary>
-    private static readonly TimeSpan UnitPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UnitTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>A large journal may have to be read from the disk.</summary>
     private static readonly TimeSpan JournalTimeout = TimeSpan.FromSeconds(5);
@@ -47,7 +47,7 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
             var result = await runner.RunAsync(
                 new ScriptCall
                 {
-                    Resource = resource.Id, Action = ScriptAction.Status, Context = context, Timeout = UnitPatience,
+                    Resource = resource.Id, Action = ScriptAction.Status, Context = context, Timeout = UnitTimeout,
                     Words = ["systemctl", "show", "-p", "MainPID,ConsistsOf,InvocationID", "--", .. units],
                 },
                 cancellationToken);

@@ -68,7 +68,7 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
                 Context = new ScriptContext(self, LogIndex.None, "reading the metadata of an OCF agent"),
                 Words = [agent.Path, OcfCall.MetaData],
                 Environment = OcfCall.Common,
-                Timeout = OcfMetadata.Patience,
+                Timeout = OcfMetadata.Timeout,
             },
             CancellationToken.None);
         return OcfMetadata.Read(result.Killed ? null : result.ExitCode ?? -1, result.Output);

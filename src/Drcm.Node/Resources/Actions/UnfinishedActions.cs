@@ -7,7 +7,7 @@ namespace Drcm.Node.Resources.Actions;
 /// <summary>Makes sure that an earlier action on a resource has ended before the next one begins. A daemon that was killed leaves its scripts running.</summary>
 internal sealed class UnfinishedActions(StartedGroups groups)
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
@@ -20,14 +20,14 @@ internal sealed class UnfinishedActions(StartedGroups groups)
     {
         foreach (var unfinished in groups.AtWork(next.Resource.Id))
         {
-            var patience = (unfinished.Work, next) switch
+            var timeout = (unfinished.Work, next) switch
             {
                 (_, { Limit: not null }) => TimeSpan.Zero,
                 (GroupWork.Stop, _) => next.Resource.StopTimeout.Time,
                 (GroupWork.Watch, { Kind: ActionKind.Monitor }) => next.Resource.MonitorTimeout.Time,
                 _ => TimeSpan.Zero,
             };
-            await WaitAsync(unfinished.Group, patience, cancellationToken);
+            await WaitAsync(unfinished.Group, timeout, cancellationToken);
             if (!ProcessGroups.IsLed(unfinished.Group)) continue;
             if (!await ProcessGroups.KillAndWaitEmptyAsync(unfinished.Group, next.Limit is null ? Grace : TimeSpan.Zero, DeathLimit, CancellationToken.None))
                 return $"an earlier {unfinished.Work.ToString().ToLowerInvariant()} of it is still at work, and process group {unfinished.Group.Id} does not die";
@@ -35,13 +35,13 @@ internal sealed class UnfinishedActions(StartedGroups groups)
         return null;
     }
 
-    private static async Task WaitAsync(ProcessGroup group, TimeSpan patience, CancellationToken cancellationToken)
+    private static async Task WaitAsync(ProcessGroup group, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         try
         {
-            while (ProcessGroups.IsLed(group)) await Task.Delay(LookInterval, limit.Token);
+            while (ProcessGroups.IsLed(group)) await Task.Delay(PollInterval, limit.Token);
         }
         catch (OperationCanceledException)
         {

@@ -7,7 +7,7 @@ namespace Drcm.Node.Resources.Actions;
 internal sealed class UnitTriggers(ScriptRunner runner)
 {
     /// <summary>systemctl answers within milliseconds, or hangs.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <returns>Their names, separated by blanks; empty if none is active.</returns>
     public async Task<string> OfAsync(ResourceDefinition resource, ScriptContext context, CancellationToken cancelled)
@@ -26,7 +26,7 @@ internal sealed class UnitTriggers(ScriptRunner runner)
             var result = await runner.RunAsync(
                 new ScriptCall
                 {
-                    Resource = resource.Id, Action = ScriptAction.Status, Context = context, Timeout = Patience,
+                    Resource = resource.Id, Action = ScriptAction.Status, Context = context, Timeout = Timeout,
                     Words = ["systemctl", "show", "--no-pager", $"--property={property}", "--", .. units],
                 },
                 cancelled);

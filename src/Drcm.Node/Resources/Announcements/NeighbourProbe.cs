@@ -20,7 +20,7 @@ internal sealed class NeighbourProbe
     internal TimeSpan Interval { get; set; } = TimeSpan.FromMilliseconds(IntervalMostMs);
 
     /// <summary>Longest delay of a question that is added while others wait for answers.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _lock = new();
 
@@ -116,11 +116,11 @@ internal sealed class NeighbourProbe
         Hear(socket, open, next);
     }
 
-    /// <summary>Reads answers until the next question is due, but at most for <see cref="LookInterval"/>.</summary>
+    /// <summary>Reads answers until the next question is due, but at most for <see cref="PollInterval"/>.</summary>
     private static void Hear(PacketSocket socket, Dictionary<IPAddress, List<Question>> open, TimeSpan until)
     {
         Span<byte> frame = stackalloc byte[PacketSocket.FrameBytesMax];
-        var rest = TimeSpan.FromTicks(Math.Clamp((until - MonotonicClock.Now).Ticks, 0, LookInterval.Ticks));
+        var rest = TimeSpan.FromTicks(Math.Clamp((until - MonotonicClock.Now).Ticks, 0, PollInterval.Ticks));
         for (var count = socket.Receive(frame, rest); count > 0; count = socket.Receive(frame, TimeSpan.Zero))
         {
             if (AnnouncementFrames.Claimed(frame[..count], out var mac) is not { } address || !open.TryGetValue(address, out var questions) || IsOwn(mac)) continue;

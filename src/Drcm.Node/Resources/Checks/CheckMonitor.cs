@@ -35,7 +35,7 @@ internal sealed partial class CheckMonitor : IDisposable
     public ImmutableArray<UnfitReport> First { get; }
 
     /// <summary>This node's copy of a replicated database; null: it has none.</summary>
-    public Func<string, CopyReport?> CopyOf { get; init; } = _ => null;
+    public Func<string, ReplicaReport?> CopyOf { get; init; } = _ => null;
 
     /// <summary>Called after each change.</summary>
     public Action<CheckResults>? Changed { get; set; }
@@ -102,7 +102,7 @@ internal sealed partial class CheckMonitor : IDisposable
             CheckKind.Http => new HttpProbe(new Uri(target.Of)),
             CheckKind.File => new FileProbe(target.Of),
             CheckKind.Interface => new InterfaceProbe(target.Of),
-            CheckKind.Standby => new StandbyProbe(target.Of, CopyOf),
+            CheckKind.Standby => new ReplicaProbe(target.Of, CopyOf),
             CheckKind.Ocf => ProgramProbe.OfAgent(_self, check, _runner),
             CheckKind.Program => ProgramProbe.OfProgram(_self, check, _runner),
         };

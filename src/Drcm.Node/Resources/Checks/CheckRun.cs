@@ -8,7 +8,7 @@ namespace Drcm.Node.Resources.Checks;
 internal sealed class CheckRun : IDisposable
 {
     /// <summary>A look may take this long, even if it is made more often.</summary>
-    private static readonly TimeSpan PatienceMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeoutMin = TimeSpan.FromSeconds(1);
 
     private readonly CheckRecord _record;
     private readonly Probe _probe;
@@ -65,16 +65,16 @@ internal sealed class CheckRun : IDisposable
 
     private async Task<CheckResult> CheckOnceAsync()
     {
-        var patience = _record.Check.Interval > PatienceMin ? _record.Check.Interval : PatienceMin;
+        var timeout = _record.Check.Interval > TimeoutMin ? _record.Check.Interval : TimeoutMin;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         try
         {
             return await _probe.CheckAsync(limit.Token);
         }
         catch (OperationCanceledException) when (!_end.IsCancellationRequested)
         {
-            return new CheckResult($"no answer within {patience.TotalSeconds:0.#} s");
+            return new CheckResult($"no answer within {timeout.TotalSeconds:0.#} s");
         }
     }
 }

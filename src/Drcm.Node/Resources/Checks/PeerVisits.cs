@@ -115,13 +115,13 @@ internal sealed class PeerVisits
     /// <returns>Null: the port is open.</returns>
     private async Task<string?> WhyClosedAsync(IPEndPoint place, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ConnectMax);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ConnectMax);
         try
         {
             using var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             if (_udp.OwnAddress(place.AddressFamily) is { } own) socket.Bind(new IPEndPoint(own, 0));
-            await socket.ConnectAsync(place, patience.Token);
+            await socket.ConnectAsync(place, timeout.Token);
             return null;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

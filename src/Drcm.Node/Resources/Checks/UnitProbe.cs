@@ -8,7 +8,7 @@ namespace Drcm.Node.Resources.Checks;
 internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise) : Probe
 {
     /// <summary>Leaves systemctl the other half of the shortest time for a look.</summary>
-    private static readonly TimeSpan BusPatience = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan BusTimeout = TimeSpan.FromSeconds(0.5);
 
     private readonly Lock _lock = new();
     private readonly string _unit = FullName(name);
@@ -65,7 +65,7 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
     private async Task<bool> AskBusAsync(CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(BusPatience);
+        limit.CancelAfter(BusTimeout);
         if (await units.ReadAsync(_unit, limit.Token) is not { } asked) return false;
         // News that came meanwhile may be newer than this answer.
         lock (_lock)

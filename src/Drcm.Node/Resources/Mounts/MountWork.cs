@@ -15,7 +15,7 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
     /// <summary>Longest wait for the kernel to close the files of a process that has just ended.</summary>
     private static readonly TimeSpan LastWritesMax = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Mounting over a directory hides what a process writes there, and the next stop would cut off that process.</summary>
     public override string? WhyNotStart()
@@ -48,10 +48,10 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
         // The kernel reuses the number of a mount only when that mount is gone.
         if (!MountEntry.All().Any(m => m.Id == number) && OpenFiles.On(number) is { } process)
             return $"{process} still has files open on it: it was only detached from its directory; end that process";
-        for (var waited = TimeSpan.Zero; BlockDevice.IsInHiddenUse(filesystem.Source); waited += LookInterval)
+        for (var waited = TimeSpan.Zero; BlockDevice.IsInHiddenUse(filesystem.Source); waited += PollInterval)
         {
             if (waited >= LastWritesMax) return $"{filesystem.Source} is still in use, but no mount of it is visible: end the container that has it mounted";
-            await Task.Delay(LookInterval, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
         record.Set(filesystem.Id, null);
         return null;

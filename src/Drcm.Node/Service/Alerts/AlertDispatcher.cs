@@ -24,12 +24,12 @@ internal sealed partial class AlertDispatcher(
     Func<NodeSnapshot, ClusterStatus> status, CommandForwarder commands, AlertSender sender, TimeProvider wallClock,
     ILogger<AlertDispatcher> logger)
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan ProposalPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Time limit of a test, because an operator waits for its result.</summary>
-    private static readonly TimeSpan TestPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     private readonly AlertSchedule _schedule = new();
     private readonly SortedDictionary<string, RowDelivery> _rows = new(StringComparer.Ordinal);
@@ -41,7 +41,7 @@ internal sealed partial class AlertDispatcher(
         while (true)
         {
             await JudgeAsync(cancellationToken);
-            await CommonPause.EndAsync(LookInterval, cancellationToken);
+            await CommonPause.EndAsync(PollInterval, cancellationToken);
         }
     }
 
@@ -68,15 +68,15 @@ internal sealed partial class AlertDispatcher(
 
     private async Task<AlertResult> TestAsync(AlertRow row, AlertItem item, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(TestPatience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(TestTimeout);
         try
         {
-            return await sender.SendAsync(row, AlertMessage.Of(item), patience.Token);
+            return await sender.SendAsync(row, AlertMessage.Of(item), timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return AlertResult.Failed($"no answer within {TestPatience.TotalSeconds:0} s; it may still arrive");
+            return AlertResult.Failed($"no answer within {TestTimeout.TotalSeconds:0} s; it may still arrive");
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed partial class AlertDispatcher(
             report = report with { Outcome = RowDelivery.Word(DeliveryOutcome.GivenUp) };
         try
         {
-            await commands.RunAsync($"node:{identity.Id}", report, cancellationToken).WaitAsync(ProposalPatience, cancellationToken);
+            await commands.RunAsync($"node:{identity.Id}", report, cancellationToken).WaitAsync(ProposalTimeout, cancellationToken);
         }
         catch (TimeoutException)
         {

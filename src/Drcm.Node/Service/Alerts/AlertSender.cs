@@ -10,13 +10,13 @@ namespace Drcm.Node.Service.Alerts;
 internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner runner, TimeProvider wallClock)
 {
     /// <summary>Time limit for a webhook or a program.</summary>
-    public static readonly TimeSpan PatienceDefault = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(30);
 
-    /// <summary>Default <see cref="PatienceDefault"/>.</summary>
-    public TimeSpan Patience { get; init; } = PatienceDefault;
+    /// <summary>Default <see cref="TimeoutDefault"/>.</summary>
+    public TimeSpan Timeout { get; init; } = TimeoutDefault;
 
     /// <summary>Time limit for one attempt to send a mail. A relay has minutes for each reply (<see cref="RelayChannel"/>).</summary>
-    public static readonly TimeSpan RelayPatience = TimeSpan.FromMinutes(30);
+    public static readonly TimeSpan RelayTimeout = TimeSpan.FromMinutes(30);
 
     /// <summary>Programs that send the mail of rows without a relay. The first that exists is used.</summary>
     public ImmutableArray<string> MailPrograms { get; init; } = AlertRow.MailPrograms;
@@ -25,18 +25,18 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
 
     public async Task<AlertResult> SendAsync(AlertRow row, AlertMessage message, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var longest = row.Channel is AlertChannel.Mail or AlertChannel.Text ? RelayPatience : Patience;
-        patience.CancelAfter(longest);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var longest = row.Channel is AlertChannel.Mail or AlertChannel.Text ? RelayTimeout : Timeout;
+        timeout.CancelAfter(longest);
         var text = new AlertText(self, wallClock.LocalTimeZone.GetUtcOffset(wallClock.GetUtcNow()));
         try
         {
             return row.Channel switch
             {
-                AlertChannel.Webhook => await _webhook.SendAsync(row, message, text, patience.Token),
-                AlertChannel.Exec => await new ProgramChannel(self, runner, wallClock).RunAsync(row, message, text, patience.Token),
-                AlertChannel.Mail or AlertChannel.Text when row.Relay.Length == 0 => await new ProgramChannel(self, runner, wallClock).MailAsync(row, MailPrograms, Mail(row, message, text), patience.Token),
-                AlertChannel.Mail or AlertChannel.Text => await new RelayChannel(row, hostname).SendAsync(Mail(row, message, text), message.Progress, patience.Token),
+                AlertChannel.Webhook => await _webhook.SendAsync(row, message, text, timeout.Token),
+                AlertChannel.Exec => await new ProgramChannel(self, runner, wallClock).RunAsync(row, message, text, timeout.Token),
+                AlertChannel.Mail or AlertChannel.Text when row.Relay.Length == 0 => await new ProgramChannel(self, runner, wallClock).MailAsync(row, MailPrograms, Mail(row, message, text), timeout.Token),
+                AlertChannel.Mail or AlertChannel.Text => await new RelayChannel(row, hostname).SendAsync(Mail(row, message, text), message.Progress, timeout.Token),
                 _ => throw new UnreachableException(),
             };
         }

@@ -46,7 +46,7 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
             : [program, "-s", subject, .. row.From.Length > 0 ? ["-r", row.From] : Array.Empty<string>(), .. row.To];
         var done = await runner.RunAsync(
             // Some of these programs (msmtp) do not queue the mail, but wait for the relay themselves.
-            Call(words, subject, isSendmail ? Whole(mail) : mail.TextBody ?? "") with { Timeout = AlertSender.RelayPatience }, cancellationToken);
+            Call(words, subject, isSendmail ? Whole(mail) : mail.TextBody ?? "") with { Timeout = AlertSender.RelayTimeout }, cancellationToken);
         return done.Succeeded ? new AlertResult(true, $"{program} accepted it for {string.Join(", ", row.To)}") : AlertResult.Failed($"{program}: {done.Summary}");
     }
 

@@ -18,7 +18,7 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Time limit for the greeting and each reply (RFC 5321, 4.5.3.2.1 to 4.5.3.2.5: 2 to 5 minutes).</summary>
-    public static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan DefaultReplyTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Time limit for the text and the reply to it (4.5.3.2.6). The relay may have accepted the mail long before it replies. If the client did not
     /// wait, it would send the mail a second time.</summary>
@@ -30,8 +30,8 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     /// <summary>Time limit for fetching issuer certificates that the relay should have sent. A site without the internet cannot fetch them.</summary>
     private static readonly TimeSpan IssuerTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Default <see cref="ReplyTimeout"/>.</summary>
-    public TimeSpan ReplyPatience { get; init; } = ReplyTimeout;
+    /// <summary>Default <see cref="DefaultReplyTimeout"/>.</summary>
+    public TimeSpan ReplyTimeout { get; init; } = DefaultReplyTimeout;
 
     private const int PortPlain = 25;
     private const int PortTls = 465;
@@ -39,7 +39,7 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     /// <param name="before">Result of the earlier attempts; null: the mail is for all recipients.</param>
     public async Task<AlertResult> SendAsync(MimeMessage mail, MailProgress? before, CancellationToken cancellationToken)
     {
-        using var client = new TolerantClient(row.Tls) { Timeout = (int)ReplyPatience.TotalMilliseconds };
+        using var client = new TolerantClient(row.Tls) { Timeout = (int)ReplyTimeout.TotalMilliseconds };
         var (host, port) = Endpoint();
         var to = before?.Left ?? row.To;
         try
@@ -89,11 +89,11 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     private static async Task<Socket> ConnectAsync(string host, int port, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ConnectTimeout);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ConnectTimeout);
         try
         {
-            await socket.ConnectAsync(host, port, patience.Token);
+            await socket.ConnectAsync(host, port, timeout.Token);
             return socket;
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
@@ -111,11 +111,11 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     /// <summary>Ignores errors, because the relay has the mail already.</summary>
     private static async Task QuitAsync(SmtpClient client, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(QuitTimeout);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(QuitTimeout);
         try
         {
-            await client.DisconnectAsync(quit: true, patience.Token);
+            await client.DisconnectAsync(quit: true, timeout.Token);
         }
         catch (Exception e) when (e is IOException or SocketException or CommandException or ProtocolException or TimeoutException or OperationCanceledException)
         {

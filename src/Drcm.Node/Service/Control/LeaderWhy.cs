@@ -14,7 +14,7 @@ namespace Drcm.Node.Service.Control;
 internal sealed class LeaderWhy(NodeId self, ClusterLog log, ExplanationHandler own)
 {
     /// <summary>After this time, the node answers itself.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     public void Open() => log.Requests.Serve(
         PeerKind.Why,
@@ -59,11 +59,11 @@ internal sealed class LeaderWhy(NodeId self, ClusterLog log, ExplanationHandler 
     internal static async Task<WhyAnswer?> AskAsync(
         IPeerRequests requests, string leader, string name, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(Timeout);
         try
         {
-            var told = await requests.AskAsync(leader, PeerKind.Why, Encoding.UTF8.GetBytes(name), patience.Token);
+            var told = await requests.AskAsync(leader, PeerKind.Why, Encoding.UTF8.GetBytes(name), timeout.Token);
             return JsonSerializer.Deserialize(told.Span, ControlJson.Default.WhyAnswer);
         }
         catch (Exception e) when (e is PeerUnreachableException or JsonException

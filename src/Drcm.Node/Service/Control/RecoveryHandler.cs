@@ -20,7 +20,7 @@ namespace Drcm.Node.Service.Control;
 internal sealed class RecoveryHandler
 {
     /// <summary>A node that is reachable answers within milliseconds.</summary>
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
 
     private readonly NodeIdentity _identity;
     private readonly ClusterLog _log;
@@ -86,11 +86,11 @@ internal sealed class RecoveryHandler
 
     private async Task<(long Term, long Index)?> TipOfAsync(NodeId node, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(AnswerPatience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(AnswerTimeout);
         try
         {
-            var answer = await _log.Requests.AskAsync(node.Value, PeerKind.LogTip, default, patience.Token);
+            var answer = await _log.Requests.AskAsync(node.Value, PeerKind.LogTip, default, timeout.Token);
             return answer.Length < 2 * sizeof(long) ? null : (BinaryPrimitives.ReadInt64BigEndian(answer.Span), BinaryPrimitives.ReadInt64BigEndian(answer.Span[sizeof(long)..]));
         }
         catch (Exception e) when (e is PeerUnreachableException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

@@ -18,7 +18,7 @@ namespace Drcm.Node.Service.Databases;
 
 /// <summary>What the jobs of a daemon work with.</summary>
 internal sealed record JobParts(
-    NodeLoop Loop, INodeView View, CommandForwarder Commands, ForecastHandler Forecasts, CopySteps Copies,
+    NodeLoop Loop, INodeView View, CommandForwarder Commands, ForecastHandler Forecasts, NodeJobSteps Copies,
     string ConfigFile);
 
 /// <summary>The steps of one job. It is refused before the first of them has run.</summary>
@@ -69,7 +69,7 @@ internal sealed class Job(
     public CancellationToken Stop => stop;
 
     /// <summary>Null: this node has none.</summary>
-    public OwnCopy? OwnCopy => parts.Copies.OwnCopyOf(database);
+    public LocalReplica? LocalReplica => parts.Copies.LocalReplicaOf(database);
 
     /// <summary>The state of the log, and what this node has heard at that moment.</summary>
     public Task<NodeSnapshot> SnapshotAsync() => parts.Loop.AskAsync((core, now) => core.SnapshotAt(now));
@@ -102,8 +102,8 @@ internal sealed class Job(
     /// <summary>Has a node do a step, and waits for its end.</summary>
     /// <param name="meanwhile">Called about once a second.</param>
     /// <exception cref="JobException">It has failed, or the node does not answer any more.</exception>
-    public async Task<CopyAnswer> OnAsync(
-        string node, CopyStep step, Func<Task>? meanwhile = null, UpgradeGoal? goal = null)
+    public async Task<JobStepAnswer> OnAsync(
+        string node, NodeJobStep step, Func<Task>? meanwhile = null, UpgradeGoal? goal = null)
     {
         var question = Question(step) with { Number = Interlocked.Increment(ref _steps), Goal = goal };
         for (var heard = Stopwatch.GetTimestamp(); ; await Task.Delay(AskInterval, stop))
@@ -118,14 +118,14 @@ internal sealed class Job(
             }
             catch (PeerUnreachableException e)
             {
-                if (Stopwatch.GetElapsedTime(heard) > CopySteps.HoldTime)
+                if (Stopwatch.GetElapsedTime(heard) > NodeJobSteps.HoldTime)
                     throw new JobException(RefusalCode.NotYet, $"{node} does not answer: {e.Message}");
             }
         }
     }
 
     /// <summary>Renews or ends the hold of nodes. One that does not answer forgets it by itself.</summary>
-    public Task TellAsync(IEnumerable<string> nodes, CopyStep step) => Task.WhenAll(nodes.Select(async node =>
+    public Task TellAsync(IEnumerable<string> nodes, NodeJobStep step) => Task.WhenAll(nodes.Select(async node =>
     {
         try
         {
@@ -157,16 +157,16 @@ internal sealed class Job(
     /// <summary>Waits until the status fulfils the condition.</summary>
     /// <param name="whyNot">Returns what is still missing, as a clause; null: nothing.</param>
     /// <exception cref="JobException">Not within that time.</exception>
-    public async Task UntilAsync(TimeSpan patience, Func<ClusterStatus, string?> whyNot)
+    public async Task UntilAsync(TimeSpan timeout, Func<ClusterStatus, string?> whyNot)
     {
         var began = Stopwatch.GetTimestamp();
         while (whyNot(await StatusAsync()) is { } why)
         {
-            if (Stopwatch.GetElapsedTime(began) > patience)
-                throw new JobException(RefusalCode.NotYet, $"after {Words.Span(patience)}, {why}");
+            if (Stopwatch.GetElapsedTime(began) > timeout)
+                throw new JobException(RefusalCode.NotYet, $"after {Words.Span(timeout)}, {why}");
             await Task.Delay(AskInterval, stop);
         }
     }
 
-    private CopyQuestion Question(CopyStep step) => new(_id, mark.Title, database.ToString(), step, 0);
+    private JobStepRequest Question(NodeJobStep step) => new(_id, mark.Title, database.ToString(), step, 0);
 }

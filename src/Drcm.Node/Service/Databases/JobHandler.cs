@@ -15,7 +15,7 @@ namespace Drcm.Node.Service.Databases;
 /// <summary>Runs a job on a database for an operator, who receives its progress and may leave at any time.</summary>
 internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger logger)
 {
-    private static readonly TimeSpan RenewInterval = CopySteps.HoldTime / 5;
+    private static readonly TimeSpan RenewInterval = NodeJobSteps.HoldTime / 5;
 
     public void AddTo(ControlRoutes routes) => routes.AddCommand<DatabaseJobRequest>(AnswerAsync);
 
@@ -69,15 +69,15 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
         try
         {
             // In the same order for all jobs, so that one of two gets all nodes.
-            foreach (var node in nodes) await job.OnAsync(node, CopyStep.Hold);
+            foreach (var node in nodes) await job.OnAsync(node, NodeJobStep.Hold);
             var work = RunAsync(job, steps);
             while (await Task.WhenAny(work, Task.Delay(RenewInterval, CancellationToken.None)) != work)
-                await job.TellAsync(nodes, CopyStep.Hold);
+                await job.TellAsync(nodes, NodeJobStep.Hold);
             await work;
         }
         finally
         {
-            if (!stop.IsCancellationRequested) await job.TellAsync(nodes, CopyStep.Release);
+            if (!stop.IsCancellationRequested) await job.TellAsync(nodes, NodeJobStep.Release);
         }
     }
 

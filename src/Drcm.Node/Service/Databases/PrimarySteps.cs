@@ -18,9 +18,9 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
     public static readonly TimeSpan ServingTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Short, because nobody is served until the request ends.</summary>
-    private static readonly TimeSpan StopPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan RenewInterval = StopPatience / 4;
+    private static readonly TimeSpan RenewInterval = StopTimeout / 4;
 
     /// <summary>All servers stop, and the same one becomes the primary again.</summary>
     /// <param name="why">What follows "so that".</param>
@@ -28,19 +28,19 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
         $"All servers stop and start, so that {why}: writes pause, and {primary} stays the primary.",
         async () =>
         {
-            await job.OnAsync(primary, CopyStep.Flush);
+            await job.OnAsync(primary, NodeJobStep.Flush);
             await WhileStoppedAsync(() => Task.CompletedTask);
             await UntilServingAsync();
             if (Record?.Last.Node.Value is { } next && next != primary)
                 throw Failed($"{next} has become the primary instead of {primary}, so repeat the command");
-            await job.OnAsync(primary, CopyStep.CheckSettings);
+            await job.OnAsync(primary, NodeJobStep.CheckSettings);
         });
 
     /// <summary>Stops all servers and what needs them, does the work, and has them start again.</summary>
     public Task WhileStoppedAsync(Func<Task> work) => WhileRequestedAsync(
         Stop, new JobStartRequest($"{slot}", job.Mark), async () =>
         {
-            await job.UntilAsync(StopPatience, _ => IsStopped ? null : "the primary has not stopped");
+            await job.UntilAsync(StopTimeout, _ => IsStopped ? null : "the primary has not stopped");
             var running = work();
             // An operator who starts the database meanwhile has the last word.
             while (await Task.WhenAny(running, Task.Delay(RenewInterval, CancellationToken.None)) != running)
@@ -54,7 +54,7 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
     private bool IsStopped => job.State.Databases.GetValueOrDefault(job.Database.Nickname)?.IsStopped == true;
 
     private JobStopRequest Stop =>
-        new($"{slot}", job.Mark, RequestEnd.After(StopPatience, TimeProvider.System.GetUtcNow()));
+        new($"{slot}", job.Mark, RequestEnd.After(StopTimeout, TimeProvider.System.GetUtcNow()));
 
     /// <summary>If there is no leader now, the next attempt may be in time.</summary>
     private async Task RenewAsync() =>

@@ -37,7 +37,7 @@ internal sealed class RestorePlan : IJobPlan
     {
         (_job, _request, _slot, _self) = (job, request, job.SlotIn(status), status.Cluster.Node);
         (_database, _view) = Of(seen);
-        _restorer = job.OwnCopy?.Restorer
+        _restorer = job.LocalReplica?.Restorer
             ?? throw Invalid($"{_self} has no copy of {job.Database}; run this on a node that has one");
         _primary = job.LineIn(status)?.Primary;
         _staysStopped = Stops.By(seen.State, _slot) is not null;
@@ -125,7 +125,7 @@ internal sealed class RestorePlan : IJobPlan
                 + $"for {TimeText.Exact(time)}.",
             () => _restorer.RestoreAsync(backup, _job.Stop));
         return _primary is { } primary
-            ? [new($"{primary} archives its newest WAL.", () => _job.OnAsync(primary, CopyStep.Archive)), restore]
+            ? [new($"{primary} archives its newest WAL.", () => _job.OnAsync(primary, NodeJobStep.Archive)), restore]
             : [restore];
     }
 
@@ -147,7 +147,7 @@ internal sealed class RestorePlan : IJobPlan
     private async Task UntilServingAsync()
     {
         await _job.UntilAsync(
-            CopySteps.HoldTime,
+            NodeJobSteps.HoldTime,
             _ => _job.State.Databases.GetValueOrDefault(_database.Name)?.Loss?.Copy == _finished.Copy
                 ? null
                 : "this node has not read the entry of the restore");

@@ -64,7 +64,7 @@ internal sealed class RunningDatabase
         var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
         var wasAwaited = Line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == Primary))
             && copy?.IsRemote != true;
-        var follows = copy is { Role: CopyRole.Standby, DelayMs: not null }
+        var follows = copy is { Role: ReplicaRole.Standby, DelayMs: not null }
             && (!wasAwaited || (copy.IsAwaited && line!.IsListInForce));
         // With failback, the primary may have returned already.
         return follows || line?.Primary == node ? null : $"{node} does not follow the primary: {copy?.Note}";

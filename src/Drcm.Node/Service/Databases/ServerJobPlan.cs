@@ -12,7 +12,7 @@ namespace Drcm.Node.Service.Databases;
 internal sealed class ServerJobPlan : IJobPlan
 {
     /// <summary>A server reports its settings every few seconds.</summary>
-    private static readonly TimeSpan ReportPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Progress of a copy is told in steps of so many per cent.</summary>
     private const int ProgressStep = 10;
@@ -33,16 +33,16 @@ internal sealed class ServerJobPlan : IJobPlan
         (_job, _database, _line, _primary) = (job, database, database.Line, database.Primary);
         (_word, _node) = (request.Job, request.Node);
         _ofPrimary = new PrimarySteps(job, database.Slot);
-        _lowers = _line.Copies.Any(c => c.Node == _primary && c.Lowers);
+        _lowers = _line.Copies.Any(c => c.Node == _primary && c.HasLowerLimit);
     }
 
     public ImmutableArray<string> Nodes => _database.Nodes;
 
     /// <summary>Those that differ from the primary come last, because they take over last.</summary>
-    private IEnumerable<CopyLine> Standbys => _line.Copies
-        .Where(c => c is { Role: CopyRole.Standby, Copied: null, DelayMs: not null }).OrderBy(c => c.Note.Length > 0);
+    private IEnumerable<CopyLine> Replicas => _line.Copies
+        .Where(c => c is { Role: ReplicaRole.Standby, Copied: null, DelayMs: not null }).OrderBy(c => c.Note.Length > 0);
 
-    private string[] Running => [.. Standbys.Select(c => c.Node), _primary];
+    private string[] Running => [.. Replicas.Select(c => c.Node), _primary];
 
     public Task<ImmutableArray<string>> ResultAsync() =>
         _database.ResultAsync(namesPrimary: _word == DatabaseJobs.Restart);
@@ -68,7 +68,7 @@ internal sealed class ServerJobPlan : IJobPlan
 
     private IEnumerable<JobStep> LeftOut() =>
         from copy in _line.Copies
-        where copy.Node != _primary && Standbys.All(s => s.Node != copy.Node)
+        where copy.Node != _primary && Replicas.All(s => s.Node != copy.Node)
         select new JobStep($"{copy.Node} is left out, because it does not follow the primary now.",
             () => Task.CompletedTask);
 
@@ -77,7 +77,7 @@ internal sealed class ServerJobPlan : IJobPlan
         return new JobStep($"The settings are checked and read on {string.Join(", then ", Running)}.", async () =>
         {
             // The answer of the primary is the last one.
-            foreach (var node in Running) _lowers = (await _job.OnAsync(node, CopyStep.Reload)).Lowers;
+            foreach (var node in Running) _lowers = (await _job.OnAsync(node, NodeJobStep.Reload)).HasLowerLimit;
         });
     }
 
@@ -85,17 +85,17 @@ internal sealed class ServerJobPlan : IJobPlan
     /// primary has them.</summary>
     private async Task<ImmutableArray<JobStep>> RestartAsync()
     {
-        ImmutableArray<JobStep> standbys = [.. Standbys.Select(c => Restart(c.Node))];
+        ImmutableArray<JobStep> replicas = [.. Replicas.Select(c => Restart(c.Node))];
         if (_line.Copies.Count(c => !c.IsRemote) == 1)
-            return [.. standbys, _ofPrimary.StopAndStart(_primary, "the primary restarts"), AllInForce()];
+            return [.. replicas, _ofPrimary.StopAndStart(_primary, "the primary restarts"), AllInForce()];
         if (_lowers)
         {
             var lowering = _ofPrimary.StopAndStart(_primary, "the primary gets lower limits");
-            var following = Standbys.Select(c => _database.Follows(c.Node));
-            return [.. standbys, lowering, .. following, .. standbys, AllInForce()];
+            var following = Replicas.Select(c => _database.Follows(c.Node));
+            return [.. replicas, lowering, .. following, .. replicas, AllInForce()];
         }
         var switchover = await new SwitchoverPlan(_job, _database, target: null).ChooseTargetAsync();
-        return [.. standbys, switchover, _database.Follows(_primary), AllInForce()];
+        return [.. replicas, switchover, _database.Follows(_primary), AllInForce()];
     }
 
     private JobStep Restart(string node)
@@ -104,15 +104,15 @@ internal sealed class ServerJobPlan : IJobPlan
             && _line.Copies.Any(c => c.Node == node && c.IsAwaited);
         return new JobStep($"The standby on {node} restarts{(isNeeded ? ": commits wait for it" : "")}.", async () =>
         {
-            await _job.OnAsync(node, CopyStep.Restart);
+            await _job.OnAsync(node, NodeJobStep.Restart);
             await _database.UntilFollowsAsync(node);
         });
     }
 
     private JobStep AllInForce() => new("Each server reports its settings.", async () =>
     {
-        foreach (var node in Running) await _job.OnAsync(node, CopyStep.CheckSettings);
-        await _job.UntilAsync(ReportPatience, status => _job.LineIn(status) is { } line ? WhyPending(line) : null);
+        foreach (var node in Running) await _job.OnAsync(node, NodeJobStep.CheckSettings);
+        await _job.UntilAsync(ReportTimeout, status => _job.LineIn(status) is { } line ? WhyPending(line) : null);
     });
 
     private string? WhyPending(DatabaseLine line) =>
@@ -137,7 +137,7 @@ internal sealed class ServerJobPlan : IJobPlan
         }
         return new JobStep($"{node} copies all data from {_primary}. What it has now is set aside.", async () =>
         {
-            await _job.OnAsync(node, CopyStep.Replace, TellProgressAsync);
+            await _job.OnAsync(node, NodeJobStep.Replace, TellProgressAsync);
             await _database.UntilFollowsAsync(node);
         });
     }

@@ -57,7 +57,7 @@ internal sealed class UpgradePlan : IJobPlan
 
     private string Cluster => _facts[_primary].Cluster;
 
-    private string[] Standbys => [.. Nodes.Where(node => node != _primary)];
+    private string[] Replicas => [.. Nodes.Where(node => node != _primary)];
 
     private DatabaseState? Record => _job.State.Databases.GetValueOrDefault(_row.Id.Nickname);
 
@@ -70,9 +70,9 @@ internal sealed class UpgradePlan : IJobPlan
         $"All servers stop, and {_primary} upgrades its data: clients get errors. "
                 + $"After a failure, {Undecided}.",
         $"The point of no return: cm.cfg gets {Cluster} for {_row.Cluster}, and {_primary} starts the new version.",
-        Standbys.Length == 0
+        Replicas.Length == 0
             ? $"warning: {_row.Id} has no standby, so only a backup is the way back."
-            : $"{string.Join(", ", Standbys)}: all data are copied again, and {_row.Cluster} stays as the way back. "
+            : $"{string.Join(", ", Replicas)}: all data are copied again, and {_row.Cluster} stays as the way back. "
                 + (_row.Sync == SyncMode.Always
                     ? "Commits wait for the copies."
                     : $"Until the first copy is complete, only {_primary} has new rows."),
@@ -84,7 +84,7 @@ internal sealed class UpgradePlan : IJobPlan
     public async IAsyncEnumerable<JobStep> StepsAsync()
     {
         if (_facts.Count == 0) await InspectAsync();
-        foreach (var node in Standbys.Prepend(_primary))
+        foreach (var node in Replicas.Prepend(_primary))
             yield return new($"{node} makes the empty cluster {Cluster}, and checks it.", () => PrepareAsync(node));
         if (_isCheck)
         {
@@ -109,22 +109,22 @@ internal sealed class UpgradePlan : IJobPlan
 
     /// <summary>A standby that has just connected, or that answers late, knows no delay.</summary>
     private static bool Follows(CopyLine copy) =>
-        copy is { Role: CopyRole.Standby, Copied: null } && (copy.IsAwaited || copy.DelayMs is not null);
+        copy is { Role: ReplicaRole.Standby, Copied: null } && (copy.IsAwaited || copy.DelayMs is not null);
 
     private async Task InspectAsync()
     {
         try
         {
-            foreach (var node in Standbys.Prepend(_primary))
+            foreach (var node in Replicas.Prepend(_primary))
             {
-                await _job.OnAsync(node, CopyStep.Hold);
-                _facts[node] = await OnAsync(node, CopyStep.InspectUpgrade);
+                await _job.OnAsync(node, NodeJobStep.Hold);
+                _facts[node] = await OnAsync(node, NodeJobStep.InspectUpgrade);
             }
         }
         finally
         {
             // A plan may be all that is wanted.
-            await _job.TellAsync(Nodes, CopyStep.Release);
+            await _job.TellAsync(Nodes, NodeJobStep.Release);
         }
         if (Nodes.FirstOrDefault(node => _facts[node].Cluster != Cluster) is { } other)
             throw NotYet($"{other} has another version of {_row.Cluster} than {_primary}; repeat the command");
@@ -134,14 +134,14 @@ internal sealed class UpgradePlan : IJobPlan
     private string NewFile() => UpgradedFile.Of(_job.Configuration, _job.State, _row, Cluster) ?? throw NotYet(
         "cm.cfg of this node is not the configuration in force; apply it, or restore it, and repeat the command");
 
-    private async Task<UpgradeFacts> OnAsync(string node, CopyStep step) =>
+    private async Task<UpgradeFacts> OnAsync(string node, NodeJobStep step) =>
         (await _job.OnAsync(node, step, goal: _goal)).Upgrade ?? throw NotYet($"drcmd on {node} has restarted");
 
     private async Task PrepareAsync(string node)
     {
         try
         {
-            _facts[node] = await OnAsync(node, CopyStep.PrepareUpgrade);
+            _facts[node] = await OnAsync(node, NodeJobStep.PrepareUpgrade);
         }
         catch (JobException)
         {
@@ -152,18 +152,18 @@ internal sealed class UpgradePlan : IJobPlan
 
     private Task DiscardAsync() => Task.WhenAll(Nodes.Select(DiscardAsync));
 
-    private Task DiscardAsync(string node) => _job.OnAsync(node, CopyStep.DiscardUpgrade);
+    private Task DiscardAsync(string node) => _job.OnAsync(node, NodeJobStep.DiscardUpgrade);
 
     private async Task UpgradeAsync()
     {
-        await _job.OnAsync(_primary, CopyStep.Flush);
+        await _job.OnAsync(_primary, NodeJobStep.Flush);
         if (Stops.EndsServers(_job.State, _row.Id)) throw NotYet($"an operator has stopped {_row.Id} meanwhile");
         if (Record?.Last.At.Value != _goal.After) throw NotYet("the primary has changed meanwhile; repeat the command");
         try
         {
             await _ofPrimary.WhileStoppedAsync(async () =>
             {
-                _upgraded = await OnAsync(_primary, CopyStep.Upgrade);
+                _upgraded = await OnAsync(_primary, NodeJobStep.Upgrade);
                 await _job.CommandAsync(new DatabaseUpgradedRequest(
                     _row.Id.Nickname, _primary, _upgraded.Copy, _upgraded.Position, _goal.After, NewFile()));
             });
@@ -177,6 +177,6 @@ internal sealed class UpgradePlan : IJobPlan
             throw new JobException(e.Code, $"{e.Message}\n{outcome}");
         }
         // This node may apply the entry later than the leader has answered.
-        await _job.UntilAsync(CopySteps.HoldTime, _ => IsDecided ? null : "this node has not read of the upgrade");
+        await _job.UntilAsync(NodeJobSteps.HoldTime, _ => IsDecided ? null : "this node has not read of the upgrade");
     }
 }

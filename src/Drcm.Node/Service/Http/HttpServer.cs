@@ -19,7 +19,7 @@ internal sealed partial class HttpServer(
     ILoggerFactory loggers) : IAsyncDisposable
 {
     /// <summary>Time that answers under way have when the daemon ends. Streams are ended at once.</summary>
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>A client that reads less than 1 KiB/s for this long is disconnected, even in the middle of a large answer.</summary>
     private static readonly TimeSpan SlowReaderGrace = TimeSpan.FromSeconds(10);
@@ -50,8 +50,8 @@ internal sealed partial class HttpServer(
         await _starting;
         if (_app is not null)
         {
-            using var patience = new CancellationTokenSource(EndPatience);
-            await _app.StopAsync(patience.Token);
+            using var timeout = new CancellationTokenSource(EndTimeout);
+            await _app.StopAsync(timeout.Token);
             await _app.DisposeAsync();
         }
         _provider?.Dispose();

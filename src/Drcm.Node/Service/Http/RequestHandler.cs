@@ -91,7 +91,7 @@ internal sealed class RequestHandler(
     {
         try
         {
-            return await view.StatusAsync(cancellationToken).WaitAsync(FigureCollector.Patience, cancellationToken);
+            return await view.StatusAsync(cancellationToken).WaitAsync(FigureCollector.Timeout, cancellationToken);
         }
         catch (TimeoutException)
         {

@@ -78,7 +78,7 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
         }
         for (var waited = TimeSpan.Zero; !JoinPlan.IsUp(loop.State, plan.Node.Id); waited += Pace)
         {
-            if (waited >= GuestRequest.ArrivalPatience) throw await GiveUpAsync(actor, plan, cancellationToken);
+            if (waited >= GuestRequest.ArrivalTimeout) throw await GiveUpAsync(actor, plan, cancellationToken);
             await Task.Delay(Pace, cancellationToken);
         }
     }

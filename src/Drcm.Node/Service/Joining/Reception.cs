@@ -71,9 +71,9 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
             await using var tls = new SslStream(new NetworkStream(socket));
             var request = await ReadAsync(socket, tls, cancellationToken);
             if (await AnswerAsync(request, from, cancellationToken) is not { } answer) return false;
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            patience.CancelAfter(GuestWire.Patience);
-            await GuestWire.WriteAsync(tls, answer, ControlJson.Default.GuestAnswer, patience.Token);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(GuestWire.Timeout);
+            await GuestWire.WriteAsync(tls, answer, ControlJson.Default.GuestAnswer, timeout.Token);
             return true;
         }
         catch (Exception e) when (e is IOException or SocketException or AuthenticationException
@@ -101,18 +101,18 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
 
     private async Task<GuestRequest> ReadAsync(Socket socket, SslStream tls, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(GuestWire.Patience);
-        await socket.ReceiveAsync(new[] { GuestWire.Mark }, patience.Token);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(GuestWire.Timeout);
+        await socket.ReceiveAsync(new[] { GuestWire.Mark }, timeout.Token);
         var options = new SslServerAuthenticationOptions
         {
             EnabledSslProtocols = SslProtocols.Tls13,
             ServerCertificateContext = _certificate.Value,
             AllowTlsResume = false,
         };
-        await tls.AuthenticateAsServerAsync(options, patience.Token);
+        await tls.AuthenticateAsServerAsync(options, timeout.Token);
         return await GuestWire.ReadAsync(
-            tls, ControlJson.Default.GuestRequest, GuestWire.RequestBytesMax, patience.Token);
+            tls, ControlJson.Default.GuestRequest, GuestWire.RequestBytesMax, timeout.Token);
     }
 
     /// <summary>Judges the token, and does the step.</summary>

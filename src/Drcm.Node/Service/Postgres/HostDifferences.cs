@@ -6,7 +6,7 @@ using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Node.Service.Postgres;
 
-/// <summary>What clients would miss on this node, as far as its files show that before it has the data. Afterwards, <see cref="StandbyLikeness"/>
+/// <summary>What clients would miss on this node, as far as its files show that before it has the data. Afterwards, <see cref="ReplicaComparison"/>
 /// asks both servers.</summary>
 internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
 {
@@ -15,7 +15,7 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
 
     private const int ShownMax = 3;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Lines for replication name other nodes. Options may have a password.</summary>
     public static IEnumerable<string> AccessOf(DatabaseFiles files) =>
@@ -28,9 +28,9 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
     public static ImmutableArray<string> NeededAccess(DatabaseFiles files) => [.. AccessOf(files).Take(LinesMax)];
 
     /// <summary>A sentence; null: nothing is missing, or the copy brings the file.</summary>
-    public string? OfAccess(DatabaseFiles files, bool isStandby)
+    public string? OfAccess(DatabaseFiles files, bool isReplica)
     {
-        if (!isStandby && files.Access.StartsWith($"{files.Data}/", StringComparison.Ordinal)) return null;
+        if (!isReplica && files.Access.StartsWith($"{files.Data}/", StringComparison.Ordinal)) return null;
         string[] lacking = [.. needs.Access.Except(AccessOf(files), StringComparer.Ordinal)];
         return lacking.Length == 0 ? null
             : $"{files.Access} on {self} lacks lines of {needs.Node}, so clients may be locked out after a takeover: {string.Join("; ", lacking.Take(ShownMax))}"
@@ -47,7 +47,7 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
             // The whole list of a host with all locales is longer than the output that is kept.
             var installed = await DatabasePrograms.RunHereAsync(
                 ["sh", "-c", "all=$(locale -a) && for l; do echo \"$all\" | grep -iF -- \"$l\"; done; test -n \"$all\"", "sh", .. needed.Select(l => l.Split('.', '@')[0]).Distinct()],
-                Patience, cancellationToken);
+                Timeout, cancellationToken);
             string[] lacking = [.. needed.ExceptBy(installed.Split('\n').Select(Plain), Plain)];
             return lacking.Length == 0 ? null : $"Databases with the locale {string.Join(" or ", lacking)} cannot be opened on {self}. Install it there";
         }

@@ -31,12 +31,12 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
                 Bytes = SizeOf(Path.Combine(files.Data, "base")),
                 HasUserData = hasUserData,
                 DataName = Agreement.NameOf(files) ?? "",
-                IsStandby = control.IsStandby && $"{control.System}" == needs.System,
+                IsReplica = control.IsReplica && $"{control.System}" == needs.System,
                 // The empty clusters of cloned hosts have the same identifier, too.
-                WasPrimary = hasUserData && !control.IsStandby && $"{control.System}" == needs.System,
+                WasPrimary = hasUserData && !control.IsReplica && $"{control.System}" == needs.System,
             };
-            if (differences.OfAccess(files, host.IsStandby) is { } access) host = host with { Warnings = host.Warnings.Add(access) };
-            if (host.IsStandby) host = host with { Warnings = [.. host.Warnings, .. InitWarnings.OfMounts(self.Value, files)] };
+            if (differences.OfAccess(files, host.IsReplica) is { } access) host = host with { Warnings = host.Warnings.Add(access) };
+            if (host.IsReplica) host = host with { Warnings = [.. host.Warnings, .. InitWarnings.OfMounts(self.Value, files)] };
             return host with { Problem = ProblemOf(files, host) ?? await LowProblemAsync(files, cancellationToken) ?? "" };
         }
         catch (DatabaseException e)
@@ -57,7 +57,7 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
             return $"its port is {files.Port}, and that of {needs.Node} is {needs.Port}; clients use one port, so set the same one in {files.Settings}";
         if (needs.Libraries.FirstOrDefault(l => !HasLibrary(files, l)) is { } library)
             return $"it lacks {library}, which {needs.Node} has in shared_preload_libraries; install the package that contains it";
-        return host.IsStandby ? null : BaseBackup.WhyNotExchangeable(files) ?? BaseBackup.WhyNoRoom(files, needs.Bytes);
+        return host.IsReplica ? null : BaseBackup.WhyNotExchangeable(files) ?? BaseBackup.WhyNoRoom(files, needs.Bytes);
     }
 
     /// <summary>PostgreSQL would refuse to start as a standby, after everything has been copied.</summary>

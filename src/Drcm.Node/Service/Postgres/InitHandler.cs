@@ -25,10 +25,10 @@ internal sealed class InitHandler
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
     private readonly NodeLoop _loop;
-    private readonly OwnCopies _copies;
+    private readonly LocalReplicas _copies;
     private readonly CommandForwarder _commands;
 
-    public InitHandler(NodeId self, IPeerRequests peers, NodeLoop loop, OwnCopies copies, CommandForwarder commands)
+    public InitHandler(NodeId self, IPeerRequests peers, NodeLoop loop, LocalReplicas copies, CommandForwarder commands)
     {
         (_self, _peers, _loop, _copies, _commands) = (self, peers, loop, copies, commands);
         Call.Serve(peers, (_, needs, cancellationToken) =>
@@ -104,7 +104,7 @@ internal sealed class InitHandler
         {
             var inData = own.Needs with { Bytes = own.Needs.Bytes - own.Tablespaces.Sum(space => space.Bytes) };
             var host = await Call.AskAsync(_peers, node.Value, inData, cancellationToken);
-            if (own.Tablespaces.Length == 0 || host.IsStandby || host.Problem.Length > 0) return host;
+            if (own.Tablespaces.Length == 0 || host.IsReplica || host.Problem.Length > 0) return host;
             var needs = new TablespaceNeeds(own.Needs.Cluster, own.Needs.Bytes, own.Tablespaces);
             var problem = await TablespaceCheck.AskAsync(_peers, node.Value, needs, cancellationToken);
             return host with { Problem = problem ?? "" };

@@ -81,7 +81,7 @@ internal static class InitWarnings
     /// <exception cref="DatabaseException">The WAL is missing.</exception>
     public static string[] OfMounts(string node, DatabaseFiles files) => BaseBackup.WhyNotExchangeable(files) is not { } why
         ? []
-        : BestEffort.Read(() => CopyRewind.WhyNotSafe(files), null) is { } rewind
+        : BestEffort.Read(() => PgRewind.WhyNotSafe(files), null) is { } rewind
             ? [$"After a crash as the primary, {node} cannot return by itself: {rewind}", $"{node} cannot get a new copy: {why}"]
             : [$"{node} cannot return by itself if it is away for long, or if a rewind fails: {why}"];
 }

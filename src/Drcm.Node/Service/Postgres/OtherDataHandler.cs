@@ -131,7 +131,7 @@ internal sealed class OtherDataHandler
             if (question.Yes is { } yes && yes.Data == name) _agreementOf(question.Database).Store(yes);
             return new DataAnswer(
                 name, files.Data, HostInspection.SizeOf(Path.Combine(files.Data, "base")), $"{control.System}",
-                control.IsStandby || File.Exists(files.OwnSettings), _refuses(question.Database));
+                control.IsReplica || File.Exists(files.OwnSettings), _refuses(question.Database));
         }
         catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException)
         {

@@ -8,7 +8,7 @@ namespace Drcm.Node.Service.Postgres;
 
 /// <summary><c>drcm postgres restart</c>: restarts PostgreSQL on this node, for new settings or a new release. Only a standby restarts, because that
 /// interrupts nobody who writes.</summary>
-internal sealed class RestartHandler(NodeId self, OwnCopies copies)
+internal sealed class RestartHandler(NodeId self, LocalReplicas copies)
 {
     /// <param name="name">Nickname of the database.</param>
     /// <returns>When the standby receives all changes again.</returns>

@@ -53,7 +53,7 @@ internal sealed partial class KeyRotator
     /// <exception cref="PeerUnreachableException">The leader refuses this node.</exception>
     public async Task<KeyAnswer> AskLeaderAsync(string verb, CancellationToken cancellationToken)
     {
-        var end = MonotonicClock.Now + ControlProtocol.CommandPatience;
+        var end = MonotonicClock.Now + ControlProtocol.CommandTimeout;
         while (!_loop.IsRemoved)
         {
             var answer = await AskLeaderOnceAsync(new KeyRequest(verb), cancellationToken);

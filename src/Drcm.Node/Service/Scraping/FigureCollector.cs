@@ -17,7 +17,7 @@ internal sealed class FigureCollector(
 {
     /// <summary>A loop that does not answer for this long hangs, or its host does. The previous answer is then used, and
     /// <see cref="NodeFigures.AnswerTime"/> shows that.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>One collection reads all instruments within this time.</summary>
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);
@@ -47,7 +47,7 @@ internal sealed class FigureCollector(
         try
         {
             var (seen, links, low) = await loop.AskAsync((core, now) => (core.SnapshotAt(now), core.Links(now), leaseMargin.Read(now)))
-                .WaitAsync(Patience, cancellationToken);
+                .WaitAsync(Timeout, cancellationToken);
             _newest = Of(seen, links, low, MonotonicClock.Now - asked);
             Interlocked.Exchange(ref _answeredAt, MonotonicClock.Now.Ticks);
             Refreshed?.Invoke(_newest);

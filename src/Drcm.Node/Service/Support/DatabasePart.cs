@@ -39,10 +39,10 @@ internal sealed partial record DatabasePart(string Name, DatabaseFiles? Files, s
     private static async Task<DatabasePart> FindAsync(PostgresDefinition row)
     {
         var name = $"postgres/{row.Id.Nickname}";
-        using var patience = new CancellationTokenSource(SearchTimeout);
+        using var timeout = new CancellationTokenSource(SearchTimeout);
         try
         {
-            var files = await Task.Run(() => new DatabaseSearch().FindAsync(row.Cluster, patience.Token)).WaitAsync(patience.Token);
+            var files = await Task.Run(() => new DatabaseSearch().FindAsync(row.Cluster, timeout.Token)).WaitAsync(timeout.Token);
             // A host may have a cluster of that name for another purpose.
             return File.Exists(files.OwnSettings) ? new DatabasePart(name, files, "") : new DatabasePart(name, null, $"drcm does not run {files.Data}");
         }

@@ -45,7 +45,7 @@ internal sealed class PartHandler(ReportPlace place, INodeView daemon)
 
     /// <summary>How long a request waits for the part, and the part for the daemon's loop. Well below
     /// <see cref="RequestLimits.AnswerTimeout"/>.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>A part that nobody has fetched is dropped this long after it was made.</summary>
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(1);
@@ -60,7 +60,7 @@ internal sealed class PartHandler(ReportPlace place, INodeView daemon)
     {
         var request = PieceRequest.Read(asked.Body.Span);
         var making = PartOfAsync(request);
-        await ((Task)making).WaitAsync(Patience, cancellationToken)
+        await ((Task)making).WaitAsync(Timeout, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!making.IsCompleted) return new[] { PieceRequest.More };
         if (making.IsFaulted) Drop(request.Run);
@@ -88,7 +88,7 @@ internal sealed class PartHandler(ReportPlace place, INodeView daemon)
     private async Task<byte[]> MakeAsync(int bytesMax)
     {
         var known = new NodeKnowledge(null, null, "");
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(Timeout);
         try
         {
             known = known with { Status = await daemon.StatusAsync(limit.Token) };

@@ -18,16 +18,16 @@ namespace Drcm.Node.Startup.Postgres;
 internal static class PostgresAssembly
 {
     /// <summary>A loop that has ended answers no question.</summary>
-    private static readonly TimeSpan LoopPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LoopTimeout = TimeSpan.FromSeconds(1);
 
     public static void Assemble(
-        ControlAssembly node, OwnCopies copies, KeyRing keys, ILogger logger, DataSafety safety)
+        ControlAssembly node, LocalReplicas copies, KeyRing keys, ILogger logger, DataSafety safety)
     {
         var self = node.Identity.Id;
-        var sites = Sites(node.Identity, keys, node.Loop, node.Commands, logger, safety);
-        sites.ConnectSafety();
-        AddOtherData(node, copies, sites);
-        copies.Servers[ResourceKind.Postgres] = new PostgresServers(sites.FindAsync) { GivesUp = sites.GiveUpCopy };
+        var contexts = Contexts(node.Identity, keys, node.Loop, node.Commands, logger, safety);
+        contexts.ConnectSafety();
+        AddOtherData(node, copies, contexts);
+        copies.Servers[ResourceKind.Postgres] = new PostgresServers(contexts.FindAsync) { GivesUp = contexts.GiveUpReplica };
         copies.Notice = text => logger.LogWarning("{Text}", text);
         var init = new InitHandler(self, node.Peers, node.Loop, copies, node.Commands);
         var restart = new RestartHandler(self, copies);
@@ -39,10 +39,10 @@ internal static class PostgresAssembly
             async (_, request, stop) => await restart.RunAsync(request.Nickname ?? "", stop));
     }
 
-    private static void AddOtherData(ControlAssembly node, OwnCopies copies, CopySites sites)
+    private static void AddOtherData(ControlAssembly node, LocalReplicas copies, ReplicaContexts contexts)
     {
         var other = new OtherDataHandler(
-            node.Identity.Id, node.Peers, sites.AgreementOf,
+            node.Identity.Id, node.Peers, contexts.AgreementOf,
             name => copies.Of(new ResourceId(ResourceKind.Postgres, name)) is { HasOtherDatabase: true });
         node.Routes.Add<PostgresOtherDataRequest>(
             async (_, request, stop) => new(Postgres: await other.FindAsync(node.Loop.State, request, stop)));
@@ -50,7 +50,7 @@ internal static class PostgresAssembly
             async (call, request, stop) => await other.AgreeAsync(node.Loop.State, call.Actor, request, stop));
     }
 
-    private static CopySites Sites(
+    private static ReplicaContexts Contexts(
         NodeIdentity identity, KeyRing keys, NodeLoop loop, CommandForwarder commands, ILogger logger,
         DataSafety safety) => new(
         identity.Id, identity.Local.SpoolDir, keys, () => loop.State.Definition ?? identity.Definition,
@@ -63,7 +63,7 @@ internal static class PostgresAssembly
             && (!state.Databases.TryGetValue(name, out var database)
                 || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
         IsDown = node => loop.State.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up,
-        HeardCopies = name => HeardCopiesAsync(loop, name),
+        ReplicaReports = name => ReplicaReportsAsync(loop, name),
         Deleted = (name, folder) =>
             Tell(commands, identity.Id, new PostgresDeletedRequest(name, identity.Id.Value, folder)),
         SetAside = (name, why) =>
@@ -74,11 +74,11 @@ internal static class PostgresAssembly
     private static void Tell(CommandForwarder commands, NodeId self, ControlRequest report) =>
         _ = commands.RunAsync($"node:{self}", report, CancellationToken.None);
 
-    private static async Task<CopyReport[]> HeardCopiesAsync(NodeLoop loop, string name)
+    private static async Task<ReplicaReport[]> ReplicaReportsAsync(NodeLoop loop, string name)
     {
         try
         {
-            var reports = await loop.AskAsync((core, now) => core.Seen(now).Reports).WaitAsync(LoopPatience);
+            var reports = await loop.AskAsync((core, now) => core.Seen(now).Reports).WaitAsync(LoopTimeout);
             return [.. reports.Values.SelectMany(heard => heard.Report.Databases).Where(copy => copy.Database == name)];
         }
         catch (TimeoutException)

@@ -33,13 +33,13 @@ public interface IHostFacts
     /// this host.</summary>
     string? ShowUnit(string unit);
 
-    /// <summary>Runs the fence agent at an absolute path for its metadata, for at most <see cref="AgentMetadata.Patience"/>.</summary>
+    /// <summary>Runs the fence agent at an absolute path for its metadata, for at most <see cref="AgentMetadata.Timeout"/>.</summary>
     AgentMetadata AskAgent(string path);
 
     /// <summary>Files in a directory, sorted.</summary>
     ImmutableArray<string> Names(string directory);
 
-    /// <summary>Runs the OCF agent at an absolute path for its metadata, for at most <see cref="OcfMetadata.Patience"/>.</summary>
+    /// <summary>Runs the OCF agent at an absolute path for its metadata, for at most <see cref="OcfMetadata.Timeout"/>.</summary>
     OcfMetadata AskOcf(string path);
 
     /// <summary>Output and errors of a program that only shows something; empty if the host does not have it.</summary>

@@ -18,7 +18,7 @@ internal sealed class DatabasePrediction : ReplicaPrediction
         [
             .. from slot in DatabasesOn(definition, report.Node)
                let end = slot.Id.Home == report.Node ? new WalEnd(1, 1) : default
-               select new CopyReport(slot.Id.Resource.Nickname, FirstCopyOn(report.Node), CopyRole.Standby, end),
+               select new ReplicaReport(slot.Id.Resource.Nickname, FirstCopyOn(report.Node), ReplicaRole.Standby, end),
         ],
     };
 
@@ -37,9 +37,9 @@ internal sealed class DatabasePrediction : ReplicaPrediction
         return report with { Databases = [.. begun.Select(Known)] };
 
         // Other faults, such as those of settings, leave the server running.
-        CopyReport Known(DatabaseState database) =>
+        ReplicaReport Known(DatabaseState database) =>
             state.Nodes.GetValueOrDefault(report.Node)?.Unfit.GetValueOrDefault(database.FullName)?.FailsToStart == true
-                ? CopyOn(report.Node, database) with { Role = CopyRole.Down, FailsToStart = true }
+                ? CopyOn(report.Node, database) with { Role = ReplicaRole.Down, FailsToStart = true }
                 : CopyOn(report.Node, database);
     }
 
@@ -48,11 +48,11 @@ internal sealed class DatabasePrediction : ReplicaPrediction
         var report = heard.Report;
         if (!heard.IsFresh || report.Databases.IsEmpty) return heard;
         var copies = report.Databases.Select(copy => IsBroken(copy) ? copy
-            : PredictedCopy.AfterCatchingUp(copy, state.Databases.GetValueOrDefault(copy.Database), report.Node));
+            : PredictedReplica.AfterCatchingUp(copy, state.Databases.GetValueOrDefault(copy.Database), report.Node));
         return heard with { Report = report with { Databases = [.. copies] } };
 
         // A server that does not start follows no order.
-        bool IsBroken(CopyReport copy) => copy.Role == CopyRole.Down
+        bool IsBroken(ReplicaReport copy) => copy.Role == ReplicaRole.Down
             && report.Unfit.Any(unfit => unfit.What == $"{ResourceKinds.Database(copy.Database)}");
     }
 
@@ -60,20 +60,20 @@ internal sealed class DatabasePrediction : ReplicaPrediction
     public override IEnumerable<TimeSpan> Deadlines(ClusterState state, LeaderView view) =>
         from database in state.Databases.Values
         where database.AwaitsPrimary
-        from timeout in (TimeSpan[])[PlannedTarget.AnswerTime, PlannedTarget.Timeout(database)]
+        from timeout in (TimeSpan[])[SwitchoverTarget.AnswerTime, SwitchoverTarget.Timeout(database)]
         select timeout - view.TakeoverFor.GetValueOrDefault(database.TakeoverAt);
 
     /// <summary>The log names the copies that may take over. Each node has one copy.</summary>
-    private static CopyReport CopyOn(NodeId node, DatabaseState database)
+    private static ReplicaReport CopyOn(NodeId node, DatabaseState database)
     {
         if (database.Last.Node == node)
-            return new(database.Name, database.Last.Copy, CopyRole.Primary, default) { Used = database.Last.At };
-        var name = database.Successors.Copies.FirstOrDefault(copy => CopyName.IsOn(node, copy)) ?? FirstCopyOn(node);
-        return new(database.Name, name, CopyRole.Standby, default);
+            return new(database.Name, database.Last.Copy, ReplicaRole.Primary, default) { Used = database.Last.At };
+        var name = database.Successors.Copies.FirstOrDefault(copy => ReplicaName.IsOn(node, copy)) ?? FirstCopyOn(node);
+        return new(database.Name, name, ReplicaRole.Standby, default);
     }
 
     private static IEnumerable<SlotTopology> DatabasesOn(ClusterDefinition definition, NodeId node) =>
         Topology.Of(definition).Databases.Where(slot => slot.Lists(definition, node));
 
-    private static string FirstCopyOn(NodeId node) => $"{CopyName.BeginOn(node)}1{CopyName.WithSlot}";
+    private static string FirstCopyOn(NodeId node) => $"{ReplicaName.BeginOn(node)}1{ReplicaName.WithSlot}";
 }

@@ -31,9 +31,9 @@ internal sealed class DatabaseReplication : Replication
 
     public override void Decide(Plan plan, LeaderView view) => ReplicatedDatabases.Run(plan, view);
 
-    public override void BeforeStarts(Plan plan, LeaderView view) => Handovers.Gather(plan, view);
+    public override void BeforeStarts(Plan plan, LeaderView view) => Switchovers.Gather(plan, view);
 
-    public override void AfterStarts(Plan plan, LeaderView view) => Handovers.Cancel(plan);
+    public override void AfterStarts(Plan plan, LeaderView view) => Switchovers.Cancel(plan);
 
     public override void AfterRecovery(Plan plan, NodeId[] lost) => ReplicatedDatabases.AfterRecovery(plan, lost);
 

@@ -47,7 +47,7 @@ internal static class DatabaseRisks
 
     private static IEnumerable<string> SlotsLeft(Primaries primaries, DatabaseState[] moving) =>
         from database in moving
-        let slots = primaries.ReportOf(database.Last.Node, database.Name)?.SiteSlots
+        let slots = primaries.ReportOf(database.Last.Node, database.Name)?.UserSlots
         where !string.IsNullOrEmpty(slots)
         select $"replication slots of {database.FullName} stay on {database.Last.Node}: {slots}. "
             + "Create them on the next primary for their consumers, and drop the old ones, which keep WAL";

@@ -25,7 +25,7 @@ public static class DatabaseViews
         NodeId[] lost = [.. RecoveryState.StillLost(state)];
         var seen = new DatabaseView
         {
-            Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<HeardCopy>()],
+            Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<ReportedReplica>()],
             Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id))
                 .Select(n => n.Id)],
             Remote = [.. row.RemoteNodes],
@@ -45,8 +45,8 @@ public static class DatabaseViews
         return database is null ? seen : SetBack.Marked(database, seen);
     }
 
-    private static HeardCopy? CopyOf(LeaderView view, NodeState node, string name) =>
+    private static ReportedReplica? CopyOf(LeaderView view, NodeState node, string name) =>
         CurrentReports.Of(view, node)?.Report.Databases.FirstOrDefault(d => d.Database == name) is { } report
-            ? new HeardCopy(node.Id, report) { IsOverdue = !CurrentReports.IsFresh(view, node) }
+            ? new ReportedReplica(node.Id, report) { IsOverdue = !CurrentReports.IsFresh(view, node) }
             : null;
 }

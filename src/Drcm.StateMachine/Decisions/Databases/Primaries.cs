@@ -10,7 +10,7 @@ namespace Drcm.StateMachine.Decisions.Databases;
 
 /// <summary>Ties what runs together with a replicated database to its primary. Of several databases, the first one
 /// decides, and the others follow it. A running slot may also go to a node whose standbys can take over:
-/// <see cref="Handovers"/> come first then.</summary>
+/// <see cref="Switchovers"/> come first then.</summary>
 internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRules
 {
     public override ReplicaObstacle? WhyNotWriter(NodeId node, SlotTopology topology, SlotState slot)
@@ -107,16 +107,16 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         let target = placement.Refuge(new Running(slot.Unit, slot.Unit.Members, node))
         select DatabaseRisks.Of(state, this, slot.Unit, target);
 
-    public override bool HandsOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
-        Handovers.Order(plan, this, unit, cause, names);
+    public override bool SwitchesOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
+        Switchovers.Order(plan, this, unit, cause, names);
 
-    public override bool HandsOverBeforeStart(Plan plan, SlotTopology topology, NodeId node) =>
+    public override bool SwitchesOverBeforeStart(Plan plan, SlotTopology topology, NodeId node) =>
         WhyLeave(topology) is { } cause
-        && Handovers.Order(plan, this, topology.Unit, cause with { Target = node }, $"{topology.Id}");
+        && Switchovers.Order(plan, this, topology.Unit, cause with { Target = node }, $"{topology.Id}");
 
-    public override bool HandsOverBeforeStop(
+    public override bool SwitchesOverBeforeStop(
         Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause) =>
-        Handovers.ComesFirst(plan, this, placement, topology, slot, cause);
+        Switchovers.ComesFirst(plan, this, placement, topology, slot, cause);
 
     /// <summary>A database of the unit that would leave a gap in its WAL archive by a move; null: there is
     /// none.</summary>
@@ -140,7 +140,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         unit.Databases.Select(Of).OfType<DatabaseState>().Where(d => !d.AwaitsPrimary && d.Last.Node != target);
 
     /// <summary>The newest report of a node about its copy; null: none is known.</summary>
-    public CopyReport? ReportOf(NodeId node, string database) => state.Nodes.TryGetValue(node, out var known)
+    public ReplicaReport? ReportOf(NodeId node, string database) => state.Nodes.TryGetValue(node, out var known)
         ? CurrentReports.Of(view, known)?.Report.Databases.FirstOrDefault(d => d.Database == database) : null;
 
     /// <summary>A clause: why the standby of a node cannot take over; null: it can. Without any reports, the log alone
@@ -148,8 +148,8 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
     public string? WhyNot(DatabaseState database, NodeId node) =>
         state.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up ? $"{node} is down"
         : IsRemote(database, node) ? $"{node} is a remote copy of {database.FullName} ([CM_OPTIONS])"
-        : view.Reports.IsEmpty ? PlannedSuccessor.WhyNobody(database)
-        : PlannedSuccessor.WhyNot(database, node, ReportOf(node, database.Name));
+        : view.Reports.IsEmpty ? SwitchoverSuccessor.WhyNobody(database)
+        : SwitchoverSuccessor.WhyNot(database, node, ReportOf(node, database.Name));
 
     /// <summary>The node that has the slot, or else what runs together with it.</summary>
     private NodeId? OwnerOf(SlotTopology topology, SlotState slot) => slot.IsPlaced

@@ -52,7 +52,7 @@ internal static class ReplicatedDatabases
             plan.Refuse(RefusalCode.NotFound, BeginDatabaseCommand.Missing(name));
         else
         {
-            var copy = new HeardCopy(command.Node, new CopyReport(name, command.Copy, CopyRole.Down, command.End));
+            var copy = new ReportedReplica(command.Node, new ReplicaReport(name, command.Copy, ReplicaRole.Down, command.End));
             var (used, whyNot) = RestoredCopy.Use(
                 database, DatabaseViews.Of(state, command.View, slot), copy, Words.Clip(command.Source));
             if (used is null) plan.Refuse(whyNot!, slot.Id);

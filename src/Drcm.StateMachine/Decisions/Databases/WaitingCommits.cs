@@ -16,8 +16,8 @@ public static class WaitingCommits
         where database is not null
         let needed = ((DatabaseDefinition)slot.Resource).SyncCopies
         where database.List.IsShorterThan(needed)
-            || (LacksStandbys(state, next, database) && !LacksStandbys(state, state.Definition!, database))
-        let down = Standbys(next, slot, database.Last.Node).Where(node => !IsUp(state, node)).ToArray()
+            || (LacksReplicas(state, next, database) && !LacksReplicas(state, state.Definition!, database))
+        let down = Replicas(next, slot, database.Last.Node).Where(node => !IsUp(state, node)).ToArray()
         select Warning(slot.Id.Resource, needed, "can confirm them")
             + (down is [] ? "" : $": {Words.List(down)} {(down.Length == 1 ? "is" : "are")} down");
 
@@ -44,12 +44,12 @@ public static class WaitingCommits
         $"COMMITS WILL WAIT: {database} has sync=always, so its commits wait until "
         + $"{(needed == 1 ? "a standby" : $"{needed} standbys")} {until}";
 
-    private static bool LacksStandbys(ClusterState state, ClusterDefinition definition, DatabaseState database) =>
+    private static bool LacksReplicas(ClusterState state, ClusterDefinition definition, DatabaseState database) =>
         Topology.Of(definition).Databases.Any(slot => slot.Id.Resource == database.Id
             && slot.Resource is DatabaseDefinition { Sync: SyncMode.Always } row
-            && Standbys(definition, slot, database.Last.Node).Count(node => IsUp(state, node)) < row.SyncCopies);
+            && Replicas(definition, slot, database.Last.Node).Count(node => IsUp(state, node)) < row.SyncCopies);
 
-    private static IEnumerable<NodeId> Standbys(ClusterDefinition definition, SlotTopology slot, NodeId primary) =>
+    private static IEnumerable<NodeId> Replicas(ClusterDefinition definition, SlotTopology slot, NodeId primary) =>
         DatabasePromise.NodesOf(definition, slot).Where(node => node != primary);
 
     private static bool IsUp(ClusterState state, NodeId node) =>

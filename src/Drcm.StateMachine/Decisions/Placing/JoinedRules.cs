@@ -41,15 +41,15 @@ internal sealed class JoinedRules(ReplicaRules[] kinds) : ReplicaRules
     public override IEnumerable<MoveRisks> RisksOfStandby(Placement placement, NodeId node) =>
         kinds.SelectMany(kind => kind.RisksOfStandby(placement, node));
 
-    public override bool HandsOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
-        Array.Exists(kinds, kind => kind.HandsOverBeforeMove(plan, unit, cause, names));
+    public override bool SwitchesOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
+        Array.Exists(kinds, kind => kind.SwitchesOverBeforeMove(plan, unit, cause, names));
 
-    public override bool HandsOverBeforeStart(Plan plan, SlotTopology topology, NodeId node) =>
-        Array.Exists(kinds, kind => kind.HandsOverBeforeStart(plan, topology, node));
+    public override bool SwitchesOverBeforeStart(Plan plan, SlotTopology topology, NodeId node) =>
+        Array.Exists(kinds, kind => kind.SwitchesOverBeforeStart(plan, topology, node));
 
-    public override bool HandsOverBeforeStop(
+    public override bool SwitchesOverBeforeStop(
         Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause) =>
-        Array.Exists(kinds, kind => kind.HandsOverBeforeStop(plan, placement, topology, slot, cause));
+        Array.Exists(kinds, kind => kind.SwitchesOverBeforeStop(plan, placement, topology, slot, cause));
 
     private T? First<T>(Func<ReplicaRules, T?> question)
         where T : class => kinds.Select(question).FirstOrDefault(answer => answer is not null);

@@ -30,7 +30,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             return Refuge(running) is { } other
                 ? new Placed(other, Cause: cause with { Target = other })
                 : new Placed(owner, $", although {CauseText.Clause(cause)}: "
-                    + (Hindrance(running) ?? WhyNoStandby(running) ?? $"no other node can run {running.All} now"));
+                    + (Hindrance(running) ?? WhyNoReplica(running) ?? $"no other node can run {running.All} now"));
         }
         if (owner == running.Home || !IsReady(unit, running.Home)) return new Placed(owner);
         var failback = FailbackVerdict.Of(State, View, Board, running);
@@ -146,7 +146,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         Board.CandidateOf(unit.Members[0], node) is >= 0 and var place && Board.CanTakeAll(place, unit, isReady: true);
 
     /// <summary>Why no other node can take over the databases of the unit; null: there are none.</summary>
-    public string? WhyNoStandby(Running running)
+    public string? WhyNoReplica(Running running)
     {
         var (board, slot) = (Board, running.Slots[0]);
         if (running.Unit.Databases.IsEmpty) return null;

@@ -65,13 +65,13 @@ internal class ReplicaRules
     /// <summary>Before a planned move: lets the writers of a unit go to the target of the cause.</summary>
     /// <param name="names">What moves, for the sentence.</param>
     /// <returns>True: the slots have to wait for that.</returns>
-    public virtual bool HandsOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) => false;
+    public virtual bool SwitchesOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) => false;
 
     /// <summary>The same before a free slot starts on a node, if its writer is on one that takes no slots.</summary>
-    public virtual bool HandsOverBeforeStart(Plan plan, SlotTopology topology, NodeId node) => false;
+    public virtual bool SwitchesOverBeforeStart(Plan plan, SlotTopology topology, NodeId node) => false;
 
     /// <summary>The same before a stop without a target. The placement names the next node.</summary>
-    public virtual bool HandsOverBeforeStop(
+    public virtual bool SwitchesOverBeforeStop(
         Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause) => false;
 }
 

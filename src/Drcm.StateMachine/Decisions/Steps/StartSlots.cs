@@ -67,7 +67,7 @@ internal static class StartSlots
         else if (Companions.Left(plan.State, topology, node) is { } left) plan.Refuse($"{slot.Id} waits: {left.Id}, of the same group, is not free on {left.Owner} yet", slot.Id);
         else if (pass.Board.Outsiders.Against(topology, node) is { } outsider && outsider.Node != node) Occupy(plan, slot, outsider);
         else if (slot.IsOccupied && slot.Owner != node) plan.Refuse(WhyStuck(plan.State, slot), slot.Id);
-        else if (!pass.Board.Replicas.HandsOverBeforeStart(plan, topology, node))
+        else if (!pass.Board.Replicas.SwitchesOverBeforeStart(plan, topology, node))
             plan.Emit(new SlotAssigned(slot.Id, node), placed.Why!);
     }
 

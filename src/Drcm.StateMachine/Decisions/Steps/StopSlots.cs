@@ -25,7 +25,7 @@ internal static class StopSlots
             var cause = new Cause(CauseCode.Retired, slot.Owner!.Value);
             if (IsForSuccessor(cause)) continue;
             // The resource has another home node now.
-            if (HeirOf(plan.State, slot) is { } heir && HandsOver(plan, view, plan.BoardOf(view), heir, slot, cause))
+            if (HeirOf(plan.State, slot) is { } heir && SwitchesOver(plan, view, plan.BoardOf(view), heir, slot, cause))
                 continue;
             if (!StopFormerUsers(plan, slot)) plan.Revoke(slot, cause);
         }
@@ -36,13 +36,13 @@ internal static class StopSlots
             if (!before.TryGetValue(topology.Id, out var slot) || slot is { IsRetired: true } or { IsPlaced: false } || Maintenance.Covers(plan.State, slot.Id)) continue;
             if (plan.IsFull) return;
             if (Why(plan.State, view, board, topology, slot, slot.Owner!.Value) is { } why && !IsForSuccessor(why)
-                && !HandsOver(plan, view, board, topology, slot, why)) plan.Revoke(slot, why);
+                && !SwitchesOver(plan, view, board, topology, slot, why)) plan.Revoke(slot, why);
         }
     }
 
-    private static bool HandsOver(
+    private static bool SwitchesOver(
         Plan plan, LeaderView view, Board board, SlotTopology topology, SlotState slot, Cause cause) =>
-        board.Replicas.HandsOverBeforeStop(plan, new Placement(plan.State, view, board), topology, slot, cause);
+        board.Replicas.SwitchesOverBeforeStop(plan, new Placement(plan.State, view, board), topology, slot, cause);
 
     private static SlotTopology? HeirOf(ClusterState state, SlotState retired)
     {

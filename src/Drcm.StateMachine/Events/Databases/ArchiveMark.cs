@@ -28,6 +28,6 @@ public sealed record ArchiveMark(LogIndex At, long Number, WalEnd Waiting)
         : file <= Doubtful && (file.Position == 0 || Doubtful.Position > 0);
 
     /// <returns>Null: no mark is from the history that the order continues.</returns>
-    public static ArchiveMark? Newest(CopyOrder order, IEnumerable<ArchiveMark?> marks) => marks.OfType<ArchiveMark>()
+    public static ArchiveMark? Newest(ReplicaOrder order, IEnumerable<ArchiveMark?> marks) => marks.OfType<ArchiveMark>()
         .Where(m => order.History.Any(p => p.At == m.At) && !(m.At < order.Loss?.At)).MaxBy(m => (m.At.Value, m.Number));
 }

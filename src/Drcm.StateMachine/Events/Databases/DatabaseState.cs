@@ -24,7 +24,7 @@ public sealed record DatabaseState(string Name)
     public SyncList Successors { get; init; } = SyncList.Nobody;
 
     /// <summary>Null: the primary stays where it is. After <see cref="TakeoverAt"/>, the node is preferred.</summary>
-    public PlannedMove? Move { get; init; }
+    public Switchover? Move { get; init; }
 
     /// <summary>An operator has given up rows, and the takeover that follows may lose them.</summary>
     public bool IsLossAccepted { get; init; }

@@ -82,7 +82,7 @@ internal static class MessageFields
             ? f.Parts(r?.Unfit, UnfitReport.CountMax, static (ref f, u) => new UnfitReport(f.Name(u.What), f.Text(u.Why)))
             : [],
         Databases = f.HasMore(r?.Databases.IsEmpty == false)
-            ? f.Parts(r?.Databases, CopyReport.CountMax, DatabaseFields.Report)
+            ? f.Parts(r?.Databases, ReplicaReport.CountMax, DatabaseFields.Report)
             : [],
         Disks = f.HasMore(r?.Disks.IsEmpty == false) ? f.Parts(r?.Disks, DiskReport.CountMax, Disk) : [],
     };

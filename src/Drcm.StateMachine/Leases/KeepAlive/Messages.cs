@@ -150,8 +150,8 @@ public sealed record NodeReport
     /// <summary>What the node cannot serve at present; at most <see cref="UnfitReport.CountMax"/>, sorted.</summary>
     public ImmutableArray<UnfitReport> Unfit { get; init; } = [];
 
-    /// <summary>The node's copies of replicated databases; at most <see cref="CopyReport.CountMax"/>.</summary>
-    public ImmutableArray<CopyReport> Databases { get; init; } = [];
+    /// <summary>The node's copies of replicated databases; at most <see cref="ReplicaReport.CountMax"/>.</summary>
+    public ImmutableArray<ReplicaReport> Databases { get; init; } = [];
 
     /// <summary>The node's copies of DRBD resources; at most <see cref="DiskReport.CountMax"/>.</summary>
     public ImmutableArray<DiskReport> Disks { get; init; } = [];

@@ -12,7 +12,7 @@ internal static class DatabaseRecords
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
         if (database.AwaitsPrimary || database.Last.At != e.After) return $"this is not about the last promotion of {e.Database}";
         if (database.Move?.Copy == e.Copy) return $"{e.Database} moves to {e.Node} already";
-        return Put(state, database with { Move = new PlannedMove(context.Index, e.Node, e.Copy) });
+        return Put(state, database with { Move = new Switchover(context.Index, e.Node, e.Copy) });
     }
 
     public static Outcome Apply(ClusterState state, DatabaseMoveCancelled e)
@@ -132,7 +132,7 @@ internal static class DatabaseRecords
         var isPreferred = !database.AwaitsPrimary && state.Nodes.GetValueOrDefault(last.Node)?.Status == NodeStatus.Up;
         return Put(state, database with
         {
-            IsStopped = false, TakeoverAt = context.Index, Move = isPreferred ? new PlannedMove(context.Index, last.Node, last.Copy) : null,
+            IsStopped = false, TakeoverAt = context.Index, Move = isPreferred ? new Switchover(context.Index, last.Node, last.Copy) : null,
         });
     }
 

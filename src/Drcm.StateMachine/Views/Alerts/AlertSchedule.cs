@@ -100,8 +100,8 @@ public sealed class AlertSchedule
                 return HasLasted(now, incident, isFelt ? shortened : Hold(incident));
             }
 
-            var patience = incident.Severity == AlertSeverity.Critical ? shortened : Hold(cause);
-            return (IsRipe(cause) && !incident.IsPlanned) || HasLasted(now, incident, Hold(incident) + patience);
+            var timeout = incident.Severity == AlertSeverity.Critical ? shortened : Hold(cause);
+            return (IsRipe(cause) && !incident.IsPlanned) || HasLasted(now, incident, Hold(incident) + timeout);
         }
 
         static TimeSpan Hold(Incident incident) => Incident.HoldOf(incident.Kind);

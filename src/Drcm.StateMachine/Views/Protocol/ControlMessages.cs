@@ -126,7 +126,7 @@ internal sealed class WordOf<T>() : JsonStringEnumConverter<T>(System.Text.Json.
         typeof(WordOf<Protector>), typeof(WordOf<ProtectionState>), typeof(WordOf<AlertStep>),
         typeof(WordOf<AlertSeverity>),
         typeof(WordOf<StepKind>), typeof(WordOf<HaltCause>), typeof(WordOf<WishKind>),
-        typeof(WordOf<SyncMode>), typeof(WordOf<CopyRole>), typeof(WordOf<DiskStep>),
+        typeof(WordOf<SyncMode>), typeof(WordOf<ReplicaRole>), typeof(WordOf<DiskStep>),
         typeof(WordOf<GuestStep>), typeof(WordOf<CopyOutcome>), typeof(WordOf<ReplacementGround>)])]
 [JsonSerializable(typeof(ControlRequest))]
 [JsonSerializable(typeof(WireRequest))]

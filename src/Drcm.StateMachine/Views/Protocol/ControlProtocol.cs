@@ -169,7 +169,7 @@ public static partial class ControlProtocol
     public const int RequestBytesMax = 1024 * 1024;
 
     /// <summary>How long a daemon tries to commit a command.</summary>
-    public static readonly TimeSpan CommandPatience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Bytes of an answer line: the status of the largest cluster (20,000 slots) stays below it.</summary>
     public const int AnswerBytesMax = 64 * 1024 * 1024;
@@ -181,7 +181,7 @@ public static partial class ControlProtocol
     private static readonly string Until = "_until";
 
     /// <summary>How long a client waits for each line of the answer; null: as long as it takes.</summary>
-    public static TimeSpan? PatienceFor(ControlRequest request) => request.Command switch
+    public static TimeSpan? TimeoutFor(ControlRequest request) => request.Command switch
     {
         // A push takes as long as its files need, and a database first writes what it has in memory.
         SyncRun or PostgresRestart or DatabaseJob or AuditVerify or AuditRebuild or AuditReport => null,
@@ -194,7 +194,7 @@ public static partial class ControlProtocol
         // A little longer than the time limit for sending to one row.
         AlertsTest => TimeSpan.FromSeconds(40),
         // After its own time, the daemon may still have to find out an unknown result.
-        _ => CommandPatience * 2,
+        _ => CommandTimeout * 2,
     };
 
     /// <summary>The command that does the same until a time.</summary>

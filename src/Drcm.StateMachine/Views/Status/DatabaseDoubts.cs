@@ -29,7 +29,7 @@ internal static class DatabaseDoubts
 
     private static bool IsLogged(ClusterState state, NodeId node, string what) => state.Nodes.GetValueOrDefault(node)?.Unfit.ContainsKey(what) == true;
 
-    private static string? OfArchive(DatabaseState database, CopyReport primary) =>
+    private static string? OfArchive(DatabaseState database, ReplicaReport primary) =>
         primary.Archive is { GapBefore: > 0 } mark && mark.At == database.Last.At ? DatabaseRemarks.ArchiveGap
         : primary.IsArchiveBehind ? DatabaseRemarks.ArchiveBehind
         : null;

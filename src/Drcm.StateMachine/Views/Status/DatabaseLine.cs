@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
@@ -39,7 +40,8 @@ public sealed record DatabaseLine(
     public string? WhyHeld { get; init; }
 
     /// <summary>True if a setting lets commits of some clients end before a standby has them.</summary>
-    public bool IsHasty { get; init; }
+    [JsonPropertyName("is_hasty")]
+    public bool HasAsyncCommits { get; init; }
 
     /// <summary>Why the primary acknowledges no commit; null if it does.</summary>
     public string? WhyCommitsWait { get; init; }
@@ -70,7 +72,7 @@ public sealed record DatabaseLine(
             [.. seen.Successors.Select(n => n.Value)], seen.Missing, seen.WhyNoPrimary, seen.WhyNoSuccessor,
             [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))])
         {
-            IsNew = database is null, IsHasty = seen.IsHasty, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
+            IsNew = database is null, HasAsyncCommits = seen.HasAsyncCommits, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
             IsListTooShort = seen.IsListTooShort,
             WhyHeld = view.IsMaintained ? Maintenance.Why(state, seen.Slot) : null,
             MovesTo = database?.Move?.Node.Value,
@@ -92,7 +94,7 @@ public sealed record DatabaseLine(
 public sealed record CopyLine(
     string Node,
     string? Copy,
-    CopyRole? Role,
+    ReplicaRole? Role,
     bool IsAwaited,
     string Position,
     long? Behind,
@@ -105,7 +107,8 @@ public sealed record CopyLine(
     public string? PendingRestart { get; init; }
 
     /// <summary>True if one of them is a limit that only a stop of the primary lowers.</summary>
-    public bool Lowers { get; init; }
+    [JsonPropertyName("lowers")]
+    public bool HasLowerLimit { get; init; }
 
     /// <summary>The settings whose values differ from those of the primary; null if none is known.</summary>
     public string? Differing { get; init; }
@@ -127,7 +130,7 @@ public sealed record CopyLine(
         {
             PendingRestart = report?.Settings?.Pending is [_, ..] pending ? pending : null,
             IsRemote = seen.IsRemote(node),
-            Lowers = report?.Settings?.Lowers == true,
+            HasLowerLimit = report?.Settings?.HasLowerLimit == true,
             Differing = report?.Settings?.Differing is [_, ..] differing ? differing : null,
         };
     }

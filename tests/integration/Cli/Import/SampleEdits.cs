@@ -10,17 +10,17 @@ internal static class SampleEdits
 
     private const string Pair = "nvpair";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>A line of <c>pcs config</c> with settings of a resource. Values of properties may have blanks, so a new one
     /// cannot follow them.</summary>
     private static readonly Regex Settings = new(
         @"^\s+(?=\S)(?!cluster-|dc-version|last-lrm|Rule|Alert|Recipient|Expression|\S+ then |\S+ with |set )"
             + @"[^:(]*(:? .*)?\b[\w-]+=\S",
-        RegexOptions.ExplicitCapture, Patience);
+        RegexOptions.ExplicitCapture, Timeout);
 
     /// <summary>A line of <c>pcs config</c> that only names the lines below it.</summary>
-    private static readonly Regex Heading = new(@"^\s*[A-Z][\w ]+:( [^=\s]+)?$", RegexOptions.ExplicitCapture, Patience);
+    private static readonly Regex Heading = new(@"^\s*[A-Z][\w ]+:( [^=\s]+)?$", RegexOptions.ExplicitCapture, Timeout);
 
     /// <summary>The text with a new option in each place that takes options, and that place.</summary>
     public static IEnumerable<(string Text, string Where)> Extended(string file, string text) => file switch

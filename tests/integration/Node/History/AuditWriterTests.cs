@@ -114,7 +114,7 @@ public sealed class AuditWriterTests : IDisposable
     {
         _file.Project(_history.Entries);
         var straight = _file.Dump();
-        using var writer = Start(_file.Path, firstEntryPatience: TimeSpan.FromMilliseconds(100));
+        using var writer = Start(_file.Path, firstEntryTimeout: TimeSpan.FromMilliseconds(100));
 
         var answer = await writer.RebuildAsync(Token);
 
@@ -175,13 +175,13 @@ public sealed class AuditWriterTests : IDisposable
         }
     }
 
-    /// <param name="firstEntryPatience">Only a log that never answers makes a rebuild wait this long.</param>
-    private AuditWriter Start(string path, TimeSpan? pace = null, TimeSpan? firstEntryPatience = null)
+    /// <param name="firstEntryTimeout">Only a log that never answers makes a rebuild wait this long.</param>
+    private AuditWriter Start(string path, TimeSpan? pace = null, TimeSpan? firstEntryTimeout = null)
     {
         var options = new AuditOptions(path, TimeSpan.FromDays(36_500), long.MaxValue)
         {
-            Pace = pace ?? TimeSpan.FromMilliseconds(1), RetryPause = TimeSpan.FromMilliseconds(10), ReachPatience = TimeSpan.FromMilliseconds(300), RowsPerTransactionMax = 100,
-            FirstEntryPatience = firstEntryPatience ?? TimeSpan.FromMinutes(5),
+            Pace = pace ?? TimeSpan.FromMilliseconds(1), RetryPause = TimeSpan.FromMilliseconds(10), ReachTimeout = TimeSpan.FromMilliseconds(300), RowsPerTransactionMax = 100,
+            FirstEntryTimeout = firstEntryTimeout ?? TimeSpan.FromMinutes(5),
         };
         var writer = new AuditWriter(_log, options, TimeProvider.System, NullLogger<AuditWriter>.Instance);
         writer.Start();

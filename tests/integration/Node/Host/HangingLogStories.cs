@@ -63,11 +63,11 @@ public sealed class HangingLogStories : IDisposable
         var mistakes = string.Concat(Enumerable.Range(1, 100).Select(n => $"colour{n} = red\n"));
         _cluster.Start(1, _cluster.Text([1], _ => mistakes), files.Write("drcmd", script, isProgram: true));
         await _cluster.UntilAtHomeAsync(1, [1], Test);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Test);
-        patience.CancelAfter(TimeSpan.FromMinutes(2));
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(Test);
+        timeout.CancelAfter(TimeSpan.FromMinutes(2));
 
         while ((await File.ReadAllLinesAsync(Log, Test)).Length < ManyLines)
-            await _cluster.SignalAsync(1, "HUP", patience.Token);
+            await _cluster.SignalAsync(1, "HUP", timeout.Token);
 
         await StopAndStartAsync();
     }

@@ -72,7 +72,7 @@ internal sealed class LoopHost : IAsyncDisposable
             Mounts: new MountMonitor(),
             Links: new LinkMonitor(self, definition, NullLogger<LinkMonitor>.Instance),
             Checks: new CheckMonitor(self, definition, runner, NullLogger<CheckMonitor>.Instance),
-            Databases: new OwnCopies(self, options.Incarnation),
+            Databases: new LocalReplicas(self, options.Incarnation),
             Fencing: new FenceAgents(self, runner),
             Arbitration: new ArbitrationProbe(),
             Router: new RouterPath(() => []),

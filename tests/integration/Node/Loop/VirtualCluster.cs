@@ -47,7 +47,7 @@ internal sealed class VirtualCluster : IAsyncDisposable
     private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(1);
 
     /// <summary>Virtual time after which something that has not happened never will.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<NodeId, VirtualPeer> _peers = [];
     private LogIndex _version = LogIndex.None;
@@ -118,8 +118,8 @@ internal sealed class VirtualCluster : IAsyncDisposable
     /// <summary>Looks after each turn of the loop.</summary>
     public void RunUntil(Func<bool> isReached)
     {
-        RunTo(Time.Now + Patience, isReached);
-        Assert.True(isReached(), $"not reached within {Patience} of virtual time; the loop said:\n{string.Join('\n', Host.Said.Lines)}");
+        RunTo(Time.Now + Timeout, isReached);
+        Assert.True(isReached(), $"not reached within {Timeout} of virtual time; the loop said:\n{string.Join('\n', Host.Said.Lines)}");
     }
 
     /// <summary>Gives the loop inputs, each of which keeps it busy for that time.</summary>

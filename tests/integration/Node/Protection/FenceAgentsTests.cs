@@ -170,12 +170,12 @@ public sealed class FenceAgentsTests : IDisposable
     [Fact]
     public async Task Off_AgentThatHangsAndIgnoresTerm_EndsWhenTheCallerGivesUp()
     {
-        using var patience = new CancellationTokenSource();
+        using var timeout = new CancellationTokenSource();
         var agent = Agent("trap '' TERM\ntouch \"$0.started\"\nwhile :; do sleep 600; done");
-        var fencing = FenceAsync(Step(agent), patience.Token);
+        var fencing = FenceAsync(Step(agent), timeout.Token);
         await Wait.UntilAsync(() => File.Exists(agent + ".started"), Test);
 
-        await patience.CancelAsync();
+        await timeout.CancelAsync();
 
         Assert.Contains("killed", (await fencing).Why, StringComparison.Ordinal);
     }

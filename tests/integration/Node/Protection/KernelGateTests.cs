@@ -20,7 +20,7 @@ public sealed class KernelGateTests
     private static readonly IPAddress Six = IPAddress.Parse("fd88::100");
 
     /// <summary>Silence is noticed soon. An answer that must come ends the wait, so it may take long on a busy machine.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
     /// <summary>The gate's own tolerance, and the tick of the kernel.</summary>
@@ -248,7 +248,7 @@ public sealed class KernelGateTests
         gate.Order(new GateOrder([Four, Six], [], null));
         Assert.True(done.Take(Test));
         foreach (var address in (IPAddress[])[Four, Six])
-            Assert.True(await gated.IsAnsweredByAsync(address, Patience));
+            Assert.True(await gated.IsAnsweredByAsync(address, Timeout));
     }
 
     /// <summary>Another node owns the floating address, and this host has the same address as its own. The host must not answer ARP requests on the interface of
@@ -353,7 +353,7 @@ public sealed class KernelGateTests
         network.Client.Within(() => new NeighbourProbe { Interval = TimeSpan.FromMilliseconds(isExpected ? 10_000 : 100) }.AskAsync("eth0", address, Test));
 
     private static Task<bool> AnswersPingAsync(TestNetwork network, IPAddress address, bool isExpected) =>
-        network.Client.IsAnsweredByAsync(address, isExpected ? Patience : TimeSpan.FromSeconds(1));
+        network.Client.IsAnsweredByAsync(address, isExpected ? Timeout : TimeSpan.FromSeconds(1));
 
     /// <summary>Creates two hosts. The first one has the floating addresses.</summary>
     private static async Task<TestNetwork> CreateAsync()

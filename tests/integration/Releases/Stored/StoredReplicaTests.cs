@@ -26,7 +26,7 @@ public sealed class StoredReplicaTests : IDisposable
 
         foreach (var node in _sample.Nodes)
         {
-            var memory = new CopyFile(PathOf(node, "shop"), new NodeId(node)).Stored;
+            var memory = new ReplicaStateFile(PathOf(node, "shop"), new NodeId(node)).Stored;
 
             Assert.Equal((copies[node], false, false), (memory.Name, memory.IsStray, memory.HasRunByHand));
             Assert.Equal(node != "n3", memory.Used > LogIndex.None);
@@ -36,7 +36,7 @@ public sealed class StoredReplicaTests : IDisposable
     [Fact]
     public void Settings_OfEachNode_AreThoseOfTheSecondFile() => Assert.All(_sample.Nodes, node =>
     {
-        var accepted = new SettingsMemory(PathOf(node, "shop@settings")).Accepted;
+        var accepted = new SettingsFile(PathOf(node, "shop@settings")).Accepted;
 
         Assert.Equal(["ssl_passphrase_command = echo second-phrase", "work_mem = 8MB"], accepted.Settings);
         Assert.Equal(["host shop app 192.0.2.0/24 scram-sha-256"], accepted.Access);

@@ -55,7 +55,7 @@ public sealed class MixedPairStories(EarlierReleases releases)
     private static async Task UntilWellAsync(ClusterOfHosts cluster)
     {
         await cluster.UntilAllAsync("everything runs at home, and either may continue alone", IsWell, Test);
-        await cluster.WithinPatienceAsync(
+        await cluster.WithinTimeoutAsync(
             "both have applied the same index",
             async limit =>
             {

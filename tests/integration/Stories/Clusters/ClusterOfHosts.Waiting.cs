@@ -23,7 +23,7 @@ internal sealed partial class ClusterOfHosts
         WaitAsync([.. Daemons], "everything runs at home", IsAtHome, cancellationToken);
 
     /// <summary>Waits for the result of an observer.</summary>
-    public Task<T> WithinPatienceAsync<T>(string what, Func<CancellationToken, Task<T>> wait, CancellationToken cancellationToken) =>
+    public Task<T> WithinTimeoutAsync<T>(string what, Func<CancellationToken, Task<T>> wait, CancellationToken cancellationToken) =>
         Wait.ForAsync(what, wait, cancellationToken, () => TellAsync("", cancellationToken));
 
     /// <summary>Waits for something that the story looks at by itself.</summary>

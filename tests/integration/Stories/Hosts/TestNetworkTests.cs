@@ -12,7 +12,7 @@ public sealed class TestNetworkTests
     /// <summary>Silence is noticed soon. An answer that must come ends the wait, so it may take long on a busy machine.</summary>
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -31,10 +31,10 @@ public sealed class TestNetworkTests
             Assert.Equal([host.Name, host.Name, "0"], lines[..3]);
             Assert.InRange(int.Parse(lines[3], System.Globalization.CultureInfo.InvariantCulture), 2, 8);
             Assert.Equal(host.BootId.ToString(), lines[4]);
-            foreach (var other in network.Hosts) Assert.True(await host.IsAnsweredByAsync(other.Address, Patience));
+            foreach (var other in network.Hosts) Assert.True(await host.IsAnsweredByAsync(other.Address, Timeout));
         }
         Assert.False(File.Exists("/etc/drcm/mark"));
-        Assert.True(await network.Client.IsAnsweredByAsync(network.Hosts[2].Address, Patience));
+        Assert.True(await network.Client.IsAnsweredByAsync(network.Hosts[2].Address, Timeout));
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class TestNetworkTests
         }
         await network.PartitionAsync([a], [b], Test);
         Assert.False(await a.IsAnsweredByAsync(b.Address, Soon));
-        Assert.True(await network.Client.IsAnsweredByAsync(a.Address, Patience));
+        Assert.True(await network.Client.IsAnsweredByAsync(a.Address, Timeout));
         await network.HealAsync(Test);
         await AnswersAsync(a.IsAnsweredByAsync, b);
         await a.LoseFramesAsync(100, Test);

@@ -92,7 +92,7 @@ public sealed class AdministeredPostgresStories
         await shop[2].StartAsync(Test);
 
         await shop.UntilNoteAsync(shop[2], "has no PostgreSQL database");
-        await shop.UntilAsync("node1 has noticed the stop", s => s.Databases[0].Copies.Any(c => c is { Node: "node1", Role: CopyRole.Down }));
+        await shop.UntilAsync("node1 has noticed the stop", s => s.Databases[0].Copies.Any(c => c is { Node: "node1", Role: ReplicaRole.Down }));
         Assert.Equal("shut down\n0", await ShopCluster.RunAsync(shop[1], State));
         await ShopCluster.RunAsync(shop[2], "rmdir $PGDATA; mv $PGDATA.old $PGDATA");
         await ShopCluster.CommandAsync(shop[1], new MaintenanceOffRequest());

@@ -188,16 +188,16 @@ public sealed class MajorUpgradeStories
     }
 
     /// <summary>The steps of the manual.</summary>
-    private static async Task GoBackAsync(ShopCluster shop, HostDaemon standby)
+    private static async Task GoBackAsync(ShopCluster shop, HostDaemon replica)
     {
-        await ShopCluster.RunAsync(standby, $"""
+        await ShopCluster.RunAsync(replica, $"""
             cat >/var/copied/without.cfg <<'.'
             {ShopCluster.Configuration(ClusterTiming.Calm, options: null)}
             .
             drcm config apply --yes /var/copied/without.cfg
             """);
         foreach (var daemon in shop.Hosts.Daemons) await UntilAsync(daemon, $"[ ! -e {NewData}/drcm.conf ]");
-        await ShopCluster.RunAsync(standby, $"""
+        await ShopCluster.RunAsync(replica, $"""
             owner pg_ctl start -w -l /var/copied/data.log
             owner pg_ctl promote -w
             cat >/var/copied/former.cfg <<'.'
@@ -205,7 +205,7 @@ public sealed class MajorUpgradeStories
             .
             drcm config apply --yes /var/copied/former.cfg
             """);
-        await UntilAsync(standby, "drcm postgres init shop --yes");
+        await UntilAsync(replica, "drcm postgres init shop --yes");
     }
 
     private static async Task UntilLinkedAsync(ShopCluster shop, HostDaemon asked)

@@ -115,7 +115,7 @@ public sealed class AgentMetadataTests
         var fence = new FenceDefinition(agent, ["ip=192.0.2.9", option], Reboots: true, TimeSpan.Zero);
 
         string[] expected = isPassedOn ? ["ip=192.0.2.9", option] : ["ip=192.0.2.9"];
-        Assert.Equal(expected, HastyOptions.LeftOut(fence, facts).Options);
+        Assert.Equal(expected, AsyncOptions.LeftOut(fence, facts).Options);
     }
 
     /// <summary>A reset is the only method of some agents.</summary>
@@ -127,7 +127,7 @@ public sealed class AgentMetadataTests
         var facts = Facts("fence_rcd_serial", Metadata("<action name='reboot'/>", parameters));
         var fence = new FenceDefinition("fence_rcd_serial", ["method=cycle"], Reboots: true, TimeSpan.Zero);
 
-        Assert.Equal(fence, HastyOptions.LeftOut(fence, facts));
+        Assert.Equal(fence, AsyncOptions.LeftOut(fence, facts));
     }
 
     private static AgentFacts Facts(string agent, string output) => AgentMetadata.Read(agent, 0, output).Facts!;

@@ -96,9 +96,9 @@ internal static class Verbs
         ["refusing"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { RefusesReplicas = true })),
         ["accepting"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { RefusesReplicas = false })),
         ["start-fails"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { FailsToStart = true })),
-        ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHasty = true })),
+        ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { HasAsyncCommits = true })),
         ["site-slots"] = (run, words) =>
-            Copies(run, words[..3], copy => copy.Say(r => r with { SiteSlots = string.Join(' ', words.Skip(3)) })),
+            Copies(run, words[..3], copy => copy.Say(r => r with { UserSlots = string.Join(' ', words.Skip(3)) })),
         ["backlog"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsArchiveBehind = true })),
         ["archived"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsArchiveBehind = false })),
         ["unproved"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsInForce = false })),

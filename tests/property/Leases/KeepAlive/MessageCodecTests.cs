@@ -280,22 +280,22 @@ public sealed class MessageCodecTests
         })],
     };
 
-    private static CopyReport AnyCopy(SplitMix64 random) => new(
-        AnyText(random, 9), AnyText(random, 9), (CopyRole)random.Below(4), new WalEnd(random.Below(99), AnyNumber(random)))
+    private static ReplicaReport AnyCopy(SplitMix64 random) => new(
+        AnyText(random, 9), AnyText(random, 9), (ReplicaRole)random.Below(4), new WalEnd(random.Below(99), AnyNumber(random)))
     {
         Entry = new LogIndex(AnyNumber(random)),
         Used = new LogIndex(AnyNumber(random)),
         IsSilent = random.Chance(0.5),
         IsUnable = random.Chance(0.5),
-        Receipt = (WalReceipt)random.Below(3),
+        Receipt = (StreamState)random.Below(3),
         IsInForce = random.Chance(0.5),
         InForceSince = AnyNumber(random),
         Flushed = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyText(random, 9))],
         Replayed = AnyNumber(random),
         DelayMs = random.Chance(0.5) ? AnyNumber(random) : null,
         Copied = random.Chance(0.5) ? random.Below(101) : null,
-        SiteSlots = AnyText(random, 9),
-        Settings = new CopySettings(AnyText(random, 9), "", AnyText(random, 9), AnyText(random, 9), Lowers: true),
+        UserSlots = AnyText(random, 9),
+        Settings = new ReplicaSettings(AnyText(random, 9), "", AnyText(random, 9), AnyText(random, 9), HasLowerLimit: true),
         IgnoresSettings = random.Chance(0.5),
         LacksTablespace = random.Chance(0.5),
         ReachesLostPrimary = random.Chance(0.5),

@@ -128,12 +128,12 @@ internal static partial class MetricNames
     /// <summary>A database with a copy in each role.</summary>
     private static DatabaseOutlook Shop()
     {
-        var nodes = Enum.GetValues<CopyRole>().Select(role => (Role: role, Node: new NodeId($"{role}"))).ToArray();
-        var primary = nodes.Single(n => n.Role == CopyRole.Primary).Node;
+        var nodes = Enum.GetValues<ReplicaRole>().Select(role => (Role: role, Node: new NodeId($"{role}"))).ToArray();
+        var primary = nodes.Single(n => n.Role == ReplicaRole.Primary).Node;
         var view = new DatabaseView
         {
             Up = [.. nodes.Select(n => n.Node)],
-            Copies = [.. nodes.Select(n => new HeardCopy(n.Node, new CopyReport("shop", $"{n.Node}", n.Role, default) { DelayMs = 0 }))],
+            Copies = [.. nodes.Select(n => new ReportedReplica(n.Node, new ReplicaReport("shop", $"{n.Node}", n.Role, default) { DelayMs = 0 }))],
         };
         var state = new DatabaseState("shop") { Promotions = [new Promotion(default, primary, $"{primary}", default)] };
         var slot = new SlotId(new ResourceId(ResourceKind.Postgres, "shop"), primary);

@@ -18,12 +18,12 @@ public sealed class NeighboursPageTests
     private static readonly (string Neighbour, string Limit, object Value)[] Limits =
     [
         ("SMTP relay", "TCP connection", RelayChannel.ConnectTimeout),
-        ("SMTP relay", "greeting, and each reply up to DATA", RelayChannel.ReplyTimeout),
+        ("SMTP relay", "greeting, and each reply up to DATA", RelayChannel.DefaultReplyTimeout),
         ("SMTP relay", "each part of the mail, and the last reply", RelayChannel.LastReplyTimeout),
-        ("SMTP relay", "one attempt as a whole, also by a mail program", AlertSender.RelayPatience),
+        ("SMTP relay", "one attempt as a whole, also by a mail program", AlertSender.RelayTimeout),
         ("SMTP relay", "silence after which the other rows are told", RowSender.SlowAfter),
         ("SMTP relay", "pause after a refusal for good (5yz)", RowSender.PauseForGood),
-        ("webhook", "answer", AlertSender.PatienceDefault),
+        ("webhook", "answer", AlertSender.TimeoutDefault),
         ("webhook", "pause after 429, 502 and 504 without `retry-after`", WebhookChannel.PauseDefault),
         ("webhook", "longest `retry-after` that counts", WebhookChannel.PauseMax),
         ("program (`exec`)", "its run", ProgramChannel.Timeout),

@@ -36,7 +36,7 @@ public sealed class RecoveredDatabaseTests
     public void Remedy_AStrayCopyBesideAnother_NamesBoth()
     {
         var (view, n3) = (ViewWith(isStray: true), new NodeId("n3"));
-        var older = new HeardCopy(n3, new CopyReport("shop", "n3.1", CopyRole.Standby, new WalEnd(1, 5)));
+        var older = new ReportedReplica(n3, new ReplicaReport("shop", "n3.1", ReplicaRole.Standby, new WalEnd(1, 5)));
 
         Assert.Equal(
             "; n2 has left the history, and may have them, so look there first; "
@@ -47,6 +47,6 @@ public sealed class RecoveredDatabaseTests
 
     private static DatabaseView ViewWith(bool isStray) => new()
     {
-        Copies = [new HeardCopy(N2, new CopyReport("shop", "n2.1", CopyRole.Standby, new WalEnd(2, 9)) { IsStray = isStray })], Up = [N2], Lost = [N1], IsRestUp = true,
+        Copies = [new ReportedReplica(N2, new ReplicaReport("shop", "n2.1", ReplicaRole.Standby, new WalEnd(2, 9)) { IsStray = isStray })], Up = [N2], Lost = [N1], IsRestUp = true,
     };
 }

@@ -148,7 +148,7 @@ public sealed class DatabaseSiteTests
         var reports = PredictedView.Of(_run.Cluster.State, _run.Cluster.Now).Reports.Values;
 
         Assert.Equal(
-            [CopyRole.Primary, CopyRole.Standby, CopyRole.Standby],
+            [ReplicaRole.Primary, ReplicaRole.Standby, ReplicaRole.Standby],
             reports.Select(heard => heard.Report.Databases.Single().Role));
     }
 

@@ -117,7 +117,7 @@ public sealed class ForecastTests
     {
         var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
         var (database, n2) = (state.Databases["shop"], new NodeId("n2"));
-        var move = new PlannedMove(state.Version, n2, database.Successors.Copies.First(c => CopyName.IsOn(n2, c)));
+        var move = new Switchover(state.Version, n2, database.Successors.Copies.First(c => ReplicaName.IsOn(n2, c)));
         state = state with { Databases = state.Databases.SetItem("shop", database with { Move = move, TakeoverAt = state.Version }) };
         var view = PredictedView.Of(state, DateTimeOffset.UnixEpoch);
         view = view with { Reports = view.Reports.SetItem(n2, new HeardReport(view.Reports[n2].Report with { Databases = [] }, IsFresh: true)) };

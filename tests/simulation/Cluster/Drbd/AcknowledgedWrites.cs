@@ -11,7 +11,7 @@ internal sealed class AcknowledgedWrites(World world)
 {
     /// <summary>A daemon that can report for this long has closed the window: one look, a second one if its report about an earlier entry was still under way, and
     /// the commit.</summary>
-    private static readonly TimeSpan WindowMax = WorldDiskDaemon.LookInterval * 3;
+    private static readonly TimeSpan WindowMax = WorldDiskDaemon.PollInterval * 3;
 
     /// <summary>Copies that miss writes without DRBD's handler, and that the log does not protect yet. Each has the time since which the daemon of the writing host
     /// can report that.</summary>

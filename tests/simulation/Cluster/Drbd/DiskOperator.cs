@@ -9,7 +9,7 @@ namespace Drcm.Simulation.Cluster.Drbd;
 /// <summary>An operator who follows docs/drbd.md: resets a host with frozen writes, ends a split brain, and accepts a loss when only that helps.</summary>
 internal sealed class DiskOperator(World world, WorldDrbd drbd)
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The program writes much more often.</summary>
     private static readonly TimeSpan WriteIntervalMax = TimeSpan.FromSeconds(1);
@@ -44,7 +44,7 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
     public bool IsSettled()
     {
         if (world.Now < _lookAt) return Awaited is null;
-        _lookAt = world.Now + LookInterval;
+        _lookAt = world.Now + PollInterval;
         Awaited = Look() is { } awaited ? $"{awaited}; {string.Join("; ", drbd.Copies.Select(Describe))}" : null;
         return Awaited is null;
     }

@@ -12,7 +12,7 @@ namespace Drcm.Simulation.Cluster.Drbd;
 /// reports.</summary>
 internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
 {
-    public static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The handler asks again after a refusal, or later if it gets no answer.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(200);
@@ -89,7 +89,7 @@ internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
 
     private void Look(ClusterState state, SlotState slot, bool isDue)
     {
-        if (isDue) _lookAt = world.Now + LookInterval;
+        if (isDue) _lookAt = world.Now + PollInterval;
         var seen = volume.Seen;
         if (seen is not null && world.Now < BusyUntil) seen = world.Rules.UsesALookOnce ? seen with { Disk = "" } : _watch.Seen;
         var (news, isOwner) = (_watch.See(state, slot.Id, seen, Host.Log.Leader == Host.Id, isDue), slot.IsPlacedOn(Host.Id));

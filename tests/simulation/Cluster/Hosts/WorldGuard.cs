@@ -58,9 +58,9 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
     }
 
     /// <summary>A working daemon replaces a guard that has been frozen for longer than a lease.</summary>
-    public void ReplaceIfStuck(TimeSpan patience)
+    public void ReplaceIfStuck(TimeSpan timeout)
     {
-        if (IsFrozen && world.Now - _frozenAt > patience) Kill(TimeSpan.FromMilliseconds(60));
+        if (IsFrozen && world.Now - _frozenAt > timeout) Kill(TimeSpan.FromMilliseconds(60));
     }
 
     public void LosePower()

@@ -9,7 +9,7 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Simulation.Cluster.Hosts;
 
-/// <content>The daemon's part of a replicated database, as <c>OwnCopies</c> and <c>PrimaryWork</c> have it.</content>
+/// <content>The daemon's part of a replicated database, as <c>LocalReplicas</c> and <c>PrimaryWork</c> have it.</content>
 internal sealed partial class WorldHost
 {
     /// <summary>Actions on the role of the primary. They run inside the daemon.</summary>
@@ -19,7 +19,7 @@ internal sealed partial class WorldHost
     private int _serverEnds;
 
     /// <summary>Null: the daemon drives no copy.</summary>
-    public WorldCopy? Copy { get; private set; }
+    public WorldReplica? Copy { get; private set; }
 
     /// <summary>The state after the entries that this host has. The hosts that a recovery leaves behind may have had newer ones.</summary>
     public ClusterState StateOnDisk => Math.Max(Applied, OnDisk) is > 0 and var count ? Log.StateAt(count) : Log.Base ?? Log.State;
@@ -35,7 +35,7 @@ internal sealed partial class WorldHost
         var record = DatabaseCluster.RecordIn(state);
         if (record?.Last.Node == Id || Topology.Of(state.Definition!).Databases.Any(s => s.Lists(state.Definition!, Id)))
         {
-            Copy ??= new WorldCopy(_world, database, database.Of(Id));
+            Copy ??= new WorldReplica(_world, database, database.Of(Id));
             Copy.Follow(record, Maintenance.Covers(state, DatabaseCluster.Id, Id));
         }
         else if (Copy is not null)
@@ -84,7 +84,7 @@ internal sealed partial class WorldHost
     {
         if (request.Kind != ActionKind.Stop && Copy is { Report: null }) return false;
         if (request.Kind == ActionKind.Start && Copy is { HasRole: true, IsPrimary: false, IsPassedOver: false, Problem: "" }) return false;
-        var isGood = request.Kind == ActionKind.Stop || Copy is { HasRole: true } and ({ IsPrimary: true } or { IsHandingOver: true });
+        var isGood = request.Kind == ActionKind.Stop || Copy is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true });
         ActionEnded(new ActionResult(request.Id, isGood ? ActionOutcome.Succeeded : ActionOutcome.Failed, isGood ? "" : "it is not the primary here"));
         return true;
     }

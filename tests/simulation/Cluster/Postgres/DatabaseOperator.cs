@@ -13,10 +13,10 @@ namespace Drcm.Simulation.Cluster.Postgres;
 /// <summary>An operator who works on the database by hand. After the faults, the operator undoes all changes, reads the status, and accepts a loss if it advises that.</summary>
 internal sealed class DatabaseOperator(World world, WorldDatabase database)
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long the status has to show that the database waits, before the operator believes it.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
     /// <summary>Clients write much more often.</summary>
     private static readonly TimeSpan RowIntervalMax = TimeSpan.FromSeconds(2);
@@ -38,7 +38,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
 
     public void Promote(WorldHost host)
     {
-        if (host.IsFrozen || database.Of(host.Id) is not { Server.Role: CopyRole.Standby } data) return;
+        if (host.IsFrozen || database.Of(host.Id) is not { Server.Role: ReplicaRole.Standby } data) return;
         data.BeginPromotion(order: null);
         HasDestroyed = true;
     }
@@ -65,7 +65,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
     public bool IsSettled()
     {
         if (world.Now < _lookAt) return Awaited is null;
-        _lookAt = world.Now + LookInterval;
+        _lookAt = world.Now + PollInterval;
         Awaited = Look();
         return Awaited is null;
     }
@@ -90,7 +90,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
     private string? FollowAdvice(WorldHost leader, DatabaseOutlook outlook, string why)
     {
         _waitsSince ??= world.Now;
-        if (!HasDestroyed || world.Now - _waitsSince < Patience) return $"a primary: {why}; {string.Join("; ", outlook.Nodes.Select(Describe))}";
+        if (!HasDestroyed || world.Now - _waitsSince < Timeout) return $"a primary: {why}; {string.Join("; ", outlook.Nodes.Select(Describe))}";
         if (outlook.Nodes.Where(n => why.EndsWith($"accept-loss {DatabaseCluster.Id.Nickname} {n}", StringComparison.Ordinal)).ToArray() is not [var advised]) return null;
         world.Say($"the operator follows the advice: {why}");
         leader.Submit(new AcceptRowLoss(DatabaseCluster.Id.Nickname, advised));
@@ -103,7 +103,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
         if (outlook.Primary is not { } primary) return "a primary, and the status has no reason";
         if (world.Now - database.Rows.NewestAt > RowIntervalMax) return $"{primary} to acknowledge rows";
         if (database.Rows.Unnamed is { } node) return $"the log to name {node}, which has acknowledged rows after it was given up";
-        if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: WalReceipt.Streaming })) return "all standbys to receive";
+        if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: StreamState.Streaming })) return "all standbys to receive";
         if (outlook.State!.Successors.Copies.Count != outlook.Nodes.Length - 1) return "all standbys to be successors";
         return world.Truth.Slots.Values.Where(s => !DiskCluster.Has(s.Id)).All(s => s.Phase == SlotPhase.Started && s.Owner == primary) ? null : $"the group to run on {primary}";
     }

@@ -28,7 +28,7 @@ internal sealed class PrimaryEnds(World world)
     public void Check(WorldData data)
     {
         var host = data.Host;
-        var isPrimary = data.Server.Role == CopyRole.Primary && !data.IsPromotedByHand && !host.IsFrozen;
+        var isPrimary = data.Server.Role == ReplicaRole.Primary && !data.IsPromotedByHand && !host.IsFrozen;
         var isBacked = host.Clock < host.LeaseEnd;
         if (!isPrimary || isBacked)
         {
@@ -37,11 +37,11 @@ internal sealed class PrimaryEnds(World world)
             return;
         }
         var list = data.Server.List;
-        WorldData[] standbys = [.. world.Hosts.Keys.Select(world.Database!.Of).Where(d => d.Confirms(data, list))];
+        WorldData[] replicas = [.. world.Hosts.Keys.Select(world.Database!.Of).Where(d => d.Confirms(data, list))];
         var isGuarded = !host.Guard.IsOutOfAction && !_exempt.Contains(host.Id);
-        var isConfirmed = host.IsTakingPart && standbys.Count(d => !d.IsSlow) >= list.Needed;
+        var isConfirmed = host.IsTakingPart && replicas.Count(d => !d.IsSlow) >= list.Needed;
         _ = Lasts(_confirmedSince, host.Id, isConfirmed);
-        var isAlone = !list.IsNobody && (standbys.Length < list.Needed || !host.IsTakingPart);
+        var isAlone = !list.IsNobody && (replicas.Length < list.Needed || !host.IsTakingPart);
         if (Lasts(_aloneSince, host.Id, isGuarded && isAlone) > Limit)
             world.Fail($"{host.Id} is still a primary after {Limit.TotalSeconds} s without a lease and confirmations");
     }

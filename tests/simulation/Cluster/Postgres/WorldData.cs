@@ -32,9 +32,9 @@ internal sealed class WorldData
 
     public bool IsPromotedByHand => _promotion is null;
 
-    public CopyMemory Memory { get; set; }
+    public StoredReplica Memory { get; set; }
 
-    public bool IsRunning => Server.Role != CopyRole.Down;
+    public bool IsRunning => Server.Role != ReplicaRole.Down;
 
     /// <summary>Counts the ends of the server.</summary>
     public int Ends { get; private set; }
@@ -54,9 +54,9 @@ internal sealed class WorldData
     public bool IsSlow => _world.Now < SlowUntil;
 
     /// <summary>PostgreSQL does not receive from a server on an older timeline.</summary>
-    public bool IsStreaming => Server.Role == CopyRole.Standby && _connection is var (source, _) && Reaches(source) && source.Server.End.Timeline >= Server.End.Timeline;
+    public bool IsStreaming => Server.Role == ReplicaRole.Standby && _connection is var (source, _) && Reaches(source) && source.Server.End.Timeline >= Server.End.Timeline;
 
-    public CopyMemory NewCopy() => new($"{CopyName.BeginOn(Host.Id)}{++_names}{CopyName.WithSlot}");
+    public StoredReplica NewCopy() => new($"{ReplicaName.BeginOn(Host.Id)}{++_names}{ReplicaName.WithSlot}");
 
     /// <summary>The other server accepts a session from this host.</summary>
     public bool Reaches(WorldData other) =>
@@ -112,7 +112,7 @@ internal sealed class WorldData
     public void Advance()
     {
         if (!IsRunning || Host.IsFrozen) return;
-        if (Server.Role == CopyRole.Promoting && _world.Random.Chance(0.1)) EndPromotion();
+        if (Server.Role == ReplicaRole.Promoting && _world.Random.Chance(0.1)) EndPromotion();
         if (!_world.Random.Chance(IsSlow ? 0.02 : 0.5) || !IsStreaming) return;
         Server.Flush();
         Server.Receive(_connection!.Value.Name);

@@ -48,7 +48,7 @@ internal sealed class WorldDatabase
             data.Advance();
             data.Watch.Advance();
             Ends.Check(data);
-            if (data.Server.Role != CopyRole.Primary || data.Host.IsFrozen) continue;
+            if (data.Server.Role != ReplicaRole.Primary || data.Host.IsFrozen) continue;
             if (_world.Random.Chance(WriteChance)) data.Server.Write();
             Rows.Acknowledge(node, data.Server.Acknowledged!);
         }

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>Rule 9, as <c>CopyOrigin</c> of the daemon checks it: whether the data belong to the history of the log.</summary>
+/// <summary>Rule 9, as <c>HistoryCheck</c> of the daemon checks it: whether the data belong to the history of the log.</summary>
 internal sealed class WorldOrigin(World world, WorldData data, Timelines timelines)
 {
     public bool LacksSignal => world.Rules.ChecksOrigin && data.HasSettings && !data.HasSignal;
@@ -16,13 +16,13 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
     private int Parent => timelines.ForksOf(data.Server.Wal) is [.., var fork] ? fork.Timeline : 0;
 
     /// <summary>Before the server starts as a standby, which hides that it was a primary.</summary>
-    public void CheckStopped(CopyOrder order)
+    public void CheckStopped(ReplicaOrder order)
     {
         if (!data.HasSettings || (!HasRunByHand && (data.WasStandby || order.IsInDoubt))) return;
         if (!Lineage.HasPromoted(order.History, data.Memory.Name, data.Memory.Used, data.Server.End.Timeline, Parent)) SetAside("has run as a primary without an order");
     }
 
-    public void CheckSilent(CopyOrder order)
+    public void CheckSilent(ReplicaOrder order)
     {
         if (!order.IsInDoubt && !Lineage.Explains(order.History, data.Server.End.Timeline, Parent)) SetAside("is on a timeline that no promotion has begun");
     }
@@ -35,7 +35,7 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
         var (own, other) = (timelines.ForksOf(data.Server.Wal), timelines.ForksOf(primary.Server.Wal));
         if (!data.Memory.IsStray && !other.AsSpan().StartsWith(own))
         {
-            if (primary.Server.Role != CopyRole.Primary || isMaintained || own.AsSpan().StartsWith(other)) return "the primary does not have the history of this copy";
+            if (primary.Server.Role != ReplicaRole.Primary || isMaintained || own.AsSpan().StartsWith(other)) return "the primary does not have the history of this copy";
             SetAside("has another history than the primary");
         }
         IsCompared = true;
@@ -43,7 +43,7 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
     }
 
     /// <summary>Rule 11, after the comparison.</summary>
-    public void CheckAhead(CopyOrder order)
+    public void CheckAhead(ReplicaOrder order)
     {
         if (Lineage.SetBackTo(order.History, data.Server.End) is not null)
             SetAside("has WAL that the primary has lost");

@@ -42,7 +42,7 @@ internal sealed class WorldPrimaryWatch(World world, WorldData data)
 
     private void Probe()
     {
-        if (Clock < _probeAt || data.Server.Role != CopyRole.Primary) return;
+        if (Clock < _probeAt || data.Server.Role != ReplicaRole.Primary) return;
         _probeAt = Clock + PrimaryDeadline.ProbeInterval;
         if (_probe is var (end, life) && life == data.Host.Life)
         {

@@ -45,7 +45,7 @@ internal sealed class WorldFacts(World world)
         }
         if (world.Database is not { } database) return;
         var own = database.Of(host.Id).Server;
-        if (own.Role == CopyRole.Primary) _served[(host.Id, DatabaseCluster.Id)] = world.Now;
+        if (own.Role == ReplicaRole.Primary) _served[(host.Id, DatabaseCluster.Id)] = world.Now;
         _walEnds[(host.Id, own.Wal.Length)] = world.Now;
         foreach (var other in world.Hosts.Keys)
         {

@@ -27,11 +27,11 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         return import._cluster;
     }
 
-    private ReplicaSettings Read(string file, string text)
+    private ManagerSettings Read(string file, string text)
     {
         try
         {
-            return new ReplicaSettings(manager.Read(text));
+            return new ManagerSettings(manager.Read(text));
         }
         catch (FormatException e)
         {
@@ -39,7 +39,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         }
     }
 
-    private ReplicaSettings Node(string file, string content)
+    private ManagerSettings Node(string file, string content)
     {
         var settings = Read(file, content);
         if (settings.Take(manager.Node) is not { } name || settings.Take(manager.Data) is not { } data)
@@ -56,7 +56,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     }
 
     /// <returns>The second column of its row.</returns>
-    private string AddDatabase(ReplicaSettings[] settings)
+    private string AddDatabase(ManagerSettings[] settings)
     {
         var roles = new ReplicaRoles(manager, _cluster, settings);
         roles.RefuseParts();
@@ -74,7 +74,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     }
 
     /// <summary><c>VERSION/NAME</c> if PostgreSQL has its settings where Debian puts them, otherwise the data directory.</summary>
-    private string ClusterOf(ReplicaSettings settings)
+    private string ClusterOf(ManagerSettings settings)
     {
         var data = settings.Peek(manager.Data)!.TrimEnd('/');
         var directory = settings.Take("postgresql.config_dir", "config_directory")?.TrimEnd('/');
@@ -90,7 +90,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         return data;
     }
 
-    private void AddTiming(ReplicaSettings[] settings)
+    private void AddTiming(ManagerSettings[] settings)
     {
         var ttl = settings.Max(s => s.Number("bootstrap.dcs.ttl"));
         _cluster.Carry($"timing: a lost primary is replaced after 1.5 s of silence{(ttl is null ? "" : $", not after a ttl of {ttl} s")}");
@@ -98,7 +98,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     }
 
     /// <summary>Lists what the manager knows, and its files do not show.</summary>
-    private void AddUnseen(ReplicaSettings[] settings)
+    private void AddUnseen(ManagerSettings[] settings)
     {
         if (manager == ReplicaManager.Patroni)
             _cluster.Leave("bootstrap.dcs counted only at the first start. If patronictl show-config prints other values, write them there and import again");
@@ -121,7 +121,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     }
 
     /// <summary>The command that starts PostgreSQL with the settings that it had.</summary>
-    private static string StartOf(ReplicaSettings[] settings, string cluster)
+    private static string StartOf(ManagerSettings[] settings, string cluster)
     {
         string[] programs = [.. settings.Select(s => s.Take("postgresql.bin_dir") is { } directory ? $"{directory.TrimEnd('/')}/pg_ctl" : s.Take("postgresql.pg_ctl") ?? "")];
         if (DebianCluster($"/{cluster}", "") is not null) return $"systemctl start postgresql@{cluster.Replace('/', '-')}";

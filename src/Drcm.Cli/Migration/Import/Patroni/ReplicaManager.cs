@@ -17,11 +17,11 @@ internal sealed record ReplicaManager(
             + "then stop PostgreSQL and start it again: {start}");
 
     public static ReplicaManager Repmgr { get; } = new(
-        "repmgr", ReplicaSettings.OfLines, ["node_name"], ["conninfo"], "data_directory", "on each node: systemctl disable --now repmgrd",
+        "repmgr", ManagerSettings.OfLines, ["node_name"], ["conninfo"], "data_directory", "on each node: systemctl disable --now repmgrd",
         "repmgr_slot_%");
 
     public static ReplicaManager AutoFailover { get; } = new(
-        "pg_auto_failover", ReplicaSettings.OfLines, ["pg_autoctl.name", "pg_autoctl.hostname"], ["pg_autoctl.hostname"], "postgresql.pgdata",
+        "pg_auto_failover", ManagerSettings.OfLines, ["pg_autoctl.name", "pg_autoctl.hostname"], ["pg_autoctl.hostname"], "postgresql.pgdata",
         "on each node, standbys first: systemctl disable --now pgautofailover. That also stops PostgreSQL, so start it again on the primary: {start}",
         "pgautofailover_standby_%");
 }

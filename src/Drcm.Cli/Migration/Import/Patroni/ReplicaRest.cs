@@ -26,7 +26,7 @@ internal static class ReplicaRest
         (["include", "include_dir", "include_if_exists"], "the import does not read other files; add their lines to the file, and import it again"),
     ];
 
-    public static void List(ImportedCluster cluster, ReplicaSettings[] nodes)
+    public static void List(ImportedCluster cluster, ManagerSettings[] nodes)
     {
         var unused = nodes.SelectMany(n => n.Unused.Select(s => (n.Node, Hint: HintOf(s.Key), Path: s.Key, s.Value)));
         foreach (var hint in unused.GroupBy(s => s.Hint).OrderBy(h => h.Key == None))

@@ -3,7 +3,7 @@ using Drcm.Cli.Migration.Import.Common;
 namespace Drcm.Cli.Migration.Import.Patroni;
 
 /// <summary>Converts which nodes of a database may become its primary, and what commits wait for.</summary>
-internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster cluster, ReplicaSettings[] nodes)
+internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster cluster, ManagerSettings[] nodes)
 {
     private const string Shared = "bootstrap.dcs";
 
@@ -81,10 +81,10 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
 
     private bool IsOn(string name) => nodes.Max(n => n.Switch($"{Shared}.{name}")) == true;
 
-    private int Priority(ReplicaSettings node) => manager == ReplicaManager.Repmgr ? node.Number("priority") ?? 100 : node.Number("tags.failover_priority") ?? 1;
+    private int Priority(ManagerSettings node) => manager == ReplicaManager.Repmgr ? node.Number("priority") ?? 100 : node.Number("tags.failover_priority") ?? 1;
 
     /// <summary>The settings that keep a node from being promoted; null: it has none.</summary>
-    private string? WhyNever(ReplicaSettings node)
+    private string? WhyNever(ManagerSettings node)
     {
         var reasons = new List<string>();
         if (node.Switch("tags.nofailover") == true) reasons.Add("nofailover");
@@ -94,7 +94,7 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
         return reasons.Count > 0 ? string.Join(" and ", reasons) : null;
     }
 
-    private static string? DelayOf(ReplicaSettings node)
+    private static string? DelayOf(ManagerSettings node)
     {
         const string name = "recovery_min_apply_delay";
         var delay = node.Take($"postgresql.recovery_conf.{name}", $"postgresql.parameters.{name}", name);

@@ -9,18 +9,18 @@ internal sealed record ClientAddress(string Address, bool IsCertain)
 {
     public static ImmutableArray<ClientAddress> Of(ClusterDefinition definition, ResourceId database)
     {
-        var standbyChecks = definition.Checks.Where(c => IsOfStandby(c, database)).Select(c => c.Nickname).ToArray();
+        var replicaChecks = definition.Checks.Where(c => IsOfReplica(c, database)).Select(c => c.Nickname).ToArray();
         return
         [
             .. from slot in Topology.Of(definition).Slots.Values
-               where slot.Unit.Databases.Contains(database) || slot.Unit.Checks.Intersect(standbyChecks).Any()
+               where slot.Unit.Databases.Contains(database) || slot.Unit.Checks.Intersect(replicaChecks).Any()
                let address = (slot.Resource as IpAddressDefinition)?.Address
                where address is not null
                select new ClientAddress(address, !slot.Unit.Members.Any(MayServeInstead)),
         ];
     }
 
-    private static bool IsOfStandby(CheckDefinition check, ResourceId database) =>
+    private static bool IsOfReplica(CheckDefinition check, ResourceId database) =>
         CheckTarget.Parse(check.Target) is { Kind: CheckKind.Standby } target
         && CheckTarget.Standby(target.Of)?.Database == database.Nickname;
 

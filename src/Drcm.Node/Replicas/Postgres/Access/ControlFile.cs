@@ -31,7 +31,7 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
     public bool IsStopped => State is Stopped or StoppedInRecovery;
 
     /// <summary>The server was a standby when it ran last.</summary>
-    public bool IsStandby => State is StoppedInRecovery or InRecovery;
+    public bool IsReplica => State is StoppedInRecovery or InRecovery;
 
     /// <returns>Default: there is no such file.</returns>
     public static ControlFile Of(DatabaseFiles files) => BestEffort.Read(

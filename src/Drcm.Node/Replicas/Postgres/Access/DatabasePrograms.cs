@@ -14,7 +14,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     private static readonly ScriptRunner Runner = new();
 
     /// <summary>Reading a setting takes milliseconds.</summary>
-    private static readonly TimeSpan ReadPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
 
     /// <param name="heard">Receives the output while the program runs.</param>
     /// <param name="environment">Secrets, because every user of the host can see the arguments.</param>
@@ -23,7 +23,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     /// <exception cref="OperationCanceledException">Cancelled. The program has been ended.</exception>
     /// <returns>Its output.</returns>
     public async Task<string> RunAsync(
-        string program, string[] arguments, TimeSpan patience, CancellationToken cancellationToken, Action<string>? heard = null,
+        string program, string[] arguments, TimeSpan timeout, CancellationToken cancellationToken, Action<string>? heard = null,
         ImmutableArray<string> environment = default, ImmutableArray<string> ofOwner = default)
     {
         // setpriv begins as root, and must not see LD_PRELOAD. So they travel under other names, and a shell of the owner sets them.
@@ -32,7 +32,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
             ? []
             : ["/bin/sh", "-c", $"export {string.Join(' ', carriers.Select(c => $"\"${c}\""))}; unset {string.Join(' ', carriers)}; exec \"$@\"", "sh"];
         environment = [.. environment.IsDefault ? [] : environment, .. carriers.Select((c, i) => $"{c}={ofOwner[i]}")];
-        var call = Call([.. As(files.Owner), .. shell, Path.Combine(files.Programs, program), .. arguments], patience);
+        var call = Call([.. As(files.Owner), .. shell, Path.Combine(files.Programs, program), .. arguments], timeout);
         var result = await Runner.RunAsync(call with { OnOutput = heard, Environment = environment }, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         if (result.Succeeded) return result.Output;
@@ -59,7 +59,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
             .. As(files.Owner), Path.Combine(files.Programs, "postgres"), "-C", name,
             "-D", Path.GetDirectoryName(files.Settings)!, .. options,
         ];
-        var result = await Runner.RunAsync(Call(words, ReadPatience), cancellationToken);
+        var result = await Runner.RunAsync(Call(words, ReadTimeout), cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         var lines = result.Output.TrimEnd().Split('\n');
         if (result.Succeeded) return lines[^1];
@@ -72,9 +72,9 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     /// <summary>Runs a program as the account of the daemon.</summary>
     /// <returns>Its output.</returns>
     /// <exception cref="DatabaseException">The program failed. The message has its last line.</exception>
-    public static async Task<string> RunHereAsync(ImmutableArray<string> words, TimeSpan patience, CancellationToken cancellationToken)
+    public static async Task<string> RunHereAsync(ImmutableArray<string> words, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var result = await Runner.RunAsync(Call(words, patience), cancellationToken);
+        var result = await Runner.RunAsync(Call(words, timeout), cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         return result.Succeeded ? result.Output : throw new DatabaseException($"{words[0]}: {result.Summary}");
     }
@@ -87,7 +87,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
         reader ??= FileOwner.Of(settings);
         ImmutableArray<string> words =
             [.. As(reader), Path.Combine(programs, "postgres"), "-C", name, "-D", Path.GetDirectoryName(settings)!];
-        var result = await Runner.RunAsync(Call(words, ReadPatience), cancellationToken);
+        var result = await Runner.RunAsync(Call(words, ReadTimeout), cancellationToken);
         // Warnings come first.
         if (result.Succeeded) return result.Output.TrimEnd().Split('\n')[^1];
         // A broken line elsewhere in the file must not keep a running server from being looked after.
@@ -104,13 +104,13 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
             _ => null,
         };
 
-    private static ScriptCall Call(ImmutableArray<string> words, TimeSpan patience) => new()
+    private static ScriptCall Call(ImmutableArray<string> words, TimeSpan timeout) => new()
     {
         Resource = default,
         Action = ScriptAction.Start,
         Context = new ScriptContext(default, LogIndex.None, ""),
         Words = words,
-        Timeout = patience,
+        Timeout = timeout,
     };
 
     /// <summary>libpq looks for certificates in the home directory, and fails if it may not enter it.</summary>

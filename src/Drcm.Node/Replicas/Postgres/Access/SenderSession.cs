@@ -12,7 +12,7 @@ internal sealed class SenderSession : ISqlSession
     private const string Null = "\u001d", RowEnd = "\u001e", FieldEnd = "\u001f";
 
     /// <summary>Adding up the files of a large database.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
     private readonly PrimaryAddress _primary;
     private readonly DatabaseFiles _files;
@@ -51,7 +51,7 @@ internal sealed class SenderSession : ISqlSession
         try
         {
             var output = await new DatabasePrograms(_files).RunAsync(
-                "psql", words, Patience, cancellationToken,
+                "psql", words, Timeout, cancellationToken,
                 environment: [.. _primary.Environment, "PGCLIENTENCODING=UTF8"]);
             return output.Split(Start, 2) is [_, var rows]
                 ? Parse(rows)

@@ -11,7 +11,7 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 internal sealed record Agreed(string Data, string Who, bool IsForReinit = false);
 
 /// <summary>Keeps that yes in the spool. It is for the data that the question has named, and for no others.</summary>
-/// <param name="memory">Path of the <see cref="CopyFile"/>.</param>
+/// <param name="memory">Path of the <see cref="ReplicaStateFile"/>.</param>
 internal sealed class Agreement(string memory, TimeProvider time)
 {
     private const string Reinit = "reinit";

@@ -8,7 +8,7 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>Copies all data from the primary into a new directory, then puts it in the place of the old one. The old
 /// data stays until <see cref="RemoveOld"/>.</summary>
-internal sealed partial class BaseBackup(CopySite site)
+internal sealed partial class BaseBackup(ReplicaContext context)
 {
     /// <summary>Begins the ending of a folder that receives data.</summary>
     public const string New = "copy-";
@@ -16,10 +16,10 @@ internal sealed partial class BaseBackup(CopySite site)
     /// <summary>Tells a copy from a backup in PostgreSQL's files and views.</summary>
     public const string Label = "drcm_copy";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromDays(7);
+    private static readonly TimeSpan Timeout = TimeSpan.FromDays(7);
 
-    private readonly DatabaseFiles _files = site.Files;
-    private readonly LocalSettings _settings = new(site.Files, site.Folders);
+    private readonly DatabaseFiles _files = context.Files;
+    private readonly LocalSettings _settings = new(context.Files, context.Folders);
 
     /// <summary>Bytes of all databases, and whether the server is no primary yet.</summary>
     private const string Question = "select sum(pg_database_size(oid))::bigint, pg_is_in_recovery() from pg_database";
@@ -37,12 +37,12 @@ internal sealed partial class BaseBackup(CopySite site)
         var spaces = await CheckAsync(primary, cancellationToken);
         // Somebody may have removed it. The new data take its place.
         _files.Owner.MakeFolder(_files.Data);
-        var ending = New + SiblingFolders.Timestamp(site.Time);
-        var wal = WalDisk.Of(_files) is { } disk ? site.Folders.Make(disk.Beside(ending)) : null;
-        var data = site.Folders.Make(SiblingFolders.Of(_files, ending));
-        string[] folders = [.. spaces.Select(s => site.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}"))];
+        var ending = New + SiblingFolders.Timestamp(context.Time);
+        var wal = WalDisk.Of(_files) is { } disk ? context.Folders.Make(disk.Beside(ending)) : null;
+        var data = context.Folders.Make(SiblingFolders.Of(_files, ending));
+        string[] folders = [.. spaces.Select(s => context.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}"))];
         // As parts of the new data, they lose their record in the moment in which those take the place of the former.
-        site.Folders.Record(data, until: null, wal is null ? folders : [wal, .. folders]);
+        context.Folders.Record(data, until: null, wal is null ? folders : [wal, .. folders]);
         string[] words =
         [
             "-D", data, "-d", primary.PublicInfo(Label), "-l", Label, "-c", "fast", "-X", "stream", "--progress",
@@ -52,7 +52,7 @@ internal sealed partial class BaseBackup(CopySite site)
         try
         {
             _ = await new DatabasePrograms(_files).RunAsync(
-                "pg_basebackup", words, Patience, cancellationToken, text => Hear(text, progress), primary.Environment);
+                "pg_basebackup", words, Timeout, cancellationToken, text => Hear(text, progress), primary.Environment);
             return (data, wal);
         }
         catch (DatabaseException e)
@@ -66,26 +66,26 @@ internal sealed partial class BaseBackup(CopySite site)
     /// <exception cref="IOException">Not all is done; the copy counts as damaged.</exception>
     public async Task UseAsync((string Data, string? Wal) copied, FormerData former)
     {
-        var ending = KeptData.Replaced + SiblingFolders.Timestamp(site.Time);
+        var ending = KeptData.Replaced + SiblingFolders.Timestamp(context.Time);
         var (disk, folder) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, ending)));
         // The site's files stay in the former data if they cannot be moved, or are between the WAL.
-        var left = _settings.Save().FirstOrDefault() ?? (disk is { IsMountPoint: false } ? disk.SiteEntry : null);
+        var left = _settings.Save().FirstOrDefault() ?? (disk is { IsMountPoint: false } ? disk.UserFile : null);
         if (left is not null && former.Fate != DataFate.SetAside)
             former = FormerData.Kept($"they contain {Path.GetFileName(left)}, which is not PostgreSQL's");
-        if (former.Fate == DataFate.Older) site.Safety.Verified(site.Subject, _files.Data, former.Why);
+        if (former.Fate == DataFate.Older) context.Safety.Verified(context.Subject, _files.Data, former.Why);
         // The mode of the directory tells PostgreSQL whether the group may read its files.
         _files.Owner.Do(() => File.SetUnixFileMode(copied.Data, File.GetUnixFileMode(_files.Data)));
         await SiblingFolders.SwapAsync(_files.Owner, _files.Data, copied.Data);
         SiblingFolders.MoveOwned(_files.Owner, copied.Data, folder);
         var wal = copied.Wal is null || disk is null ? null : await disk.ExchangeAsync(copied.Wal, folder, ending);
         _settings.Restore();
-        var spaces = KeptTablespaces.SetAside(_files, folder, ending, why => site.Notice(
-            $"{site.Database}: a tablespace of {folder} stays until you delete it, in {why}"));
-        KeptData.Keep(site, folder, former, wal is null ? spaces : [wal, .. spaces]);
+        var spaces = KeptTablespaces.SetAside(_files, folder, ending, why => context.Notice(
+            $"{context.Database}: a tablespace of {folder} stays until you delete it, in {why}"));
+        KeptData.Keep(context, folder, former, wal is null ? spaces : [wal, .. spaces]);
     }
 
     /// <summary>Removes former data that are not kept, and what an interrupted copy has left.</summary>
-    public void RemoveOld() => site.Folders.Remove(f => f.Until is null && !LocalSettings.IsNeeded(f));
+    public void RemoveOld() => context.Folders.Remove(f => f.Until is null && !LocalSettings.IsNeeded(f));
 
     /// <returns>The tablespaces of the primary.</returns>
     private async Task<Tablespace[]> CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)

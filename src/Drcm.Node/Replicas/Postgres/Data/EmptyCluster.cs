@@ -16,7 +16,7 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     /// <summary>Debian puts the data of its clusters there.</summary>
     private const string DebianData = "/var/lib/postgresql/";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
     /// <summary>The path is from a file that the account of PostgreSQL can write.</summary>
     private bool IsChosenByAccount { get; init; }
@@ -50,14 +50,14 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         if (Data.Length == 0)
         {
             await DatabasePrograms.RunHereAsync(
-                ["pg_createcluster", "--start-conf=manual", .. Cluster.Split('/')], Patience, cancellationToken);
+                ["pg_createcluster", "--start-conf=manual", .. Cluster.Split('/')], Timeout, cancellationToken);
             return;
         }
         if (new FileInfo(Data).LinkTarget is { } target && !Directory.Exists(Data))
             throw new DatabaseException($"{Data} is a link to {target}, which does not exist; mount its disk, or create that directory");
         _ = BestEffort.Do(() => MakeFolder(owner), why => throw new DatabaseException(why));
         var files = new DatabaseFiles(Data, "", DatabaseSearch.ProgramsOf(Version), Version, owner, "");
-        _ = await new DatabasePrograms(files).RunAsync("initdb", ["-D", Data, "-A", "peer"], Patience, cancellationToken);
+        _ = await new DatabasePrograms(files).RunAsync("initdb", ["-D", Data, "-A", "peer"], Timeout, cancellationToken);
         owner.Store(files.Untouched, "");
     }
 

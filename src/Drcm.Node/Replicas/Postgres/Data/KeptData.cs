@@ -26,11 +26,11 @@ internal static partial class KeptData
     /// <summary>Records a former data directory, and says in the node's log what becomes of it.</summary>
     /// <param name="parts">Its WAL and its tablespaces on other disks.</param>
     /// <exception cref="IOException">Not recorded: nothing deletes it.</exception>
-    public static void Keep(CopySite site, string folder, FormerData former, string[] parts)
+    public static void Keep(ReplicaContext context, string folder, FormerData former, string[] parts)
     {
-        if (former.Fate == DataFate.SetAside) site.Safety.SetAside(site.Subject, folder, former.Why, parts);
-        else if (former.Fate == DataFate.Retired) site.Safety.Retire(site.Subject, folder, former.Why, parts);
-        else site.Folders.Record(folder, until: null, parts);
+        if (former.Fate == DataFate.SetAside) context.Safety.SetAside(context.Subject, folder, former.Why, parts);
+        else if (former.Fate == DataFate.Retired) context.Safety.Retire(context.Subject, folder, former.Why, parts);
+        else context.Folders.Record(folder, until: null, parts);
         var end = former.Fate switch
         {
             DataFate.SetAside => "until you remove them with drcm aside remove",
@@ -38,29 +38,29 @@ internal static partial class KeptData
             _ => "until a new copy receives WAL",
         };
         var with = parts.Length == 0 ? "" : $" (with {string.Join(", ", parts)})";
-        site.Notice($"{site.Database}: the former data of this node stay in {folder}{with} {end}: {former.Why}");
+        context.Notice($"{context.Database}: the former data of this node stay in {folder}{with} {end}: {former.Why}");
     }
 
     /// <summary>An empty folder beside the data for files of WAL, or the one of an earlier attempt.</summary>
     /// <exception cref="IOException">It cannot be made.</exception>
-    public static string FolderFor(CopySite site, string ending)
+    public static string FolderFor(ReplicaContext context, string ending)
     {
-        var folder = SiblingFolders.Of(site.Files, ending);
-        if (site.Safety.All.Any(item => item.Path == folder)) return folder;
+        var folder = SiblingFolders.Of(context.Files, ending);
+        if (context.Safety.All.Any(item => item.Path == folder)) return folder;
         folder = SiblingFolders.Unused(folder);
-        site.Files.Owner.MakeFolder(folder);
+        context.Files.Owner.MakeFolder(folder);
         return folder;
     }
 
     /// <summary>Restored data that nobody has used or discarded. The repository may no longer have their backup.
     /// </summary>
     /// <exception cref="IOException">Not recorded; it may be repeated.</exception>
-    public static void SetAsideOverdue(CopySite site, DateTimeOffset now)
+    public static void SetAsideOverdue(ReplicaContext context, DateTimeOffset now)
     {
-        foreach (var folder in site.Folders.All.Where(f => f.Until < now))
+        foreach (var folder in context.Folders.All.Where(f => f.Until < now))
         {
-            site.Safety.Adopt(ItemOf(site.Subject, folder, "nobody has confirmed or discarded this restore", now));
-            site.Folders.Release(folder.Path);
+            context.Safety.Adopt(ItemOf(context.Subject, folder, "nobody has confirmed or discarded this restore", now));
+            context.Folders.Release(folder.Path);
         }
     }
 
@@ -81,13 +81,13 @@ internal static partial class KeptData
     }
 
     /// <summary>Folders with the names that drcm uses, for which it has no record. They are never deleted.</summary>
-    public static string[] Unrecorded(CopySite site) => BestEffort.Read<string[]>(
+    public static string[] Unrecorded(ReplicaContext context) => BestEffort.Read<string[]>(
         () =>
         [
             .. ((string[])[$"{Diverged}*", $"{Replaced}*", $"{BaseBackup.New}*", "new", "old", "settings"])
-                .SelectMany(ending => Directory.GetDirectories(Path.GetDirectoryName(site.Files.Data)!, $"{Path.GetFileName(site.Files.Data)}.{ending}"))
-                .Except(site.Folders.All.Select(f => f.Path), StringComparer.Ordinal)
-                .Except(site.Safety.All.Select(item => item.Path), StringComparer.Ordinal)
+                .SelectMany(ending => Directory.GetDirectories(Path.GetDirectoryName(context.Files.Data)!, $"{Path.GetFileName(context.Files.Data)}.{ending}"))
+                .Except(context.Folders.All.Select(f => f.Path), StringComparer.Ordinal)
+                .Except(context.Safety.All.Select(item => item.Path), StringComparer.Ordinal)
                 .Order(StringComparer.Ordinal),
         ],
         []);
@@ -95,13 +95,13 @@ internal static partial class KeptData
     /// <summary>A power cut between an exchange and its record leaves a data directory that nothing would report.
     /// </summary>
     /// <exception cref="IOException">Not all are recorded.</exception>
-    public static void SetAsideUnrecorded(CopySite site)
+    public static void SetAsideUnrecorded(ReplicaContext context)
     {
-        foreach (var folder in Unrecorded(site).Where(f => OfExchange().IsMatch(f)))
+        foreach (var folder in Unrecorded(context).Where(f => OfExchange().IsMatch(f)))
         {
             if (File.Exists(Path.Combine(folder, "PG_VERSION"))
-                && FileFacts.Of(folder, followsLink: false)?.User == site.Files.Owner.User)
-                site.Safety.SetAside(site.Subject, folder, "drcm has no record of why they were replaced");
+                && FileFacts.Of(folder, followsLink: false)?.User == context.Files.Owner.User)
+                context.Safety.SetAside(context.Subject, folder, "drcm has no record of why they were replaced");
         }
     }
 

@@ -9,7 +9,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 {
     private const string Ending = "drcm-settings";
 
-    private readonly SiteEntries _entries = new(files);
+    private readonly UserFiles _entries = new(files);
 
     /// <summary>A replacement of the data has begun and not ended.</summary>
     public bool AreSaved => Directory.Exists(SavedIn(Folder)) || IsInterruptedAtFormat3;
@@ -56,7 +56,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
         var saved = SavedIn(folder);
         if (!Directory.Exists(saved)) return;
         // The data directory may have a disk of its own, and nothing can be renamed from one disk to another.
-        var work = folders.Make(Path.Combine(files.Data, SiteEntries.Work));
+        var work = folders.Make(Path.Combine(files.Data, UserFiles.Work));
         files.Owner.Do(() =>
         {
             foreach (var entry in new DirectoryInfo(saved).GetFileSystemInfos())
@@ -83,14 +83,14 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     {
         var to = Path.Combine(SavedIn(folder), entry.Name);
         return SiblingFolders.TryMove(entry.FullName, to)
-            || (_entries.CanCopy(entry) && SiteEntries.BytesOf(entry) < new DriveInfo(folder).AvailableFreeSpace && BestEffort.Do(() => Copy(entry, to, folder)));
+            || (_entries.CanCopy(entry) && UserFiles.BytesOf(entry) < new DriveInfo(folder).AvailableFreeSpace && BestEffort.Do(() => Copy(entry, to, folder)));
     }
 
     /// <param name="work">Has the copy until it is complete.</param>
     private static void Copy(FileSystemInfo entry, string to, string work)
     {
         var part = NewIn(work);
-        SiteEntries.Copy(entry, part);
+        UserFiles.Copy(entry, part);
         SiblingFolders.Move(part, to);
     }
 }

@@ -15,7 +15,7 @@ internal static partial class SiblingFolders
     /// <summary>Overlay file systems cannot rename directories of a lower layer, and some others cannot exchange two.</summary>
     private static readonly int[] NotExchanged = [18, 22, 38];
 
-    private static readonly TimeSpan MovePatience = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MoveTimeout = TimeSpan.FromHours(24);
 
     public static string Of(DatabaseFiles files, string ending) => $"{files.Data}.{ending}";
 
@@ -88,7 +88,7 @@ internal static partial class SiblingFolders
             owner.WithOwned(from, open => source = Above(open));
             RootWork.At(to, open => target = Above(open));
             _ = await DatabasePrograms.RunHereAsync(
-                ["mv", "-T", "--", In(source!, from), In(target!, to)], MovePatience, CancellationToken.None);
+                ["mv", "-T", "--", In(source!, from), In(target!, to)], MoveTimeout, CancellationToken.None);
         }
         finally
         {

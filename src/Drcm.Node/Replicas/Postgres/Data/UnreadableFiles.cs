@@ -17,7 +17,7 @@ internal static class UnreadableFiles
     public static string[] Find(DatabaseFiles files) => BestEffort.Read<string[]>(
         () => files.Owner.Read<string[]>(() =>
         [
-            .. new SiteEntries(files).All.SelectMany(Within).Take(EntriesMax).Where(e => IsUnreadable(files, e))
+            .. new UserFiles(files).All.SelectMany(Within).Take(EntriesMax).Where(e => IsUnreadable(files, e))
                 .Select(entry => entry.FullName).Order(StringComparer.Ordinal).Take(ShownMax)
                 .Select(path => $"let {files.Owner.Name} {(IsClosed(path) ? "write to" : "read")} {path}, "
                     + "or move it away: until then, no node gets a new copy"),

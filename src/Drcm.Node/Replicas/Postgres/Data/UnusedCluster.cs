@@ -39,7 +39,7 @@ internal sealed class UnusedCluster
     /// <summary>Whether the directory is empty, or has such a cluster. Its server must have stopped.</summary>
     public bool IsIn(DatabaseFiles files) =>
         BestEffort.Read(() => !Directory.EnumerateFileSystemEntries(files.Data).Any(), false)
-        || (ControlFile.Of(files) is { System: not 0, IsStandby: false } control && HasNoObjects(control)
+        || (ControlFile.Of(files) is { System: not 0, IsReplica: false } control && HasNoObjects(control)
             && !File.Exists(files.OwnSettings) && !File.Exists(files.BackupLabel) && !StoredData.HasUserData(files));
 
     private bool HasNoObjects(ControlFile control) =>

@@ -9,7 +9,7 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 {
     /// <summary>Something in that folder that is not PostgreSQL's; null: there is nothing.</summary>
-    public string? SiteEntry =>
+    public string? UserFile =>
         Files.Owner.Read(() => Directory.EnumerateFileSystemEntries(Place).FirstOrDefault(e => !IsOfPostgres(e)));
 
     /// <summary>The account can let the link lead anywhere.</summary>

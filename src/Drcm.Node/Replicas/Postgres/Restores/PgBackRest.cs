@@ -18,24 +18,24 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     private const string Setting = "archive_command";
     private const int TimelineChars = 8;
 
-    private static readonly TimeSpan InfoPatience = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan RestorePatience = TimeSpan.FromDays(7);
+    private static readonly TimeSpan InfoTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RestoreTimeout = TimeSpan.FromDays(7);
 
     /// <summary>The other options of <c>archive-push</c> are not valid for a restore.</summary>
     private static readonly string[] OfRepository = ["--stanza", "--config", "--repo"];
 
     /// <exception cref="DatabaseException">The database does not archive with pgBackRest.</exception>
-    public static async Task<PgBackRest> OfAsync(CopySite site, CancellationToken cancellationToken) =>
-        await FindAsync(site, cancellationToken) ?? throw new DatabaseException(
+    public static async Task<PgBackRest> OfAsync(ReplicaContext context, CancellationToken cancellationToken) =>
+        await FindAsync(context, cancellationToken) ?? throw new DatabaseException(
             $"{Setting} does not call {Program} archive-push; restore with your own tool into a folder beside "
-            + $"{site.Files.Data}, and name that with --from");
+            + $"{context.Files.Data}, and name that with --from");
 
     /// <returns>Null: the database does not archive with pgBackRest.</returns>
-    public static async Task<PgBackRest?> FindAsync(CopySite site, CancellationToken cancellationToken)
+    public static async Task<PgBackRest?> FindAsync(ReplicaContext context, CancellationToken cancellationToken)
     {
-        var files = site.Files;
+        var files = context.Files;
         // On a standby, drcm's own file empties the command.
-        var shared = site.WantedSettings().Settings.FirstOrDefault(line => PostgresSections.NameOf(line) == Setting);
+        var shared = context.WantedSettings().Settings.FirstOrDefault(line => PostgresSections.NameOf(line) == Setting);
         var command = shared?.Split('=', 2)[1].Trim().Trim('\'') ?? await DatabasePrograms.ReadSettingAsync(
             files.Programs, files.Settings, Setting, cancellationToken, files.Owner);
         return WordsOf(command) is { IsEmpty: false } words ? new PgBackRest(files, words) : null;
@@ -44,7 +44,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     /// <summary>What the program says about its version: <c>pgBackRest 2.45</c>.</summary>
     /// <exception cref="DatabaseException">It does not run.</exception>
     public Task<string> VersionAsync(CancellationToken cancellationToken) =>
-        new PgBackRest(files, [words[0]]).RunAsync(["version"], InfoPatience, cancellationToken);
+        new PgBackRest(files, [words[0]]).RunAsync(["version"], InfoTimeout, cancellationToken);
 
     /// <returns>Empty: it is another command.</returns>
     internal static ImmutableArray<string> WordsOf(string command)
@@ -78,7 +78,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     public async Task<Tablespace[]> TablespacesAsync(ChosenBackup backup, CancellationToken cancellationToken)
     {
         // Older versions have them only in their text: "name (number) => location".
-        var text = await RunAsync(["info", $"--set={backup.Label}"], InfoPatience, cancellationToken);
+        var text = await RunAsync(["info", $"--set={backup.Label}"], InfoTimeout, cancellationToken);
         var lines = text.Split('\n').SkipWhile(line => line.Trim() != "tablespaces:");
         return [.. lines.Select(line => line.Split(") => ", 2)).Where(parts => parts.Length == 2)
             .Select(parts => new Tablespace(parts[0].Split('(')[^1], parts[1].Trim(), Bytes: 0))];
@@ -94,7 +94,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
             "restore", $"--pg1-path={folder}", $"--set={backup.Label}", "--log-level-console=warn", .. options,
             "--type=time", $"--target={time}+00", $"--target-timeline={backup.Timeline}", "--target-action=pause",
         ];
-        return RunAsync(arguments, RestorePatience, cancellationToken);
+        return RunAsync(arguments, RestoreTimeout, cancellationToken);
     }
 
     /// <summary>The timelines whose history file the archive has.</summary>
@@ -106,7 +106,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
 
     private async Task<int[]> TimelinesAsync(string archive, CancellationToken cancellationToken) =>
     [
-        .. from name in (await RunAsync(["repo-ls", archive], InfoPatience, cancellationToken)).Split('\n')
+        .. from name in (await RunAsync(["repo-ls", archive], InfoTimeout, cancellationToken)).Split('\n')
            where name.Length > TimelineChars && name[TimelineChars..] == ".history"
            select Convert.ToInt32(name[..TimelineChars], 16),
     ];
@@ -124,13 +124,13 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
                 + $"restore with {Program} into a folder beside {files.Data}, and name that with --from");
         }
         string[] arguments = ["repo-get", $"{archive}/{timeline:X8}.history"];
-        return TimelineFile.Parse(await RunAsync(arguments, InfoPatience, cancellationToken));
+        return TimelineFile.Parse(await RunAsync(arguments, InfoTimeout, cancellationToken));
     }
 
     /// <returns>The folder of the WAL in the repository, and the backups that belong to it.</returns>
     private async Task<(string Archive, Backup[] Backups)> InfoAsync(CancellationToken cancellationToken)
     {
-        var text = await RunAsync(["info", "--output=json"], InfoPatience, cancellationToken);
+        var text = await RunAsync(["info", "--output=json"], InfoTimeout, cancellationToken);
         try
         {
             using var info = JsonDocument.Parse(text[Math.Max(0, text.IndexOf("[{", StringComparison.Ordinal))..]);
@@ -155,13 +155,13 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         }
     }
 
-    private async Task<string> RunAsync(string[] arguments, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<string> RunAsync(string[] arguments, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var said = new StringBuilder();
         try
         {
             _ = await new DatabasePrograms(files).RunAsync(
-                "/usr/bin/env", [.. words, .. arguments], patience, cancellationToken, text => said.Append(text));
+                "/usr/bin/env", [.. words, .. arguments], timeout, cancellationToken, text => said.Append(text));
             return said.ToString();
         }
         catch (DatabaseException e)

@@ -9,20 +9,20 @@ namespace Drcm.Node.Replicas.Postgres.Restores;
 
 /// <summary>Puts restored data in the place of the copy when the log has named them. The spool has their name and their
 /// inode, so the exchange continues after a power cut at any point.</summary>
-internal sealed class RestoredExchange(CopySite site)
+internal sealed class RestoredExchange(ReplicaContext context)
 {
     private static readonly FormerData Before =
         FormerData.Kept("they are from before a restore, and may have commits that the restored data lack");
 
-    private readonly string _path = $"{site.Memory.Path}@restored";
-    private readonly DatabaseFiles _files = site.Files;
+    private readonly string _path = $"{context.Memory.Path}@restored";
+    private readonly DatabaseFiles _files = context.Files;
 
     /// <summary>Before the log is asked.</summary>
     /// <returns>The name that these data have as a copy.</returns>
     /// <exception cref="IOException">Not stored.</exception>
     public string Offer(string folder)
     {
-        var name = site.Memory.NewName();
+        var name = context.Memory.NewName();
         DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{name}\n{OwnFolder.At(folder, null).Line}"));
         return name;
     }
@@ -30,42 +30,42 @@ internal sealed class RestoredExchange(CopySite site)
     /// <summary>Does nothing unless the order follows from a restore on this node.</summary>
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
-    public async Task RunAsync(CopyOrder order, MaintenanceHold hold, CancellationToken cancellationToken)
+    public async Task RunAsync(ReplicaOrder order, MaintenanceHold hold, CancellationToken cancellationToken)
     {
-        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || site.Memory.Stored.Name == name) return;
+        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || context.Memory.Stored.Name == name) return;
         if ((await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var offered, var line]) return;
         if (offered != name || OwnFolder.Parse(line) is not { } restored) return;
         hold.RefuseChange();
-        var settings = new LocalSettings(_files, site.Folders);
+        var settings = new LocalSettings(_files, context.Folders);
         // After an interrupted exchange, it is not known whether files of the site were left in the former data.
         var isUnused = false;
         if (!(restored with { Path = _files.Data }).IsThere)
         {
             if (!restored.IsThere) throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
             await new DatabaseServer(_files).StopAsync(cancellationToken);
-            isUnused = site.Unused.IsIn(_files) && new FileInfo(_files.Wal).LinkTarget is null;
+            isUnused = context.Unused.IsIn(_files) && new FileInfo(_files.Wal).LinkTarget is null;
             isUnused &= settings.Save().Length == 0;
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
             await SiblingFolders.SwapAsync(_files.Owner, _files.Data, restored.Path);
         }
         if (Directory.Exists(restored.Path)) Keep(restored.Path, isUnused ? FormerData.Unused : Before);
         settings.Restore();
-        site.Memory.Take(name);
+        context.Memory.Take(name);
         File.Delete(_path);
     }
 
     private void Keep(string folder, FormerData former)
     {
-        var ending = KeptData.Replaced + SiblingFolders.Timestamp(site.Time);
+        var ending = KeptData.Replaced + SiblingFolders.Timestamp(context.Time);
         var kept = SiblingFolders.Unused(SiblingFolders.Of(_files, ending));
         SiblingFolders.MoveOwned(_files.Owner, folder, kept);
         // A folder that is the top of its disk also has the restored WAL.
         string[] wal = WalDisk.Of(_files with { Data = kept })
-            is { IsMountPoint: false, IsOwned: true, SiteEntry: null } disk
+            is { IsMountPoint: false, IsOwned: true, UserFile: null } disk
             ? [disk.Place]
             : [];
-        var spaces = KeptTablespaces.SetAside(_files, kept, ending, why => site.Notice(
-            $"{site.Database}: a tablespace of {kept} stays until you delete it, in {why}"));
-        KeptData.Keep(site, kept, former, [.. wal, .. spaces]);
+        var spaces = KeptTablespaces.SetAside(_files, kept, ending, why => context.Notice(
+            $"{context.Database}: a tablespace of {kept} stays until you delete it, in {why}"));
+        KeptData.Keep(context, kept, former, [.. wal, .. spaces]);
     }
 }

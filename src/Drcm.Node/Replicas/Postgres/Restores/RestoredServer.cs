@@ -27,11 +27,11 @@ internal sealed class RestoredServer
             date_trunc('milliseconds', pg_last_xact_replay_timestamp())
         """;
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SayInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>For one file of WAL, while the server accepts no session.</summary>
-    private static readonly TimeSpan FilePatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan FileTimeout = TimeSpan.FromMinutes(2);
 
     private static readonly string[] OfRecovery =
     [
@@ -81,7 +81,7 @@ internal sealed class RestoredServer
     public void Prepare(string note)
     {
         Write(note, Recovery());
-        _server.StartsAsStandby();
+        _server.StartsAsReplica();
         Files.Owner.Do(() => File.Delete(RecoverySignal));
     }
 
@@ -92,14 +92,14 @@ internal sealed class RestoredServer
     {
         var (said, hasTarget) = (_live.Time.GetTimestamp(), Recovery().Any(IsTarget));
         await using var local = new LocalSession(Files);
-        for (var starts = 0; ; await Task.Delay(LookInterval, _live.Time, cancellationToken))
+        for (var starts = 0; ; await Task.Delay(PollInterval, _live.Time, cancellationToken))
         {
             if (_server.Running is not { IsReady: true }) await StartAsync(starts++, cancellationToken);
             var session = await local.GetAsync(cancellationToken);
-            if (await session.AskAsync(Replay, cancellationToken) is not [[var isStandby, var waits, var newest]])
+            if (await session.AskAsync(Replay, cancellationToken) is not [[var isReplica, var waits, var newest]])
                 continue;
             if (await new ServerLimits(Files).HoldUpAsync(session, cancellationToken)) await _server.StopAtOnceAsync();
-            else if (isStandby == "f" || waits == "RecoveryPause") return newest;
+            else if (isReplica == "f" || waits == "RecoveryPause") return newest;
             else if (waits == "RecoveryRetrieveRetryInterval")
                 return hasTarget ? throw new DatabaseException(WhyShort(newest)) : newest;
             if (newest is null || _live.Time.GetElapsedTime(said) < SayInterval) continue;
@@ -126,7 +126,7 @@ internal sealed class RestoredServer
             var session = await local.GetAsync(cancellationToken);
             _ = await session.AskAsync("select pg_promote(false)", cancellationToken);
             while (await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "t")
-                await Task.Delay(LookInterval, _live.Time, cancellationToken);
+                await Task.Delay(PollInterval, _live.Time, cancellationToken);
         }
         await StopAsync(cancellationToken);
         if (!ControlFile.Of(Files).IsStoppedPrimary) throw new DatabaseException($"it has crashed; see {Files.Log}");
@@ -166,7 +166,7 @@ internal sealed class RestoredServer
         var isFresh = Note is null;
         var isDue = isFresh
             ? Has(RecoverySignal) || Has(Files.StandbySignal)
-            : Has(Files.BackupLabel) || ControlFile.Of(Files).IsStandby;
+            : Has(Files.BackupLabel) || ControlFile.Of(Files).IsReplica;
         var lines = isFresh ? Files.Owner.TextOf(Path.Combine(Files.Data, "postgresql.auto.conf")).Split('\n') : Lines;
         return [.. lines.Where(line => isDue && OfRecovery.Contains(OverridingSettings.NameOf(line)))
             .Where(line => !line.TrimEnd().EndsWith("''", StringComparison.Ordinal))];
@@ -204,9 +204,9 @@ internal sealed class RestoredServer
             var now = string.Concat(Postmaster.Titles(Files).Where(t => t.Contains("startup", StringComparison.Ordinal))
                 .Select(t => t.Split(' ')[^1]));
             if (now != title) (title, since) = (now, _live.Time.GetTimestamp());
-            if (_live.Time.GetElapsedTime(since) > FilePatience)
+            if (_live.Time.GetElapsedTime(since) > FileTimeout)
                 throw new DatabaseException($"it waits for WAL, and accepts no session; see {Files.Log}");
-            await Task.Delay(LookInterval, _live.Time, cancellationToken);
+            await Task.Delay(PollInterval, _live.Time, cancellationToken);
         }
     }
 

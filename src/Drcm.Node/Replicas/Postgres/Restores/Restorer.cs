@@ -11,7 +11,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
 /// <summary>Restores PostgreSQL with pgBackRest, or takes what another tool has restored.</summary>
-internal sealed class Restorer(CopySite site) : IRestorer
+internal sealed class Restorer(ReplicaContext context) : IRestorer
 {
     private const string Ending = "restored";
 
@@ -23,17 +23,17 @@ internal sealed class Restorer(CopySite site) : IRestorer
         "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
     /// <summary>An archive that lags may have the wanted time all the same.</summary>
-    private static readonly TimeSpan ArchivePatience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly DatabaseFiles _files = site.Files;
+    private readonly DatabaseFiles _files = context.Files;
 
     public string OwnFolder => SiblingFolders.Of(_files, Ending);
 
     /// <summary>From then on, the status names restored data that are neither used nor discarded.</summary>
-    private DateTimeOffset Until => site.Time.GetUtcNow() + DataSafety.RetiredAge;
+    private DateTimeOffset Until => context.Time.GetUtcNow() + DataSafety.RetiredAge;
 
-    private bool IsRecorded => site.Folders.All.Any(folder => folder.Path == OwnFolder);
+    private bool IsRecorded => context.Folders.All.Any(folder => folder.Path == OwnFolder);
 
     public bool HasRestored(DateTimeOffset time) => IsRecorded && ServerOn(OwnFolder).Note == NoteOn(time);
 
@@ -41,7 +41,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
     {
         if (!IsRecorded && Path.Exists(OwnFolder))
             throw new DatabaseException($"drcm needs the name {OwnFolder}; move that folder away, or remove it");
-        var repository = await PgBackRest.OfAsync(site, cancellationToken);
+        var repository = await PgBackRest.OfAsync(context, cancellationToken);
         var backup = await repository.ChooseAsync(time, timeline, cancellationToken);
         var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
         var why = RestoredCheck.WhyNewer(_files, tablespaces.Select(space => space.Number))
@@ -56,18 +56,18 @@ internal sealed class Restorer(CopySite site) : IRestorer
         var session = await local.GetAsync(cancellationToken);
         _ = await session.AskAsync(Commit, cancellationToken);
         var file = await session.OneAsync("select pg_walfile_name(pg_switch_wal())", cancellationToken);
-        var (queue, began) = (new ArchiveQueue(_files), site.Time.GetTimestamp());
-        while (queue.Waits(file!) && site.Time.GetElapsedTime(began) < ArchivePatience)
-            await Task.Delay(LookInterval, site.Time, cancellationToken);
+        var (queue, began) = (new ArchiveQueue(_files), context.Time.GetTimestamp());
+        while (queue.Waits(file!) && context.Time.GetElapsedTime(began) < ArchiveTimeout)
+            await Task.Delay(PollInterval, context.Time, cancellationToken);
     }
 
     public async Task RestoreAsync(ChosenBackup backup, CancellationToken cancellationToken)
     {
-        var repository = await PgBackRest.OfAsync(site, cancellationToken);
+        var repository = await PgBackRest.OfAsync(context, cancellationToken);
         await DiscardAsync(OwnFolder);
         var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
         if (WhyNoRoom(backup, tablespaces) is { } why) throw new DatabaseException(why);
-        var folder = site.Folders.Make(OwnFolder, Until);
+        var folder = context.Folders.Make(OwnFolder, Until);
         try
         {
             await repository.RestoreAsync(backup, folder, MakeParts(folder, tablespaces), cancellationToken);
@@ -83,13 +83,13 @@ internal sealed class Restorer(CopySite site) : IRestorer
 
     public async Task CheckAsync(string folder, CancellationToken cancellationToken)
     {
-        if (!File.Exists(_files.OwnSettings) && site.Memory.Stored.Known == default
+        if (!File.Exists(_files.OwnSettings) && context.Memory.Stored.Known == default
             && Agreement.NameOf(_files) is not null)
         {
             throw new DatabaseException(
                 $"{_files.Data} has another database, which drcm leaves alone; restore on a node that has a copy");
         }
-        var others = await site.OtherFolders(cancellationToken);
+        var others = await context.OtherFolders(cancellationToken);
         if (RestoredCheck.WhyNot(_files, ServerOn(folder), others) is { } why) throw new DatabaseException(why);
     }
 
@@ -120,7 +120,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
     {
         var server = ServerOn(folder);
         var end = await server.FinishAsync(highest, await ArchivedAsync(cancellationToken), cancellationToken);
-        return (new RestoredExchange(site).Offer(server.Files.Data), end);
+        return (new RestoredExchange(context).Offer(server.Files.Data), end);
     }
 
     public async Task DiscardAsync(string folder)
@@ -129,7 +129,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
         // Only the settings of a restore tell its server from that of the copy.
         if (server.Note is not null) await server.EndAsync();
         if (folder != OwnFolder || !IsRecorded) return;
-        site.Folders.Remove(recorded => recorded.Path == folder);
+        context.Folders.Remove(recorded => recorded.Path == folder);
         if (IsRecorded) throw new DatabaseException($"{folder} cannot be deleted; end what uses it");
     }
 
@@ -141,7 +141,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
         string[] places = [files.Data, files.Wal, .. TablespaceLink.In(files.Data).Select(link => link.Location)];
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var replayed = replay(end.Token);
-        while (await Task.WhenAny(replayed, Task.Delay(LookInterval, site.Time, CancellationToken.None)) != replayed)
+        while (await Task.WhenAny(replayed, Task.Delay(PollInterval, context.Time, CancellationToken.None)) != replayed)
         {
             if (places.FirstOrDefault(IsNearlyFull) is not { } full) continue;
             await end.CancelAsync();
@@ -161,7 +161,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
     {
         try
         {
-            return await (await PgBackRest.OfAsync(site, cancellationToken)).TimelinesAsync(cancellationToken);
+            return await (await PgBackRest.OfAsync(context, cancellationToken)).TimelinesAsync(cancellationToken);
         }
         catch (DatabaseException)
         {
@@ -175,7 +175,7 @@ internal sealed class Restorer(CopySite site) : IRestorer
         var present = TablespaceLink.In(_files.Data)
             .ToLookup(link => Path.GetFileName(link.Link), link => link.TablesOf(_files));
         long BytesOf(Tablespace space) => present[space.Number].OfType<string>()
-            .Sum(tables => BestEffort.Read(() => SiteEntries.BytesOf(new DirectoryInfo(tables)), 0));
+            .Sum(tables => BestEffort.Read(() => UserFiles.BytesOf(new DirectoryInfo(tables)), 0));
         Tablespace[] sized = [.. tablespaces.Select(space => space with { Bytes = BytesOf(space) })];
         return Tablespace.WhyNotCopied(sized, _files, Math.Max(backup.Bytes, sized.Sum(space => space.Bytes)));
     }
@@ -184,15 +184,15 @@ internal sealed class Restorer(CopySite site) : IRestorer
     /// <returns>The options that send them there.</returns>
     private string[] MakeParts(string folder, Tablespace[] tablespaces)
     {
-        var ending = BaseBackup.New + SiblingFolders.Timestamp(site.Time);
+        var ending = BaseBackup.New + SiblingFolders.Timestamp(context.Time);
         (string Option, string Path)[] parts =
         [
             .. from space in tablespaces
                select ($"--tablespace-map={space.Number}", $"{space.Place}/{TablespaceLink.OwnPrefix}{ending}"),
         ];
         if (WalDisk.Of(_files) is { } disk) parts = [.. parts, ("--link-map=pg_wal", disk.Beside(ending))];
-        parts = [.. parts.Select(part => part with { Path = site.Folders.Make(part.Path, Until) })];
-        site.Folders.Record(folder, Until, [.. parts.Select(part => part.Path)]);
+        parts = [.. parts.Select(part => part with { Path = context.Folders.Make(part.Path, Until) })];
+        context.Folders.Record(folder, Until, [.. parts.Select(part => part.Path)]);
         return [.. parts.Select(part => $"{part.Option}={part.Path}")];
     }
 

@@ -10,28 +10,28 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// no server may start as one (rule 1). In single-user mode, no client can connect, and no row is written.</summary>
 internal static class LimitLowering
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Call when the primary has just stopped. Is not cancelled: the next start would have to recover from a
     /// crash. If it fails, the limits stay as they are.</summary>
     /// <exception cref="IOException">The disk refuses.</exception>
-    public static async Task RunAsync(CopySite site)
+    public static async Task RunAsync(ReplicaContext context)
     {
         try
         {
-            if (!ControlFile.Of(site.Files).IsStoppedPrimary) return;
-            if (await new ServerLimits(site.Files).TooLowAsync(CancellationToken.None) is not [_, ..] former) return;
-            await RunAloneAsync(site.Files, site.Memory);
-            site.Notice($"{site.Database}: PostgreSQL no longer needs {string.Join(", ", former)}");
+            if (!ControlFile.Of(context.Files).IsStoppedPrimary) return;
+            if (await new ServerLimits(context.Files).TooLowAsync(CancellationToken.None) is not [_, ..] former) return;
+            await RunAloneAsync(context.Files, context.Memory);
+            context.Notice($"{context.Database}: PostgreSQL no longer needs {string.Join(", ", former)}");
         }
         catch (DatabaseException e)
         {
-            site.Notice($"{site.Database}: the limits of PostgreSQL stay as they are: {e.Message}");
-            site.Settings.Refused = new RefusedSettings(site.Settings.Accepted.Digest, e.Message);
+            context.Notice($"{context.Database}: the limits of PostgreSQL stay as they are: {e.Message}");
+            context.Settings.Refused = new RefusedSettings(context.Settings.Accepted.Digest, e.Message);
         }
     }
 
-    private static async Task RunAloneAsync(DatabaseFiles files, CopyFile memory)
+    private static async Task RunAloneAsync(DatabaseFiles files, ReplicaStateFile memory)
     {
         string[] words =
         [
@@ -45,7 +45,7 @@ internal static class LimitLowering
         {
             files.Owner.Do(() => File.Delete(files.StandbySignal));
             _ = await new DatabasePrograms(files).RunAsync(
-                "postgres", words, Patience, CancellationToken.None, text => said.Append(text));
+                "postgres", words, Timeout, CancellationToken.None, text => said.Append(text));
         }
         catch (DatabaseException e) when (ServerMessages.Reason(said.ToString().Split('\n')) is { } reason)
         {

@@ -10,13 +10,13 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// one after the other, and <c>SHOW</c> and <c>pg_stat_replication</c> show it before commits wait.</summary>
 internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     /// <summary>With a living standby, the commit that has waited ends within this time.</summary>
-    private static readonly TimeSpan CommitPatience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CommitTimeout = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A reload takes some milliseconds.</summary>
-    private static readonly TimeSpan ReloadPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>A commit that waits for standbys, without any change to the data.</summary>
     private const string Commit = "select pg_logical_emit_message(true, 'drcm', '')";
@@ -58,8 +58,8 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
         var reloaded = files.Time.GetTimestamp();
         while (await session.OneAsync(Stale, cancellationToken, Names(list), $"{priority}") is not null)
         {
-            await Task.Delay(LookInterval, files.Time, cancellationToken);
-            if (files.Time.GetElapsedTime(reloaded) < ReloadPatience) continue;
+            await Task.Delay(PollInterval, files.Time, cancellationToken);
+            if (files.Time.GetElapsedTime(reloaded) < ReloadTimeout) continue;
             // With a broken line in any file, PostgreSQL ignores a reload.
             var faults = await SettingFaults.FindAsync(session, null, 0, cancellationToken);
             if (faults.FirstOrDefault(f => f.Effects.HasFlag(ProblemEffects.IgnoresReloads)) is { } fault)
@@ -104,6 +104,6 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     /// <summary>The commit has changed no data, so it does not matter whether a standby has it.</summary>
     private async Task EndAsync(int process, Task commit)
     {
-        if (await Task.WhenAny(commit, Task.Delay(CommitPatience, files.Time)) != commit) Postmaster.EndProcess(files, process);
+        if (await Task.WhenAny(commit, Task.Delay(CommitTimeout, files.Time)) != commit) Postmaster.EndProcess(files, process);
     }
 }

@@ -6,7 +6,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Notices that somebody has removed a file which new sessions need, and which only a start makes again: the socket, or the shared memory
 /// (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm.</summary>
-internal sealed partial class LostFiles(CopySite site, MaintenanceHold hold, OwnServer own)
+internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold hold, OwnServer own)
 {
     /// <summary>Stops a server that refuses new sessions. A standby then starts again, and a takeover follows the stop of a primary.</summary>
     /// <param name="mayLackSocket">The clients of a primary still come by TCP.</param>
@@ -15,7 +15,7 @@ internal sealed partial class LostFiles(CopySite site, MaintenanceHold hold, Own
     {
         if (hold.IsOn || own.Server.Running is not { } server) return false;
         if (((mayLackSocket ? null : OfSocket(server)) ?? await OfMemoryAsync(server, cancellationToken)) is not { } loss) return false;
-        site.Notice($"{site.Database}: PostgreSQL restarts, because {loss}");
+        context.Notice($"{context.Database}: PostgreSQL restarts, because {loss}");
         await own.StopAtOnceAsync();
         return true;
     }
@@ -23,7 +23,7 @@ internal sealed partial class LostFiles(CopySite site, MaintenanceHold hold, Own
     /// <returns>Null: nothing is missing.</returns>
     public async Task<string?> FindAsync(Postmaster server, CancellationToken cancellationToken) => OfSocket(server) ?? await OfMemoryAsync(server, cancellationToken);
 
-    private string? OfSocket(Postmaster server) => server.LacksSocket(site.Files) ? $"{server.SocketFile} is gone" : null;
+    private string? OfSocket(Postmaster server) => server.LacksSocket(context.Files) ? $"{server.SocketFile} is gone" : null;
 
     /// <summary>Whether sessions need the memory depends on the version. So a login decides, which is not worth a line in the server's log otherwise.</summary>
     private async Task<string?> OfMemoryAsync(Postmaster server, CancellationToken cancellationToken)
@@ -31,7 +31,7 @@ internal sealed partial class LostFiles(CopySite site, MaintenanceHold hold, Own
         if (!server.IsReady || !HasRemovedMemory(server)) return null;
         try
         {
-            await using var session = await DatabaseSession.OpenAsync(server, site.Files.Owner, cancellationToken);
+            await using var session = await DatabaseSession.OpenAsync(server, context.Files.Owner, cancellationToken);
             return null;
         }
         catch (DatabaseException e)

@@ -6,7 +6,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Finds out whether the primary of a standby still runs, although the log has its node as down (rule 5). The
 /// stream does not show that: a receiver notices a lost host only after <c>wal_receiver_timeout</c>.</summary>
-internal sealed class LostPrimary(CopySite site)
+internal sealed class LostPrimary(ReplicaContext context)
 {
     /// <summary>Each question is a session on the primary.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
@@ -19,10 +19,10 @@ internal sealed class LostPrimary(CopySite site)
     public bool IsSilent => _open is not null && !_hasAnswered;
 
     /// <summary>Returns at once.</summary>
-    /// <returns>See <see cref="CopyReport.ReachesLostPrimary"/>.</returns>
-    public bool IsReached(CopyOrder? order, CopyProgress progress, ServerFacts? look)
+    /// <returns>See <see cref="ReplicaReport.ReachesLostPrimary"/>.</returns>
+    public bool IsReached(ReplicaOrder? order, OrderProgress progress, ServerFacts? look)
     {
-        var isOfInterest = order is Follow follow && look is { IsStreaming: true } && site.IsDown(follow.Primary);
+        var isOfInterest = order is Follow follow && look is { IsStreaming: true } && context.IsDown(follow.Primary);
         if (!isOfInterest || progress.Followed is not { } primary)
         {
             (_open, _hasAnswered) = (null, false);
@@ -31,8 +31,8 @@ internal sealed class LostPrimary(CopySite site)
 #pragma warning disable VSTHRD002 // The task is complete.
         if (_open is { IsCompletedSuccessfully: true } done) _hasAnswered = done.Result;
 #pragma warning restore VSTHRD002
-        if (_open is null || (_open.IsCompleted && site.Time.GetElapsedTime(_askedAt) >= AskInterval))
-            (_open, _askedAt) = (AnswersAsync(primary), site.Time.GetTimestamp());
+        if (_open is null || (_open.IsCompleted && context.Time.GetElapsedTime(_askedAt) >= AskInterval))
+            (_open, _askedAt) = (AnswersAsync(primary), context.Time.GetTimestamp());
         return _hasAnswered;
     }
 
@@ -42,7 +42,7 @@ internal sealed class LostPrimary(CopySite site)
         try
         {
             await using var session =
-                await DatabaseSession.OpenAsync(primary, site.Files.Owner, CancellationToken.None);
+                await DatabaseSession.OpenAsync(primary, context.Files.Owner, CancellationToken.None);
             return true;
         }
         catch (DatabaseException e)

@@ -9,15 +9,15 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Leaves another database alone that is in the place of the copy, until a person has agreed to its
 /// replacement. Its server keeps running, and its unit stays as it is.</summary>
-internal sealed class OtherDatabase(CopySite site, WorkState state)
+internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
 {
     /// <summary>The primary is asked once for each order.</summary>
     private (string Data, LogIndex Entry)? _refused;
 
     /// <summary>The directory has data of users, and none of drcm's settings.</summary>
-    public bool MayBeThere => IsForeign && Agreement.NameOf(site.Files) is not null;
+    public bool MayBeThere => IsForeign && Agreement.NameOf(context.Files) is not null;
 
-    private bool IsForeign => !File.Exists(site.Files.OwnSettings);
+    private bool IsForeign => !File.Exists(context.Files.OwnSettings);
 
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public static async Task<ulong> SystemOfAsync(
@@ -30,16 +30,16 @@ internal sealed class OtherDatabase(CopySite site, WorkState state)
 
     /// <summary>Before an order changes anything.</summary>
     /// <exception cref="DatabaseException">The order must not be carried out; it may be repeated.</exception>
-    public async Task BeforeOrderAsync(CopyOrder order, CancellationToken cancellationToken)
+    public async Task BeforeOrderAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         // A takeover must not wait for a look at the files of an ordinary copy.
-        if ((IsForeign || _refused is not null) && !BeginsHere(order) && Agreement.NameOf(site.Files) is { } data
+        if ((IsForeign || _refused is not null) && !BeginsHere(order) && Agreement.NameOf(context.Files) is { } data
             && (IsForeign || _refused == (data, order.Entry)) && !HasYes(data))
         {
-            if (_refused == (data, order.Entry) || !ControlFile.Of(site.Files).IsStandby) throw Refuse(data, order);
+            if (_refused == (data, order.Entry) || !ControlFile.Of(context.Files).IsReplica) throw Refuse(data, order);
             // Only a primary can tell whose standby this is.
             if (order is not Follow follow) throw new DatabaseException(OwnServer.Incomplete);
-            if (await IsOtherAsync(site.Addresses(follow.Primary), cancellationToken)) throw Refuse(data, order);
+            if (await IsOtherAsync(context.Addresses(follow.Primary), cancellationToken)) throw Refuse(data, order);
         }
         (_refused, state.HasOtherDatabase) = (null, false);
     }
@@ -48,43 +48,43 @@ internal sealed class OtherDatabase(CopySite site, WorkState state)
     /// <returns>What becomes of another database; null: these data are none.</returns>
     /// <exception cref="DatabaseException">Nobody has agreed, or the primary does not answer.</exception>
     public async Task<FormerData?> BeforeReplacingAsync(
-        CopyOrder order, PrimaryAddress primary, CancellationToken cancellationToken) =>
-        Agreement.NameOf(site.Files) is not { } data || !await IsOtherAsync(primary, cancellationToken) ? null
-        : site.Agreement.For(data) is { } yes
+        ReplicaOrder order, PrimaryAddress primary, CancellationToken cancellationToken) =>
+        Agreement.NameOf(context.Files) is not { } data || !await IsOtherAsync(primary, cancellationToken) ? null
+        : context.Agreement.For(data) is { } yes
             ? FormerData.Kept($"they are another database, and {yes.Who} has agreed to their replacement")
         : throw Refuse(data, order);
 
     /// <summary>The log has chosen these data, and drcm has not run them yet.</summary>
-    private bool BeginsHere(CopyOrder order) => order is Promote or Serve or HandOver
-        || (site.Memory.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
+    private bool BeginsHere(ReplicaOrder order) => order is Promote or Serve or SwitchOver
+        || (context.Memory.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
 
     /// <summary>A clone has the same identifier, but was a primary without drcm.</summary>
     private async Task<bool> IsOtherAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        var control = ControlFile.Of(site.Files);
-        return (IsForeign && !control.IsStandby)
-            || (control.System != 0 && control.System != await SystemOfAsync(site.Files, primary, cancellationToken));
+        var control = ControlFile.Of(context.Files);
+        return (IsForeign && !control.IsReplica)
+            || (control.System != 0 && control.System != await SystemOfAsync(context.Files, primary, cancellationToken));
     }
 
     private bool HasYes(string data)
     {
-        var yes = site.Agreement.For(data);
+        var yes = context.Agreement.For(data);
         if (yes is not { IsForReinit: true }) return yes is not null;
         if (!state.IsReplacementAsked) return false;
-        site.Agreement.Store(yes with { IsForReinit = false });
+        context.Agreement.Store(yes with { IsForReinit = false });
         return true;
     }
 
-    private DatabaseException Refuse(string data, CopyOrder order)
+    private DatabaseException Refuse(string data, ReplicaOrder order)
     {
         (_refused, state.HasOtherDatabase) = ((data, order.Entry), true);
-        var name = ShellWords.Quoted(site.Database);
-        var why = $"{site.Files.Data} has another database, which drcm leaves alone; "
-            + (site.Memory.Stored.Known == default ? "" : "if a disk is missing, mount it; ")
-            + $"to set that database aside and copy {name}, run drcm postgres reinit {name} {site.Self}; "
-            + $"to keep it, take {site.Self} out of the nodes of {name}";
+        var name = ShellWords.Quoted(context.Database);
+        var why = $"{context.Files.Data} has another database, which drcm leaves alone; "
+            + (context.Memory.Stored.Known == default ? "" : "if a disk is missing, mount it; ")
+            + $"to set that database aside and copy {name}, run drcm postgres reinit {name} {context.Self}; "
+            + $"to keep it, take {context.Self} out of the nodes of {name}";
         // A request with a yes has arrived after the look at it. The next try takes that one.
-        if (order is not Follow || site.Agreement.For(data) is null) state.TakeReplacement()?.SetResult(why);
+        if (order is not Follow || context.Agreement.For(data) is null) state.TakeReplacement()?.SetResult(why);
         return new DatabaseException(why);
     }
 }

@@ -8,29 +8,29 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>The server of a copy between its roles: stops it, and makes it a standby that receives nothing.</summary>
-internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHold hold, WalArchive archive)
+internal sealed class OwnServer(ReplicaContext context, LocalSession local, MaintenanceHold hold, WalArchive archive)
 {
     public const string Incomplete = "the copy is not complete yet; it needs a primary";
 
-    public DatabaseServer Server { get; } = new(site.Files, text => site.Notice($"{site.Database}: {text}"))
+    public DatabaseServer Server { get; } = new(context.Files, text => context.Notice($"{context.Database}: {text}"))
     {
-        AroundStart = new SettingsTrial(site).StartAsync,
+        AroundStart = new SettingsTrial(context).StartAsync,
     };
 
-    public CopyOrigin Origin { get; } = new(site, hold);
+    public HistoryCheck Origin { get; } = new(context, hold);
 
-    public ServerLimits Limits { get; } = new(site.Files);
+    public ServerLimits Limits { get; } = new(context.Files);
 
-    public ReplayHolds Holds { get; } = new(site, hold);
+    public ReplayHolds Holds { get; } = new(context, hold);
 
-    public DatabaseSettings Settings { get; } = new(site.Files, site.Nodes, site.Settings, site.Tls)
+    public DatabaseSettings Settings { get; } = new(context.Files, context.Nodes, context.Settings, context.Tls)
     {
-        Slots = site.Slots,
+        Slots = context.Slots,
     };
 
-    public RewindMark Rewound { get; } = new(site.Files);
+    public RewindMark Rewound { get; } = new(context.Files);
 
-    public ClosedStandby Closed { get; } = new(site.Files);
+    public ClosedReplica Closed { get; } = new(context.Files);
 
     public Postmaster Running => Server.Running ?? throw new DatabaseException("PostgreSQL does not run");
 
@@ -44,59 +44,59 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
     /// <exception cref="IOException">The disk refuses.</exception>
     public void EndOverrides()
     {
-        if (!hold.IsOn && OverridingSettings.Remove(site.Files, text => site.Notice($"{site.Database}: {text}"))) Server.Reload();
+        if (!hold.IsOn && OverridingSettings.Remove(context.Files, text => context.Notice($"{context.Database}: {text}"))) Server.Reload();
     }
 
     /// <summary>A primary stops at once. Then the server runs as a standby that receives nothing, also after a
     /// restart.</summary>
-    public async Task<WalEnd> ReachSilenceAsync(CopyOrder order, CancellationToken cancellationToken)
+    public async Task<WalEnd> ReachSilenceAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         async Task<WalEnd?> ReachAsync(CancellationToken token)
         {
             var reached = await ReachSilenceAsync(order, [], token);
-            var isLocked = order is FallSilent && Running.IsReady
+            var isLocked = order is DetachReplica && Running.IsReady
                 && await LockedCatalog.IsLockedAsync(await local.GetAsync(token), token);
             return isLocked ? null : reached;
         }
-        if (await LockedCatalog.UnlessLockedAsync(site.Files, ReachAsync, cancellationToken) is { } end) return end;
-        site.Notice($"{site.Database}: PostgreSQL restarts, because sessions wait for a lock from the WAL");
+        if (await LockedCatalog.UnlessLockedAsync(context.Files, ReachAsync, cancellationToken) is { } end) return end;
+        context.Notice($"{context.Database}: PostgreSQL restarts, because sessions wait for a lock from the WAL");
         await StopAtOnceAsync();
         return await ReachSilenceAsync(order, [LockedCatalog.NoSessions], cancellationToken);
     }
 
     /// <param name="settings">For a start.</param>
     private async Task<WalEnd> ReachSilenceAsync(
-        CopyOrder order, string[] settings, CancellationToken cancellationToken)
+        ReplicaOrder order, string[] settings, CancellationToken cancellationToken)
     {
         // Ending the administrator's stop early would make it one of drcm, which a start follows.
         if (Server.Running is { IsStopping: true }) hold.RefuseStart();
         if (Origin.HasRunByHand)
         {
             hold.RefuseChange();
-            site.Memory.SetRunByHand(true);
+            context.Memory.SetRunByHand(true);
         }
         // The server may have become a primary although an answer is missing.
-        if (site.Memory.Stored.IsPromoting || Origin.LacksSignal || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
+        if (context.Memory.Stored.IsPromoting || Origin.LacksSignal || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
         var isStartedSilent = Server.Running is null;
         if (isStartedSilent)
         {
             hold.RefuseStart();
             // Names a WAL disk that is not mounted.
-            _ = WalDisk.Of(site.Files);
+            _ = WalDisk.Of(context.Files);
             Origin.CheckStopped(order);
             archive.NoteStop();
         }
         Settings.WriteDetached(SyncList.Closed);
         if (isStartedSilent) await Server.StartAsync(settings, cancellationToken);
         else EndOverrides();
-        site.Memory.EndPromotion();
+        context.Memory.EndPromotion();
         hold.MayStart = false;
         var isClosed = isStartedSilent && !Running.IsReady;
         if (isClosed && Rewound.IsSet) throw new DatabaseException(Incomplete);
         if (!isClosed) await Holds.EndAsync(await local.GetAsync(cancellationToken), cancellationToken);
         var end = isClosed
             ? await Closed.EndAsync(cancellationToken)
-            : await new StandbySilence(site.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
+            : await new ReplicaDetach(context.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
         Rewound.Remove();
         Origin.CheckSilent(order, end);
         Origin.CheckLength(end);
@@ -108,7 +108,7 @@ internal sealed class OwnServer(CopySite site, LocalSession local, MaintenanceHo
     {
         if (await Closed.IsClosedAsync(cancellationToken)) return true;
         if (Server.Running is not { } running) return false;
-        if (running.IsStopping || running.LacksSocket(site.Files)) return true;
+        if (running.IsStopping || running.LacksSocket(context.Files)) return true;
         var session = await local.GetAsync(cancellationToken);
         return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null || await Limits.HoldUpAsync(session, cancellationToken);
     }

@@ -7,51 +7,51 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Carries out the orders for a primary: to become one, to serve, and to hand over.</summary>
-internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare care, OwnServer own, WorkState state)
+internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, ServerUpkeep upkeep, OwnServer own, WorkState state)
 {
     /// <summary>Enough for the next primary to start.</summary>
-    private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SwitchoverPause = TimeSpan.FromSeconds(1);
 
     /// <summary>A server with much memory takes longer to end. Then the takeover begins meanwhile.</summary>
-    internal static readonly TimeSpan PortPatience = TimeSpan.FromMilliseconds(300);
+    internal static readonly TimeSpan PortTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <summary>After a promotion has failed, the other copies answer first.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(2);
 
     /// <summary>A list is usually in force within milliseconds.</summary>
-    private static readonly TimeSpan ProofPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly FormerServer _former = new(site);
+    private readonly FormerServer _former = new(context);
     private Serve? _unproven;
 
     /// <summary>Is not cancelled, because PostgreSQL does not stop a promotion either.</summary>
     public async Task PromoteAsync(Promote order)
     {
-        if (site.Memory.Stored.Used == order.Entry) return;
+        if (context.Memory.Stored.Used == order.Entry) return;
         if (own.Server.Running is not { IsPrimary: false } || own.Origin.LacksSignal) _ = await own.ReachSilenceAsync(order, CancellationToken.None);
-        if (order.History is [.., var promoted] && promoted.Copy != site.Memory.Stored.Name) return;
+        if (order.History is [.., var promoted] && promoted.Copy != context.Memory.Stored.Name) return;
         state.Progress = state.Progress with { IsPromoting = true };
-        var log = new ServerLog(site.Files);
+        var log = new ServerLog(context.Files);
         try
         {
-            site.Memory.Use(order.Entry);
-            site.Memory.Follow(order.Loss);
-            if (TablespaceLink.WhyLacking(site.Files) is { } why) throw new DatabaseException(why);
-            var promotion = new StandbyPromotion(own.Server, own.Settings, own.Limits);
+            context.Memory.Use(order.Entry);
+            context.Memory.Follow(order.Loss);
+            if (TablespaceLink.WhyLacking(context.Files) is { } why) throw new DatabaseException(why);
+            var promotion = new ReplicaPromotion(own.Server, own.Settings, own.Limits);
             var session = own.Running.IsReady ? await local.GetAsync(CancellationToken.None) : null;
-            await care.Archive.PromoteAsync(order, session, () => session is null
+            await upkeep.Archive.PromoteAsync(order, session, () => session is null
                 ? promotion.RunClosedAsync(own.Closed, local, order.List, CancellationToken.None)
                 : promotion.RunAsync(session, order.List, CancellationToken.None));
             if (order.History is [.., var last] && own.Origin.HasBegunEarly(last.From)) await own.StopAtOnceAsync();
-            site.Memory.SetRunByHand(false);
+            context.Memory.SetRunByHand(false);
         }
         catch (DatabaseException e)
         {
             var reason = state.RecentPromotionFailure.Reason = log.Reason() ?? e.Message;
             state.FailedPromotion = $"its promotion has failed: {reason}";
             state.KeepOnlyFailedPromotion();
-            site.Notice($"{site.Database}: {state.FailedPromotion}");
-            state.Pause = (site.Time.GetTimestamp(), FailurePause);
+            context.Notice($"{context.Database}: {state.FailedPromotion}");
+            state.Pause = (context.Time.GetTimestamp(), FailurePause);
             throw;
         }
         finally
@@ -60,24 +60,24 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         }
     }
 
-    public async Task HandOverAsync(HandOver order, CancellationToken cancellationToken)
+    public async Task SwitchOverAsync(SwitchOver order, CancellationToken cancellationToken)
     {
         var session = await local.GetAsync(cancellationToken);
         // The standbys report that only at their next look.
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why) throw new DatabaseException(why);
-        var handover = new PrimaryHandover(session, own.Running.Id, order.To)
+        var handover = new PrimarySwitchover(session, own.Running.Id, order.To)
         {
-            Commands = site.Moves,
-            Time = site.Time,
+            Commands = context.Moves,
+            Time = context.Time,
         };
         await handover.PrepareAsync(cancellationToken);
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        state.PortClosed = Task.WhenAny(stopped.Task, Task.Delay(PortPatience, site.Time, CancellationToken.None));
-        state.Progress = state.Progress with { IsHandedOver = true };
+        state.PortClosed = Task.WhenAny(stopped.Task, Task.Delay(PortTimeout, context.Time, CancellationToken.None));
+        state.Progress = state.Progress with { IsSwitchedOver = true };
         await own.StopAtOnceAsync();
         stopped.SetResult();
-        care.Archive.NoteStop();
-        state.Pause = (site.Time.GetTimestamp(), HandOverPause);
+        upkeep.Archive.NoteStop();
+        state.Pause = (context.Time.GetTimestamp(), SwitchoverPause);
     }
 
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
@@ -86,26 +86,26 @@ internal sealed class PrimaryOrders(CopySite site, LocalSession local, CopyCare 
         (state.Pause, state.FailedPromotion, state.RecentPromotionFailure.Reason) = (null, null, null);
         state.ClearOrderProblems();
         // A daemon that was killed during the promotion has not put the file back.
-        if (own.Origin.LacksSignal) own.Server.StartsAsStandby();
+        if (own.Origin.LacksSignal) own.Server.StartsAsReplica();
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
         own.EndOverrides();
-        await care.LetNodesInAsync(session, cancellationToken);
-        if (site.Slots().Logical) await care.Slots.ServeAsync(order.List, session, cancellationToken);
-        var proof = new ListProof(site.Files, own.Settings).EnforceAsync(own.Running, session, order.List, cancellationToken);
-        await ((Task)proof.WaitAsync(ProofPatience, site.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await upkeep.LetNodesInAsync(session, cancellationToken);
+        if (context.Slots().Logical) await upkeep.Slots.ServeAsync(order.List, session, cancellationToken);
+        var proof = new ListProof(context.Files, own.Settings).EnforceAsync(own.Running, session, order.List, cancellationToken);
+        await ((Task)proof.WaitAsync(ProofTimeout, context.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of standbys; see whether its checkpointer hangs on the disk");
         var since = await proof;
         state.ClearOrderProblems();
         _former.Forget();
         // Failback waits for the proof of the list, and takes that report as complete.
-        await care.Archive.CheckBacklogAsync(session, cancellationToken);
+        await upkeep.Archive.CheckBacklogAsync(session, cancellationToken);
         state.Progress = state.Progress with { List = order.List, InForceSince = since };
         // A second promotion in this segment would rename it, and a consumer that still needs it could never go on.
-        if (site.Memory.Stored.IsPromoting && !site.Slots().Physical.IsEmpty)
+        if (context.Memory.Stored.IsPromoting && !context.Slots().Physical.IsEmpty)
             await session.AskAsync("select pg_switch_wal()", cancellationToken);
-        site.Memory.EndPromotion();
+        context.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
-        var look = await ServerFacts.TakeAsync(session, null, site.Receiver, cancellationToken);
+        var look = await ServerFacts.TakeAsync(session, null, context.Receiver, cancellationToken);
         if (look.CheckpointTimeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
     }
 

@@ -9,7 +9,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>What a running server shows about its WAL.</summary>
 /// <param name="End">End of the WAL on its disk; default: a standby that does not stream does not show it.</param>
-/// <param name="Known">End of a record on its disk, see <see cref="CopyMemory"/>.</param>
+/// <param name="Known">End of a record on its disk, see <see cref="StoredReplica"/>.</param>
 /// <param name="IsStreaming">It receives WAL from that server.</param>
 /// <param name="Replayed">End of the WAL that queries see.</param>
 /// <param name="PrimaryEnd">End of the WAL of the server that a standby receives from; null: it receives none.</param>
@@ -41,7 +41,7 @@ internal sealed record ServerFacts(
     /// <summary>A primary: timeline of its last checkpoint.</summary>
     public int CheckpointTimeline { get; private init; }
 
-    /// <summary>Of a <see cref="ClosedStandby"/>, which shows nothing itself.</summary>
+    /// <summary>Of a <see cref="ClosedReplica"/>, which shows nothing itself.</summary>
     public static ServerFacts OfClosed(WalEnd end) =>
         new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
 
@@ -70,7 +70,7 @@ internal sealed record ServerFacts(
 
     /// <returns>For each connection of a standby: its name, the end of the WAL on its disk, and whether it has caught up.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<(string Copy, long Flushed, bool IsStreaming, bool IsAwaited)[]> StandbysAsync(
+    public static async Task<(string Copy, long Flushed, bool IsStreaming, bool IsAwaited)[]> ReplicasAsync(
         DatabaseSession session, CancellationToken cancellationToken) =>
     [
         .. from row in await session.AskAsync(Senders, cancellationToken)

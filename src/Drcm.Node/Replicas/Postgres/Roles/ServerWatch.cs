@@ -12,7 +12,7 @@ internal sealed record ServerAnswer(ServerFacts Facts, ImmutableArray<string> Fl
 
 /// <summary>Looks at the running server for reports, and notices when it hangs: it answers no query or no new session, or writes no WAL.
 /// An error is an answer.</summary>
-internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
+internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 {
     /// <summary>A longer wait is unusual even for a busy server. One look counts for this time at most, so it takes two.</summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
@@ -29,7 +29,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     /// <summary>The first message of a client that asks for TLS. A new process answers it, and no login follows.</summary>
     private static readonly byte[] Knock = [0, 0, 0, 8, 4, 210, 22, 47];
 
-    private readonly LocalSession _session = new(site.Files);
+    private readonly LocalSession _session = new(context.Files);
     private readonly CancellationTokenSource _end = new();
     private Task<ServerAnswer?>? _open;
     private Task _knock = Task.CompletedTask;
@@ -39,14 +39,14 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     private long _lookedAt;
     private TimeSpan _silence;
     private long? _lateAt;
-    private StalledStandbys _standbys = new();
-    private long _standbysAt;
-    private StandingWal _wal = new(site.Time);
+    private StalledReplicas _replicas = new();
+    private long _replicasAt;
+    private StalledWal _wal = new(context.Time);
     private SyncList _list = SyncList.Nobody;
 
-    public bool IsHung => _silence >= site.HungAfter();
+    public bool IsHung => _silence >= context.HungAfter();
 
-    public bool IsLate => _lateAt is { } at && site.Time.GetElapsedTime(at) < LateFor;
+    public bool IsLate => _lateAt is { } at && context.Time.GetElapsedTime(at) < LateFor;
 
     /// <summary>The last look has got no answer yet.</summary>
     public bool IsAsking => _open is { IsCompleted: false };
@@ -59,30 +59,30 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
 
     /// <returns>Null: drcm's server does not run, or is about to start or to stop.</returns>
     public async Task<ServerAnswer?> AskServerAsync(
-        Postmaster? server, CopyProgress progress, CancellationToken cancellationToken)
+        Postmaster? server, OrderProgress progress, CancellationToken cancellationToken)
     {
         if (server != _server)
         {
-            (_server, _last, _silence, _knock, _standbys, Stalled) = (server, null, TimeSpan.Zero, Task.CompletedTask, new(), []);
-            (_lateAt, Late, _wal) = (null, [], new(site.Time));
+            (_server, _last, _silence, _knock, _replicas, Stalled) = (server, null, TimeSpan.Zero, Task.CompletedTask, new(), []);
+            (_lateAt, Late, _wal) = (null, [], new(context.Time));
         }
         if (server is null) return null;
-        if (_knock.IsCompleted && site.Time.GetElapsedTime(_knockedAt) >= KnockInterval)
-            (_knock, _knockedAt) = (KnockAsync(server), site.Time.GetTimestamp());
+        if (_knock.IsCompleted && context.Time.GetElapsedTime(_knockedAt) >= KnockInterval)
+            (_knock, _knockedAt) = (KnockAsync(server), context.Time.GetTimestamp());
         // An answer that comes late is about an earlier order.
         var isNew = _open is null or { IsCompleted: true };
         if (isNew) _open = AskAsync(progress);
-        await ((Task)_open!.WaitAsync(Step, site.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)_open!.WaitAsync(Step, context.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        Count(isSilent: !_open.IsCompleted || _wal.IsStuck || (!_knock.IsCompleted && site.Time.GetElapsedTime(_knockedAt) > Step));
-        if (_silence > LateAfter) _lateAt = site.Time.GetTimestamp();
+        Count(isSilent: !_open.IsCompleted || _wal.IsStuck || (!_knock.IsCompleted && context.Time.GetElapsedTime(_knockedAt) > Step));
+        if (_silence > LateAfter) _lateAt = context.Time.GetTimestamp();
         if (_open.IsCompleted && await _open is { } answer)
         {
-            _last = (answer.Facts, site.Time.GetTimestamp());
+            _last = (answer.Facts, context.Time.GetTimestamp());
             return isNew ? answer : new ServerAnswer(answer.Facts with { IsStreaming = false }, []);
         }
         // A busy server may refuse a session, or answer late, and still serves clients.
-        if (_last is { } last && site.Time.GetElapsedTime(last.At) < site.LostAfter)
+        if (_last is { } last && context.Time.GetElapsedTime(last.At) < context.LostAfter)
             return new ServerAnswer(last.Facts, []);
         var facts = new ServerFacts(server.IsPrimary, _last?.Facts.End ?? default, default, false, 0, null);
         return server.IsReady ? new ServerAnswer(facts, []) : null;
@@ -97,39 +97,39 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
     }
 
     /// <summary>A pause of the whole host is no silence of a server.</summary>
-    private TimeSpan Watched(long since) => site.Time.GetElapsedTime(since) is var passed && passed < 2 * Step ? passed : 2 * Step;
+    private TimeSpan Watched(long since) => context.Time.GetElapsedTime(since) is var passed && passed < 2 * Step ? passed : 2 * Step;
 
-    private void Count(bool isSilent) => (_silence, _lookedAt) = (isSilent ? _silence + Watched(_lookedAt) : TimeSpan.Zero, site.Time.GetTimestamp());
+    private void Count(bool isSilent) => (_silence, _lookedAt) = (isSilent ? _silence + Watched(_lookedAt) : TimeSpan.Zero, context.Time.GetTimestamp());
 
     /// <returns>Null: the answer is an error.</returns>
-    private async Task<ServerAnswer?> AskAsync(CopyProgress progress)
+    private async Task<ServerAnswer?> AskAsync(OrderProgress progress)
     {
         var end = _end.Token;
         try
         {
             var session = await OpenAsync(end);
-            var look = await ServerFacts.TakeAsync(session, progress.Followed, site.Receiver, end);
+            var look = await ServerFacts.TakeAsync(session, progress.Followed, context.Receiver, end);
             await _wal.CheckAsync(session, look, end);
             // Commits still wait for the last list while the primary hands over.
             if (progress.InForceSince is not null || !look.IsPrimary) _list = progress.List;
             if (!look.IsPrimary) return new ServerAnswer(look, []);
-            var heard = _standbys.IsNew ? await site.HeardCopies().WaitAsync(end) : [];
-            var standbys = await ServerFacts.StandbysAsync(session, end);
-            var flushed = standbys.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
-            if (_standbys.IsNew)
+            var heard = _replicas.IsNew ? await context.ReplicaReports().WaitAsync(end) : [];
+            var replicas = await ServerFacts.ReplicasAsync(session, end);
+            var flushed = replicas.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
+            if (_replicas.IsNew)
             {
-                _standbys.Doubt(flushed.ExceptBy(standbys.Where(s => s.IsAwaited).Select(s => s.Copy), s => s.Key));
+                _replicas.Doubt(flushed.ExceptBy(replicas.Where(s => s.IsAwaited).Select(s => s.Copy), s => s.Key));
                 // The server drops the connection of a hung standby before that one notices.
-                var streaming = heard.Where(copy => copy.Receipt == WalReceipt.Streaming).Select(copy => copy.Copy);
-                _standbys.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
+                var streaming = heard.Where(copy => copy.Receipt == StreamState.Streaming).Select(copy => copy.Copy);
+                _replicas.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
             }
-            (Stalled, _standbysAt) = (_standbys.After(Watched(_standbysAt), site.HungAfter(), _list, look.End.Position, flushed), site.Time.GetTimestamp());
-            Late = _standbys.Late;
-            return new ServerAnswer(look, [.. progress.List.Copies.Where(copy => standbys.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince))]);
+            (Stalled, _replicasAt) = (_replicas.After(Watched(_replicasAt), context.HungAfter(), _list, look.End.Position, flushed), context.Time.GetTimestamp());
+            Late = _replicas.Late;
+            return new ServerAnswer(look, [.. progress.List.Copies.Where(copy => replicas.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince))]);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
-            _wal = new(site.Time);
+            _wal = new(context.Time);
             return null;
         }
     }
@@ -154,7 +154,7 @@ internal sealed class ServerWatch(CopySite site) : IAsyncDisposable
         var end = _end.Token;
         try
         {
-            EndPoint door = server.Address.Length > 0 && server.LacksSocket(site.Files)
+            EndPoint door = server.Address.Length > 0 && server.LacksSocket(context.Files)
                 ? new IPEndPoint(IPAddress.TryParse(server.Address, out var address) ? address : IPAddress.Loopback, server.Port)
                 : new UnixDomainSocketEndPoint(server.SocketFile);
             using var socket = new Socket(door.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);

@@ -7,13 +7,13 @@ using Drcm.Node.Replicas.Postgres.Settings;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Tries lines of cm.cfg on the server of this node. If they fail, the former ones return.</summary>
-internal sealed class SettingsTrial(CopySite site)
+internal sealed class SettingsTrial(ReplicaContext context)
 {
     /// <summary>Lines that were found wrong without a reload may only have met an error in another file.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(30);
 
     /// <summary>A server reads its files within milliseconds.</summary>
-    private static readonly TimeSpan ReloadPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(20);
 
@@ -23,8 +23,8 @@ internal sealed class SettingsTrial(CopySite site)
 
     public const string DigestInUse = $"select coalesce(current_setting('{SharedSettings.DigestName}', true), '')";
 
-    private readonly DatabaseSettings _files = new(site.Files, site.Nodes, site.Settings, site.Tls);
-    private readonly DatabaseServer _server = new(site.Files);
+    private readonly DatabaseSettings _files = new(context.Files, context.Nodes, context.Settings, context.Tls);
+    private readonly DatabaseServer _server = new(context.Files);
 
     /// <summary>Checks all files with these lines, has the server read them, and opens a new session.</summary>
     /// <returns>Null: the server uses them.</returns>
@@ -33,7 +33,7 @@ internal sealed class SettingsTrial(CopySite site)
     public async Task<RefusedSettings?> RunAsync(
         SharedSettings lines, DatabaseSession session, CancellationToken cancellationToken)
     {
-        var (memory, isReloaded) = (site.Settings, false);
+        var (memory, isReloaded) = (context.Settings, false);
         memory.OnTrial = lines;
         try
         {
@@ -41,7 +41,7 @@ internal sealed class SettingsTrial(CopySite site)
             if (await WhyNotReadAsync(session, cancellationToken) is { } wrong)
                 return new RefusedSettings(lines.Digest, wrong, MonotonicClock.Now + RetryPause);
             isReloaded = true;
-            var log = new ServerLog(site.Files);
+            var log = new ServerLog(context.Files);
             _server.Reload();
             if ((await WhyNoSessionAsync(lines, cancellationToken) ?? log.WhyNoTls()) is { } why)
                 return new RefusedSettings(lines.Digest, why);
@@ -61,7 +61,7 @@ internal sealed class SettingsTrial(CopySite site)
     /// <exception cref="IOException">The disk refuses.</exception>
     public async Task StartAsync(Func<Task> start)
     {
-        var memory = site.Settings;
+        var memory = context.Settings;
         try
         {
             await start();
@@ -69,7 +69,7 @@ internal sealed class SettingsTrial(CopySite site)
         }
         catch (DatabaseException e)
         {
-            var (kept, wanted) = (memory.Kept, site.WantedSettings());
+            var (kept, wanted) = (memory.Kept, context.WantedSettings());
             SharedSettings[] others = [wanted, kept.Loaded, kept.Started with { Access = kept.Accepted.Access }];
             foreach (var lines in others.Except([kept.Accepted]).Where(l => l.Digest != memory.Refused?.Digest))
             {
@@ -77,7 +77,7 @@ internal sealed class SettingsTrial(CopySite site)
                 (memory.Kept, memory.OfStart) = (kept with { Accepted = lines, Loaded = lines }, lines);
                 if (lines == wanted) return;
                 memory.Refused = new RefusedSettings(wanted.Digest, e.Message);
-                site.Notice($"{site.Database}: PostgreSQL runs with its former settings, because {e.Message}");
+                context.Notice($"{context.Database}: PostgreSQL runs with its former settings, because {e.Message}");
                 return;
             }
             _ = BestEffort.Do(() => _files.WriteIncluded());
@@ -87,7 +87,7 @@ internal sealed class SettingsTrial(CopySite site)
 
     private async Task<bool> StartsAsync(SharedSettings lines, Func<Task> start)
     {
-        site.Settings.OnTrial = lines;
+        context.Settings.OnTrial = lines;
         try
         {
             _ = _files.WriteIncluded();
@@ -100,7 +100,7 @@ internal sealed class SettingsTrial(CopySite site)
         }
         finally
         {
-            site.Settings.OnTrial = null;
+            context.Settings.OnTrial = null;
         }
     }
 
@@ -108,14 +108,14 @@ internal sealed class SettingsTrial(CopySite site)
     {
         try
         {
-            var programs = new DatabasePrograms(site.Files);
+            var programs = new DatabasePrograms(context.Files);
             _ = await programs.ReadOwnSettingAsync("port", cancellationToken);
             await programs.CheckSharedAsync(cancellationToken);
         }
         catch (DatabaseException e)
         {
             // The line in drcm's own file would not help an administrator.
-            return e.Message.Split($" in file \"{site.Files.SharedSettings}\"")[0];
+            return e.Message.Split($" in file \"{context.Files.SharedSettings}\"")[0];
         }
         return await session.OneAsync(BadAccess, cancellationToken) is { } error ? $"pg_hba: {error}" : null;
     }
@@ -123,11 +123,11 @@ internal sealed class SettingsTrial(CopySite site)
     private async Task<string?> WhyNoSessionAsync(SharedSettings lines, CancellationToken cancellationToken)
     {
         var server = _server.Running ?? throw new DatabaseException("PostgreSQL does not run");
-        for (var began = site.Time.GetTimestamp(); site.Time.GetElapsedTime(began) < ReloadPatience;)
+        for (var began = context.Time.GetTimestamp(); context.Time.GetElapsedTime(began) < ReloadTimeout;)
         {
             try
             {
-                await using var session = await DatabaseSession.OpenAsync(server, site.Files.Owner, cancellationToken);
+                await using var session = await DatabaseSession.OpenAsync(server, context.Files.Owner, cancellationToken);
                 if (await session.OneAsync(DigestInUse, cancellationToken) == lines.Digest)
                 {
                     return await NeededLibraries.OfSessionsAsync(session, cancellationToken)
@@ -139,7 +139,7 @@ internal sealed class SettingsTrial(CopySite site)
             {
                 return $"a new session fails: {e.Message}";
             }
-            await Task.Delay(AskInterval, site.Time, cancellationToken);
+            await Task.Delay(AskInterval, context.Time, cancellationToken);
         }
         throw new DatabaseException("PostgreSQL does not read its settings");
     }

@@ -5,7 +5,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Notices commits on a primary that wait for a replay (<c>remote_apply</c>). The standbys confirm their WAL,
 /// so none of them leaves the list.</summary>
-internal sealed class UnappliedCommits(CopySite site)
+internal sealed class UnappliedCommits(ReplicaContext context)
 {
     private const string Oldest = """
         select pid || ' ' || query_start from pg_stat_activity
@@ -22,8 +22,8 @@ internal sealed class UnappliedCommits(CopySite site)
     public async Task<string?> FindAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         var commit = await session.OneAsync(Oldest, cancellationToken);
-        if (commit != _oldest.Commit) _oldest = (commit, site.Time.GetTimestamp());
-        return commit is not null && site.Time.GetElapsedTime(_oldest.Since) >= site.HungAfter()
+        if (commit != _oldest.Commit) _oldest = (commit, context.Time.GetTimestamp());
+        return commit is not null && context.Time.GetElapsedTime(_oldest.Since) >= context.HungAfter()
             ? "commits with remote_apply wait, because no standby replays them; end the query that holds it up "
                 + "there, or lower max_standby_streaming_delay"
             : null;

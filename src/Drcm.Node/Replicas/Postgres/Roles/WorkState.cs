@@ -15,7 +15,7 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     private volatile ReplicaProblem[] _ofCheck = [];
 
     /// <summary>Read by reports at any time.</summary>
-    public CopyProgress Progress
+    public OrderProgress Progress
     {
         get;
         set

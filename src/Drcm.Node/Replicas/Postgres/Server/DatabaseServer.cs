@@ -19,12 +19,12 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     internal const int Halt = 19;
 
     /// <summary>After a crash, a server first replays its WAL.</summary>
-    private static readonly TimeSpan StartPatience = TimeSpan.FromHours(1);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromHours(1);
 
     /// <summary>After this time, the postmaster has killed the processes that do not end.</summary>
-    private static readonly TimeSpan QuitPatience = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan QuitTimeout = TimeSpan.FromSeconds(6);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The main process keeps the daemon's protection from the out-of-memory killer, and sessions give it up.</summary>
     private const string OutOfMemory = "PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj";
@@ -38,11 +38,11 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     /// <summary>After its last checkpoint, a server would wait for its archive without a limit. WAL that is not
     /// archived in this time waits for the next start.</summary>
-    public TimeSpan LingerPatience { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan LingerTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     public Postmaster? Running => Postmaster.Of(files);
 
-    /// <summary>Starts the server as a standby, and waits until it accepts sessions or is a <see cref="ClosedStandby"/>.
+    /// <summary>Starts the server as a standby, and waits until it accepts sessions or is a <see cref="ClosedReplica"/>.
     /// <see cref="DatabaseSettings.Write"/> comes first.</summary>
     /// <exception cref="DatabaseException">It did not start. The message has the reason from its log.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => StartAsync([], cancellationToken);
@@ -55,9 +55,9 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         {
             if (TablespaceLink.WhyLacking(files) is { } why) throw new DatabaseException(why);
             await ClearAsync(cancellationToken);
-            CopySlots.RemoveAll(files);
+            ReplicaSlots.RemoveAll(files);
         }
-        StartsAsStandby();
+        StartsAsReplica();
         _ = OverridingSettings.Remove(files, notice);
         await AroundStart(() => StartWithNeedsAsync(settings, cancellationToken));
     }
@@ -90,7 +90,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     /// <summary>Starts the server with the administrator's files alone.</summary>
     /// <exception cref="DatabaseException">It did not start.</exception>
-    public async Task StartAsSiteAsync(CancellationToken cancellationToken)
+    public async Task StartUnmanagedAsync(CancellationToken cancellationToken)
     {
         if (await WhyNotStartedAsync([], cancellationToken, files.Settings) is { } why) throw new DatabaseException(why);
     }
@@ -98,7 +98,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <summary>The next start is that of a standby, whoever starts the server. PostgreSQL removes the file when it
     /// becomes a primary, and reads it only at the start.</summary>
     /// <exception cref="IOException">Not stored.</exception>
-    public void StartsAsStandby() => files.Owner.Store(files.StandbySignal, "");
+    public void StartsAsReplica() => files.Owner.Store(files.StandbySignal, "");
 
     /// <summary>Has the server read its settings, without a session.</summary>
     public void Reload()
@@ -121,12 +121,12 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         while (Postmaster.Processes(files).Any())
         {
             written = ControlFile.Of(files).IsStopped ? written ?? Time.GetTimestamp() : null;
-            if (written is { } at && Time.GetElapsedTime(at) > LingerPatience)
+            if (written is { } at && Time.GetElapsedTime(at) > LingerTimeout)
             {
                 notice?.Invoke("PostgreSQL has written its data, and is ended: its archive or a reader of WAL hangs");
                 await StopAtOnceAsync();
             }
-            await Task.Delay(LookInterval, Time, cancellationToken);
+            await Task.Delay(PollInterval, Time, cancellationToken);
         }
     }
 
@@ -147,11 +147,11 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         while (Postmaster.Processes(files).ToArray() is { Length: > 0 } left)
         {
             // Without its postmaster, nobody ends a process.
-            if (Running is null || Time.GetElapsedTime(began) > QuitPatience)
+            if (Running is null || Time.GetElapsedTime(began) > QuitTimeout)
             {
                 foreach (var process in left) _ = Posix.Kill(process, Posix.SigKill);
             }
-            await Task.Delay(LookInterval, Time);
+            await Task.Delay(PollInterval, Time);
         }
     }
 
@@ -165,15 +165,15 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         string[] options = ["-D", directory, .. raised.Prepend($"config_file={settings ?? files.OwnSettings}").SelectMany(s => (string[])["-c", s])];
         string[] words =
         [
-            "start", "-l", string.Concat(files.Log.Select(c => c is '"' or '$' or '`' or '\\' ? $"\\{c}" : $"{c}")), "-w", "-t", $"{StartPatience.TotalSeconds}",
+            "start", "-l", string.Concat(files.Log.Select(c => c is '"' or '$' or '`' or '\\' ? $"\\{c}" : $"{c}")), "-w", "-t", $"{StartTimeout.TotalSeconds}",
             "-o", string.Join(' ', options.Select(o => $"'{o.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
         ];
-        var site = new ServerEnvironment(files);
-        if (site.Problem is { } problem) notice?.Invoke(problem);
+        var context = new ServerEnvironment(files);
+        if (context.Problem is { } problem) notice?.Invoke(problem);
         try
         {
-            Task LaunchAsync(CancellationToken token) => _programs.RunAsync("pg_ctl", words, StartPatience, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: site.Variables);
-            await (settings is null ? new ClosedStandby(files).StartAsync(LaunchAsync, cancellationToken) : LaunchAsync(cancellationToken));
+            Task LaunchAsync(CancellationToken token) => _programs.RunAsync("pg_ctl", words, StartTimeout, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: context.Variables);
+            await (settings is null ? new ClosedReplica(files).StartAsync(LaunchAsync, cancellationToken) : LaunchAsync(cancellationToken));
             // pg_ctl 18 reports success if a standby that was stopped cleanly dies in its start.
             return Running is null ? throw new DatabaseException("PostgreSQL has ended in its start") : null;
         }
@@ -205,7 +205,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     private async Task ClearAsync(CancellationToken cancellationToken)
     {
         await StopAtOnceAsync();
-        while (Postmaster.IsUnreaped(files)) await Task.Delay(LookInterval, Time, cancellationToken);
+        while (Postmaster.IsUnreaped(files)) await Task.Delay(PollInterval, Time, cancellationToken);
         files.Owner.Do(() => File.Delete(Postmaster.FileOf(files)));
     }
 }

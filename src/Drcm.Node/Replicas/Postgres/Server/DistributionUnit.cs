@@ -7,7 +7,7 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// <summary>The systemd unit that would start PostgreSQL at the next boot, and after updates.</summary>
 internal static class DistributionUnit
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     /// <returns>Null: only a running server tells its unit, or the host has no systemd.</returns>
     public static string? Of(PostgresDefinition row) => Of(row.Cluster);
@@ -21,31 +21,31 @@ internal static class DistributionUnit
     public static bool IsMasked(string unit) => new FileInfo($"/etc/systemd/system/{unit}").LinkTarget == "/dev/null";
 
     /// <summary>Only for a unit that drcm has masked.</summary>
-    public static async Task UnmaskAsync(CopySite site, string unit)
+    public static async Task UnmaskAsync(ReplicaContext context, string unit)
     {
         try
         {
             _ = await DatabasePrograms.RunHereAsync(
-                ["systemctl", "unmask", "--", unit], Patience, CancellationToken.None);
+                ["systemctl", "unmask", "--", unit], Timeout, CancellationToken.None);
         }
         catch (DatabaseException e)
         {
-            site.Notice($"{site.Database}: {unit} stays masked: {e.Message}");
+            context.Notice($"{context.Database}: {unit} stays masked: {e.Message}");
         }
     }
 
     /// <exception cref="OperationCanceledException">It may not be masked.</exception>
-    public static async Task MaskAsync(CopySite site, string unit, CancellationToken cancellationToken)
+    public static async Task MaskAsync(ReplicaContext context, string unit, CancellationToken cancellationToken)
     {
         if (IsMasked(unit)) return;
         try
         {
-            _ = await DatabasePrograms.RunHereAsync(["systemctl", "mask", "--", unit], Patience, cancellationToken);
-            site.Notice($"{site.Database}: only drcm starts PostgreSQL from now on, so {unit} is masked; 'systemctl unmask {unit}' undoes that");
+            _ = await DatabasePrograms.RunHereAsync(["systemctl", "mask", "--", unit], Timeout, cancellationToken);
+            context.Notice($"{context.Database}: only drcm starts PostgreSQL from now on, so {unit} is masked; 'systemctl unmask {unit}' undoes that");
         }
         catch (DatabaseException e)
         {
-            site.Notice($"{site.Database}: {unit} cannot be masked, and may start PostgreSQL at boot: {e.Message}");
+            context.Notice($"{context.Database}: {unit} cannot be masked, and may start PostgreSQL at boot: {e.Message}");
         }
     }
 }

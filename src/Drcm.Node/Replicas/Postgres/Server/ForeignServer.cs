@@ -6,19 +6,19 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>A server that somebody else has started: the distribution at boot, or an administrator. It does not read drcm's settings, so
 /// drcm stops it and starts it again.</summary>
-internal sealed class ForeignServer(CopySite site, DatabaseServer server, MaintenanceHold hold)
+internal sealed class ForeignServer(ReplicaContext context, DatabaseServer server, MaintenanceHold hold)
 {
     /// <exception cref="OperationCanceledException">It may still run.</exception>
-    public async Task EndAsync(CopyOrder order, CancellationToken cancellationToken)
+    public async Task EndAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        if (server.Running is not { } running || running.IsOwn(site.Files)) return;
+        if (server.Running is not { } running || running.IsOwn(context.Files)) return;
         hold.RefuseChange();
-        new FormerServer(site).Note(running);
-        if (running.Unit() is { } unit) await DistributionUnit.MaskAsync(site, unit, cancellationToken);
+        new FormerServer(context).Note(running);
+        if (running.Unit() is { } unit) await DistributionUnit.MaskAsync(context, unit, cancellationToken);
         await PrepareStopAsync(running, cancellationToken);
         // An orderly stop would archive a segment of this empty cluster, under a name that the database has, too.
-        if (running.IsPrimary && order.History is [.., var last] && last.Node != site.Self
-            && !StoredData.HasUserData(site.Files))
+        if (running.IsPrimary && order.History is [.., var last] && last.Node != context.Self
+            && !StoredData.HasUserData(context.Files))
             await server.StopAtOnceAsync();
         await server.StopAsync(cancellationToken);
     }
@@ -30,13 +30,13 @@ internal sealed class ForeignServer(CopySite site, DatabaseServer server, Mainte
         if (!running.IsPrimary) return;
         try
         {
-            await using var session = await DatabaseSession.OpenAsync(running, site.Files.Owner, cancellationToken);
+            await using var session = await DatabaseSession.OpenAsync(running, context.Files.Owner, cancellationToken);
             _ = await session.AskAsync("checkpoint", cancellationToken);
-            await site.Unused.AskAsync(site.Files, running, cancellationToken);
+            await context.Unused.AskAsync(context.Files, running, cancellationToken);
         }
         catch (DatabaseException e)
         {
-            site.Notice($"{site.Database}: the server did not answer before its restart: {e.Message}");
+            context.Notice($"{context.Database}: the server did not answer before its restart: {e.Message}");
         }
     }
 }

@@ -7,15 +7,15 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>How PostgreSQL ran on this node before <c>drcm postgres init</c>. The spool has that until the copy first serves, follows or is replaced,
 /// so that all can be put back if the log withdraws the database.</summary>
-internal sealed class FormerServer(CopySite site)
+internal sealed class FormerServer(ReplicaContext context)
 {
     private const string Standby = "standby";
 
     /// <summary>The server may first replay its WAL.</summary>
-    private static readonly TimeSpan StartPatience = TimeSpan.FromHours(1);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromHours(1);
 
-    private readonly DatabaseFiles _files = site.Files;
-    private readonly string _path = $"{site.Memory.Path}@before";
+    private readonly DatabaseFiles _files = context.Files;
+    private readonly string _path = $"{context.Memory.Path}@before";
 
     public bool IsNoted => File.Exists(_path);
 
@@ -46,7 +46,7 @@ internal sealed class FormerServer(CopySite site)
         DatabaseSettings.Remove(_files);
         OverridingSettings.Restore(_files, settings);
         if (role != Standby) _files.Owner.Do(() => File.Delete(_files.StandbySignal));
-        if (unit.Length > 0) _ = await DatabasePrograms.RunHereAsync(["systemctl", "unmask", "--", unit], StartPatience, cancellationToken);
+        if (unit.Length > 0) _ = await DatabasePrograms.RunHereAsync(["systemctl", "unmask", "--", unit], StartTimeout, cancellationToken);
         // One attempt, because the server is the administrator's again.
         Forget();
         try
@@ -54,14 +54,14 @@ internal sealed class FormerServer(CopySite site)
             if (server.Running is null)
             {
                 await (unit.Length > 0
-                    ? DatabasePrograms.RunHereAsync(["systemctl", "restart", "--", unit], StartPatience, cancellationToken)
-                    : server.StartAsSiteAsync(cancellationToken));
+                    ? DatabasePrograms.RunHereAsync(["systemctl", "restart", "--", unit], StartTimeout, cancellationToken)
+                    : server.StartUnmanagedAsync(cancellationToken));
             }
-            site.Notice($"{site.Database}: the database has not begun, and PostgreSQL runs as before, without drcm");
+            context.Notice($"{context.Database}: the database has not begun, and PostgreSQL runs as before, without drcm");
         }
         catch (DatabaseException e)
         {
-            site.Notice($"{site.Database}: the database has not begun, and its files are as before, but PostgreSQL does not start without drcm either: {e.Message}");
+            context.Notice($"{context.Database}: the database has not begun, and its files are as before, but PostgreSQL does not start without drcm either: {e.Message}");
         }
     }
 }

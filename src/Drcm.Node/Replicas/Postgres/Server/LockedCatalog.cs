@@ -7,11 +7,11 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// Sessions wait until it gets more WAL or is promoted, also after a restart.</summary>
 internal static class LockedCatalog
 {
-    /// <summary>With this setting, the server is a <see cref="ClosedStandby"/>.</summary>
+    /// <summary>With this setting, the server is a <see cref="ClosedReplica"/>.</summary>
     public const string NoSessions = "hot_standby=off";
 
     /// <summary>Falling silent usually takes some milliseconds.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Objects of users begin at this number. Shared catalogs are in no database.</summary>
     private const string Question = """
@@ -33,7 +33,7 @@ internal static class LockedCatalog
         var work = start(end.Token);
         do
         {
-            await ((Task)work.WaitAsync(LookInterval, files.Time, CancellationToken.None))
+            await ((Task)work.WaitAsync(PollInterval, files.Time, CancellationToken.None))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (work.IsCompleted) return await work;
         }

@@ -10,9 +10,9 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <c>config_file</c>. It includes the administrator's file, which stays as it is.</summary>
 /// <param name="nodes">Addresses of the nodes that copy the data; null: none.</param>
 /// <param name="shared">Has the lines of cm.cfg; null: there are none.</param>
-/// <param name="tls">See <see cref="CopySite.Tls"/>; null: nothing is demanded.</param>
+/// <param name="tls">See <see cref="ReplicaContext.Tls"/>; null: nothing is demanded.</param>
 internal sealed class DatabaseSettings(
-    DatabaseFiles files, Func<ImmutableArray<string>>? nodes = null, SettingsMemory? shared = null,
+    DatabaseFiles files, Func<ImmutableArray<string>>? nodes = null, SettingsFile? shared = null,
     Func<TlsDemand?>? tls = null)
 {
     /// <summary>Not on any server: a member of <see cref="MarkedList"/>.</summary>
@@ -151,7 +151,7 @@ internal sealed class DatabaseSettings(
         """;
 
     /// <summary>The limit would also end a slot of the site, whose consumer only pauses.</summary>
-    private bool LimitsSlots(SyncList list) => list.Copies.Any(CopyName.HasSlot) && !Slots().IsAny;
+    private bool LimitsSlots(SyncList list) => list.Copies.Any(ReplicaName.HasSlot) && !Slots().IsAny;
 
     private static string NamesFor(SyncList list) => list.IsNobody ? "" : $"ANY {list.Needed} ({Names(list)})";
 

@@ -21,7 +21,7 @@ internal sealed record ListenAddresses(ImmutableArray<string> Names, string Plac
     /// <summary>A host name may stand for any address of the node, but not <c>localhost</c>.</summary>
     /// <param name="address">Where the other nodes reach the server.</param>
     /// <returns>The remedy; null: they can connect.</returns>
-    public string? WhyNoStandbys(string address) =>
+    public string? WhyNoReplicas(string address) =>
         HasAll(address) || Has(address) || Names.Any(n => n is not ("" or "localhost") && !IsAddress(n))
             ? null
             : $"add {address} to listen_addresses in {Place} and restart PostgreSQL, or no standby connects";

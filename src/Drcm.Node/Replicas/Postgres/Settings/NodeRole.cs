@@ -9,7 +9,7 @@ internal static class NodeRole
     private const int Rounds = 4096;
     private const int SaltBytes = 16;
 
-    /// <summary><c>pg_rewind</c> needs the functions for files, and <see cref="StandbyLikeness"/> the rules.</summary>
+    /// <summary><c>pg_rewind</c> needs the functions for files, and <see cref="ReplicaComparison"/> the rules.</summary>
     private const string IsRight = """
         select 1 from pg_authid where rolname = 'drcm' and rolpassword = $1 and rolcanlogin and rolreplication
           and coalesce(rolvaliduntil, 'infinity') = 'infinity' and rolconnlimit = -1

@@ -12,14 +12,14 @@ internal static class OwnTls
     /// <returns>A clause with the remedy; null: they would, as far as is known.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<string?> WhyRefusedAsync(
-        CopySite site, DatabaseSession own, CancellationToken cancellationToken)
+        ReplicaContext context, DatabaseSession own, CancellationToken cancellationToken)
     {
-        if (site.Tls() is null) return null;
+        if (context.Tls() is null) return null;
         if (await own.OneAsync("show ssl", cancellationToken) == "off") return Off;
         try
         {
-            var self = site.Addresses(site.Self);
-            await using var session = await DatabaseSession.OpenAsync(self, site.Files.Owner, cancellationToken);
+            var self = context.Addresses(context.Self);
+            await using var session = await DatabaseSession.OpenAsync(self, context.Files.Owner, cancellationToken);
             return null;
         }
         catch (DatabaseException e) when (!e.IsTimeout)

@@ -5,7 +5,7 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 
 /// <summary>Ends a pause and a delay of the replay. Such a standby still confirms commits. But a takeover would first
 /// have to replay them all, and it connects to no new primary.</summary>
-internal sealed class ReplayHolds(CopySite site, MaintenanceHold hold)
+internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold hold)
 {
     public const string Delay = "recovery_min_apply_delay";
 
@@ -33,13 +33,13 @@ internal sealed class ReplayHolds(CopySite site, MaintenanceHold hold)
         if (isPaused)
         {
             _ = await session.AskAsync("select pg_wal_replay_resume()", cancellationToken);
-            site.Notice($"{site.Database}: the replay was paused, and continues; drcm allows a pause in maintenance");
+            context.Notice($"{context.Database}: the replay was paused, and continues; drcm allows a pause in maintenance");
         }
         if (isDelayed)
         {
             _ = await session.AskAsync($"alter system reset {Delay}", cancellationToken);
             await DatabaseSettings.ReloadAsync(session, cancellationToken);
-            site.Notice($"{site.Database}: removed from postgresql.auto.conf, because drcm decides it: {Delay}");
+            context.Notice($"{context.Database}: removed from postgresql.auto.conf, because drcm decides it: {Delay}");
         }
     }
 }

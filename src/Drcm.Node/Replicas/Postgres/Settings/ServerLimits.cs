@@ -6,7 +6,7 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// its replay and cannot be promoted. PostgreSQL notes the needed values in <c>pg_control</c> before that.</summary>
 internal sealed class ServerLimits(DatabaseFiles files)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Each setting with its name in the output of <c>pg_controldata</c>.</summary>
     private static readonly (string Name, string Label)[] All =
@@ -32,7 +32,7 @@ internal sealed class ServerLimits(DatabaseFiles files)
 
     private async Task<string[]> BelowAsync(Func<string, Task<string?>> valueOf, CancellationToken cancellationToken)
     {
-        var lines = (await new DatabasePrograms(files).RunAsync("pg_controldata", ["-D", files.Data], Patience, cancellationToken)).Split('\n');
+        var lines = (await new DatabasePrograms(files).RunAsync("pg_controldata", ["-D", files.Data], Timeout, cancellationToken)).Split('\n');
         var low = new List<string>();
         foreach (var (name, label) in All)
         {

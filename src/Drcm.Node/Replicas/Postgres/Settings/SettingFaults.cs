@@ -42,7 +42,7 @@ internal static class SettingFaults
         """;
 
     /// <summary>drcm's own sessions always wait, so the value for clients is read from the files.</summary>
-    private const string Hasty = $"""
+    private const string AsyncCommits = $"""
         select 'set synchronous_commit = on in ' || sourcefile || ':' || sourceline || ', or {LosesRows}'
         from (select * from pg_file_settings where lower(name) = 'synchronous_commit' order by seqno desc limit 1) f where lower(setting) in {DoesNotWait}
         """;
@@ -50,7 +50,7 @@ internal static class SettingFaults
     private const string DoesNotWait = "('off', 'false', 'no', '0', 'local', 'remote_write')";
 
     /// <summary>They are in the data, so only the primary reports them.</summary>
-    private const string HastyRoles = $"""
+    private const string AsyncRoles = $"""
         select '{LosesRows} of ' || concat_ws(' in ', 'role ' || quote_ident(rolname), 'database ' || quote_ident(datname), case when setrole = 0 and setdatabase = 0 then 'all roles' end)
           || ', which has ' || s || '; RESET it'
         from pg_db_role_setting left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase, unnest(setconfig) s
@@ -58,7 +58,7 @@ internal static class SettingFaults
         """;
 
     /// <summary>A subscription has its own value, by default <c>off</c>. No row is sent to it twice.</summary>
-    private const string HastySubscriptions = $"""
+    private const string AsyncSubscriptions = $"""
         select '{LosesRows} of a subscription; in database ' || quote_ident(datname) || ', run ALTER SUBSCRIPTION '
           || quote_ident(subname) || ' SET (synchronous_commit = on)'
         from pg_subscription join pg_database d on d.oid = subdbid
@@ -112,7 +112,7 @@ internal static class SettingFaults
         found.AddRange(await AskAsync(
             session, [BrokenAccess, Lowered, Overridden, Tablespaces], ProblemEffects.None, cancellationToken));
         if (address is not null
-            && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoStandbys(address) is { } deaf)
+            && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoReplicas(address) is { } deaf)
             found.Add(new(ProblemCode.Settings, ProblemEffects.RefusesReplicas, deaf));
         return [.. found];
     }
@@ -133,7 +133,7 @@ internal static class SettingFaults
     public static Task<List<ReplicaProblem>> OfCommitsAsync(
         DatabaseSession session, CancellationToken cancellationToken) =>
         AskAsync(
-            session, [Hasty, HastyRoles, HastySubscriptions], ProblemEffects.AsynchronousCommits, cancellationToken);
+            session, [AsyncCommits, AsyncRoles, AsyncSubscriptions], ProblemEffects.AsynchronousCommits, cancellationToken);
 
     private static async Task<List<ReplicaProblem>> AskAsync(
         DatabaseSession session, string[] queries, ProblemEffects effect, CancellationToken cancellationToken)

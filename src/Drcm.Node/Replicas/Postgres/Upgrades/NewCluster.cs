@@ -8,7 +8,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
 /// <summary>An empty cluster of the new version, with copies of the administrator's files.</summary>
-internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders folders)
+internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, OwnFolders folders)
 {
     /// <summary>From this version on, <c>initdb</c> switches checksums on.</summary>
     private const int FirstWithChecksums = 18;
@@ -20,9 +20,9 @@ internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders
         from pg_database where datname = 'template0'
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
-    private readonly DatabaseFiles _former = site.Files;
+    private readonly DatabaseFiles _former = context.Files;
 
     /// <returns>Its files, with drcm's settings; and the role that has created both clusters.</returns>
     /// <exception cref="DatabaseException">It cannot be made, or would not start.</exception>
@@ -41,22 +41,22 @@ internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders
             .. File.GetUnixFileMode(_former.Data).HasFlag(UnixFileMode.GroupRead) ? ["-g"] : (string[])[],
         ];
         var programs = new DatabasePrograms(_former with { Programs = DatabaseSearch.ProgramsOf(places.Version) });
-        _ = await programs.RunAsync("initdb", words, Patience, cancellationToken);
+        _ = await programs.RunAsync("initdb", words, Timeout, cancellationToken);
         if (places.IsOfDebian) Make(places.Settings, places.FormerSettings);
-        _former.Owner.Do(CopySettings);
+        _former.Owner.Do(ReplicaSettings);
         return (await CheckedAsync(cancellationToken), facts[0]!);
     }
 
     /// <summary>Entries of the data directory that the new cluster does not get, such as many logs.</summary>
     public string[] LeftOut()
     {
-        var entries = new SiteEntries(_former);
+        var entries = new UserFiles(_former);
         return _former.Owner.Read<string[]>(() => [.. entries.All.Where(e => !entries.IsSmall(e)).Select(e => e.Name)]);
     }
 
     /// <summary>Stores drcm's settings for a server that receives nothing.</summary>
-    public static void WriteSettings(CopySite site, DatabaseFiles files) =>
-        new DatabaseSettings(files, site.Nodes, site.Settings, site.Tls).Write("", SyncList.Closed);
+    public static void WriteSettings(ReplicaContext context, DatabaseFiles files) =>
+        new DatabaseSettings(files, context.Nodes, context.Settings, context.Tls).Write("", SyncList.Closed);
 
     private void Make(string folder, string model)
     {
@@ -76,9 +76,9 @@ internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders
         _former.Owner.Do(() => File.SetUnixFileMode(folder, File.GetUnixFileMode(folder) | enter));
     }
 
-    private void CopySettings()
+    private void ReplicaSettings()
     {
-        var entries = new SiteEntries(_former);
+        var entries = new UserFiles(_former);
         // Debian has these elsewhere.
         foreach (var name in (string[])["postgresql.conf", "pg_hba.conf", "pg_ident.conf"])
             File.Delete(Path.Combine(places.Data, name));
@@ -94,7 +94,7 @@ internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders
         {
             var path = Path.Combine(folder, entry.Name);
             File.Delete(path);
-            SiteEntries.Copy(entry, path);
+            UserFiles.Copy(entry, path);
             CloseKeys(entry, path);
         }
         // What a link leads to is the administrator's.
@@ -134,7 +134,7 @@ internal sealed class NewCluster(CopySite site, UpgradePlaces places, OwnFolders
         var data = files.Data;
         if (data == FileFacts.RealPath(places.Data))
         {
-            WriteSettings(site, files);
+            WriteSettings(context, files);
             try
             {
                 data = await new DatabasePrograms(files).ReadOwnSettingAsync("data_directory", cancellationToken);

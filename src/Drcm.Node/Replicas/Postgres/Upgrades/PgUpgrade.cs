@@ -29,8 +29,8 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
     private const string KeepsWal = "-c archive_command=";
 
     /// <summary>The time grows with the number of tables.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromHours(12);
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromHours(12);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The statements that bring extensions up to date, after <see cref="RunAsync"/>.</summary>
     public string[] ExtensionUpdates => LinesOf(former.Owner.TextOf(Path.Combine(work, "update_extensions.sql")));
@@ -50,7 +50,7 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
         while (ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, work)).ToArray() is [_, ..] left)
         {
             foreach (var process in left) _ = Posix.Kill(process.Id, Posix.SigKill);
-            await Task.Delay(LookInterval, next.Time);
+            await Task.Delay(PollInterval, next.Time);
         }
         await new DatabaseServer(next).StopAtOnceAsync();
     }
@@ -77,7 +77,7 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
         try
         {
             _ = await new DatabasePrograms(next).RunAsync(
-                "/usr/bin/env", words, Patience, cancellationToken, text => said.Append(text),
+                "/usr/bin/env", words, Timeout, cancellationToken, text => said.Append(text),
                 ofOwner: new ServerEnvironment(next).Variables);
         }
         catch (DatabaseException e)

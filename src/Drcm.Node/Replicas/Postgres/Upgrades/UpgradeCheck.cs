@@ -10,7 +10,7 @@ namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
 /// <summary>What a node can tell about an upgrade without changing anything.</summary>
 /// <param name="own">Folders that an earlier attempt has left.</param>
-internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolders own)
+internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places, OwnFolders own)
 {
     private const string ByHand = "upgrade by hand, as the manual describes";
 
@@ -44,7 +44,7 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
         order by oid limit 1
         """;
 
-    private static readonly TimeSpan VersionPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The first pgBackRest that knows each version of PostgreSQL.</summary>
     private static readonly ImmutableDictionary<int, Version> Backups = new Dictionary<int, Version>
@@ -52,38 +52,38 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
         [14] = new(2, 35), [15] = new(2, 41), [16] = new(2, 47), [17] = new(2, 53, 1), [18] = new(2, 55),
     }.ToImmutableDictionary();
 
-    private readonly DatabaseFiles _files = site.Files;
+    private readonly DatabaseFiles _files = context.Files;
 
     /// <exception cref="DatabaseException">It cannot be upgraded. The message has the remedy.</exception>
     public async Task<UpgradeFacts> RunAsync(CancellationToken cancellationToken)
     {
         if (places.Version <= _files.Version)
-            throw new DatabaseException($"{site.Cluster} has PostgreSQL {_files.Version}; name a higher version");
+            throw new DatabaseException($"{context.Cluster} has PostgreSQL {_files.Version}; name a higher version");
         if (WhyNotPlaced() is { } why) throw new DatabaseException(why);
         await using var local = new LocalSession(_files);
         var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(Question, cancellationToken))[0];
-        var (isStandby, archives) = (facts[1] == "t", facts[2] == "t");
-        var backups = archives ? await PgBackRest.FindAsync(site, cancellationToken) : null;
-        var bytes = isStandby ? long.Parse(facts[0]!, CultureInfo.InvariantCulture) : 0;
+        var (isReplica, archives) = (facts[1] == "t", facts[2] == "t");
+        var backups = archives ? await PgBackRest.FindAsync(context, cancellationToken) : null;
+        var bytes = isReplica ? long.Parse(facts[0]!, CultureInfo.InvariantCulture) : 0;
         var problem = WhyTooOld(backups is null ? "" : await backups.VersionAsync(cancellationToken), places.Version)
             ?? await WhyNoProgramsAsync(cancellationToken)
-            ?? (isStandby ? null : await WhyChangesMissedAsync(local, cancellationToken))
-            ?? (isStandby ? null : await WhyRowsLostAsync(local, cancellationToken))
-            ?? BaseBackup.WhyNoRoom(Above, bytes, isStandby ? "the data" : "the catalogs");
+            ?? (isReplica ? null : await WhyChangesMissedAsync(local, cancellationToken))
+            ?? (isReplica ? null : await WhyRowsLostAsync(local, cancellationToken))
+            ?? BaseBackup.WhyNoRoom(Above, bytes, isReplica ? "the data" : "the catalogs");
         if (problem is not null) throw new DatabaseException(problem);
         var archive = !archives ? null
             : backups is null ? "the WAL of the new version begins with timeline 1 again, and needs an empty archive."
             : $"the archive refuses WAL until pg1-path is {places.Data}, and you have run pgbackrest stanza-upgrade.";
         string?[] warnings =
         [
-            archive, isStandby || facts[3] is null ? null : $"these replication slots may be lost: {facts[3]}.",
+            archive, isReplica || facts[3] is null ? null : $"these replication slots may be lost: {facts[3]}.",
             .. RowsWithFormerPlaces,
         ];
         var stages = places.Version < FirstWithStatistics ? "" : " --missing-stats-only";
         string?[] tasks =
         [
             archive is null ? null : $"Do this now: {archive}", "Take a full backup.",
-            site.Slots().Physical.IsEmpty ? null : "Let each consumer of a physical slot, such as Barman, begin anew.",
+            context.Slots().Physical.IsEmpty ? null : "Let each consumer of a physical slot, such as Barman, begin anew.",
             $"Make the statistics on the primary: vacuumdb --all --analyze-in-stages{stages}",
         ];
         return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()]);
@@ -139,7 +139,7 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
 
     /// <summary>They are the same for both versions, so drcm cannot replace the paths in them.</summary>
     private IEnumerable<string> RowsWithFormerPlaces =>
-        from row in site.WantedSettings().Settings
+        from row in context.WantedSettings().Settings
         where places.Adapted(row) != row
         select $"{PostgresSections.NameOf(row)} in cm.cfg names the old cluster; correct it before you delete that.";
 
@@ -165,7 +165,7 @@ internal sealed class UpgradeCheck(CopySite site, UpgradePlaces places, OwnFolde
     {
         var program = Path.Combine(DatabaseSearch.ProgramsOf(places.Version), "pg_upgrade");
         var said = File.Exists(program)
-            ? await DatabasePrograms.RunHereAsync([program, "--version"], VersionPatience, cancellationToken)
+            ? await DatabasePrograms.RunHereAsync([program, "--version"], VersionTimeout, cancellationToken)
             : "";
         return said.Contains($") {places.Version}", StringComparison.Ordinal)
             ? null

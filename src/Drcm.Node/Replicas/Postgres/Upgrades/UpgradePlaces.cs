@@ -9,7 +9,7 @@ namespace Drcm.Node.Replicas.Postgres.Upgrades;
 /// <param name="Version">The new major version.</param>
 internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster, int Version)
 {
-    private static readonly TimeSpan MatchPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The new value for the row.</summary>
     public string Cluster => Renamed(FormerCluster);
@@ -40,7 +40,7 @@ internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster,
         string Pattern(string name) => (name.EndsWith(".pid", StringComparison.Ordinal) ? "" : @"(?<![\w./-])")
             + Regex.Escape(name) + @"(?![\w.-])";
         var any = string.Join('|', names.Keys.OrderByDescending(name => name.Length).Select(Pattern));
-        return Regex.Replace(text, any, match => names[match.Value], RegexOptions.None, MatchPatience);
+        return Regex.Replace(text, any, match => names[match.Value], RegexOptions.None, MatchTimeout);
     }
 
     /// <summary>The last folder that has the name of the version gets the new one. Otherwise the path ends with it.

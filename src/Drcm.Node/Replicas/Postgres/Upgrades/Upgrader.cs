@@ -13,18 +13,18 @@ namespace Drcm.Node.Replicas.Postgres.Upgrades;
 /// <summary>Upgrades PostgreSQL with <c>pg_upgrade</c>. Thread-safe.</summary>
 /// <param name="dataLock">The lock on the data directory, which the orders of the log take too.</param>
 /// <param name="stoppedAfter">The last promotion, if the order to stop is the newest one and is done.</param>
-internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIndex?> stoppedAfter)
+internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, Func<LogIndex?> stoppedAfter)
     : IUpgrader, IAsyncDisposable
 {
     /// <summary>The node of the job may have read of the stop before this one.</summary>
-    private static readonly TimeSpan StopPatience = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>So many statements for extensions are shown.</summary>
     private const int UpdatesMax = 40;
 
-    private readonly DatabaseFiles _files = site.Files;
-    private readonly UpgradeMemory _memory = new(site.Memory);
+    private readonly DatabaseFiles _files = context.Files;
+    private readonly UpgradeStateFile _memory = new(context.Memory);
     private readonly CancellationTokenSource _end = new();
 
     /// <summary>For the new cluster. No order waits for it.</summary>
@@ -35,18 +35,18 @@ internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIn
     private OwnFolders Folders => _memory.FoldersOf(_files.Owner);
 
     public Task<UpgradeFacts> InspectAsync(UpgradeGoal goal) =>
-        MakingAsync(() => new UpgradeCheck(site, PlacesOf(goal), Folders).RunAsync(_end.Token));
+        MakingAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_end.Token));
 
     public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal) => MakingAsync(async () =>
     {
         var places = PlacesOf(goal);
-        var facts = await new UpgradeCheck(site, places, Folders).RunAsync(_end.Token);
+        var facts = await new UpgradeCheck(context, places, Folders).RunAsync(_end.Token);
         await RemoveAsync();
-        var unit = site.Unit is null ? null : DistributionUnit.Of(places.Cluster);
+        var unit = context.Unit is null ? null : DistributionUnit.Of(places.Cluster);
         var masked = unit is null || DistributionUnit.IsMasked(unit) ? "" : unit;
         _memory.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After, Unit: masked));
-        if (masked.Length > 0) await DistributionUnit.MaskAsync(site, masked, _end.Token);
-        var cluster = new NewCluster(site, places, Folders);
+        if (masked.Length > 0) await DistributionUnit.MaskAsync(context, masked, _end.Token);
+        var cluster = new NewCluster(context, places, Folders);
         var (files, role) = await cluster.MakeAsync(_end.Token);
         var program = new PgUpgrade(_files, files, places.Work, role);
         await program.CheckAsync(_end.Token);
@@ -63,19 +63,19 @@ internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIn
             throw new DatabaseException("its daemon has restarted since the checks");
         _prepared = null;
         var running = _running = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-        var began = site.Time.GetTimestamp();
-        while (stoppedAfter() is null && site.Time.GetElapsedTime(began) < StopPatience)
-            await Task.Delay(LookInterval, site.Time, running.Token);
+        var began = context.Time.GetTimestamp();
+        while (stoppedAfter() is null && context.Time.GetElapsedTime(began) < StopTimeout)
+            await Task.Delay(PollInterval, context.Time, running.Token);
         await dataLock.WaitAsync(running.Token);
         try
         {
-            if (stoppedAfter()?.Value != goal.After || site.Memory.Stored.Used.Value != goal.After)
+            if (stoppedAfter()?.Value != goal.After || context.Memory.Stored.Used.Value != goal.After)
                 throw new DatabaseException("the database is not stopped, or has had another primary");
             if (!ControlFile.Of(_files).IsStoppedPrimary) throw new DatabaseException("it has not stopped in order");
             // Rule 7: somebody has put older data in their place since the stop.
-            if (ControlFile.Of(_files).Checkpoint < site.Memory.Stored.Known.Position)
+            if (ControlFile.Of(_files).Checkpoint < context.Memory.Stored.Known.Position)
                 throw new DatabaseException("its data are older than those with which it has served");
-            return await UpgradeAsync(prepared, note with { Copy = site.Memory.NewName() }, running.Token);
+            return await UpgradeAsync(prepared, note with { Copy = context.Memory.NewName() }, running.Token);
         }
         finally
         {
@@ -90,10 +90,10 @@ internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIn
     public Task CancelAsync() => _running?.CancelAsync() ?? Task.CompletedTask;
 
     /// <summary>Removes the new cluster of an upgrade that the completed order has made obsolete.</summary>
-    public async Task RemoveObsoleteAsync(CopyOrder order)
+    public async Task RemoveObsoleteAsync(ReplicaOrder order)
     {
         // A takeover must not wait for the deletion.
-        if (order is StopCopy) await TidyAsync(long.MaxValue);
+        if (order is StopReplica) await TidyAsync(long.MaxValue);
         else if (order is (Serve or Follow) and { History: [.., var last] } && _memory.Note?.After < last.At.Value)
             _ = Task.Run(() => TidyAsync(last.At.Value), CancellationToken.None);
     }
@@ -105,7 +105,7 @@ internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIn
         _making.Release();
     }
 
-    private UpgradePlaces PlacesOf(UpgradeGoal goal) => new(_files, site.Cluster, goal.Version);
+    private UpgradePlaces PlacesOf(UpgradeGoal goal) => new(_files, context.Cluster, goal.Version);
 
     private async Task<T> MakingAsync<T>(Func<Task<T>> work)
     {
@@ -132,11 +132,11 @@ internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIn
         try
         {
             // After a power cut, the missing file must not look like a start by hand (rule 9).
-            site.Memory.Use(site.Memory.Stored.Used);
+            context.Memory.Use(context.Memory.Stored.Used);
             _files.Owner.Do(() => File.Delete(_files.StandbySignal));
-            NewCluster.WriteSettings(site, files);
+            NewCluster.WriteSettings(context, files);
             await prepared.Program.RunAsync(token);
-            new DatabaseServer(files).StartsAsStandby();
+            new DatabaseServer(files).StartsAsReplica();
             DurableFile.FlushDirectory(Path.Combine(_files.Data, "global"));
             isDone = true;
         }
@@ -168,10 +168,10 @@ internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIn
             if (File.Exists(other)) SiblingFolders.Move(other, $"{other}.old");
             if (!File.Exists(control)) SiblingFolders.Move($"{control}.old", control);
         });
-        new DatabaseServer(_files).StartsAsStandby();
-        site.Memory.EndPromotion();
+        new DatabaseServer(_files).StartsAsReplica();
+        context.Memory.EndPromotion();
         _memory.Store(note with { After = 0, Copy = "" });
-        site.Notice($"{site.Database}: the upgrade is undone, and PostgreSQL {_files.Version} continues");
+        context.Notice($"{context.Database}: the upgrade is undone, and PostgreSQL {_files.Version} continues");
     }
 
     /// <param name="promotion">The newest one of the former version.</param>
@@ -201,9 +201,9 @@ internal sealed class Upgrader(CopySite site, SemaphoreSlim dataLock, Func<LogIn
                 await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
             // After an undone pg_upgrade, its tables are those of the former version.
             if (note.After != 0 && Agreement.NameOf(_files with { Data = note.Data }) is not null)
-                site.Safety.SetAside(site.Subject, note.Data, "somebody has used the new cluster of a failed upgrade");
+                context.Safety.SetAside(context.Subject, note.Data, "somebody has used the new cluster of a failed upgrade");
             else Folders.Remove(_ => true);
-            if (note.Unit.Length > 0) await DistributionUnit.UnmaskAsync(site, note.Unit);
+            if (note.Unit.Length > 0) await DistributionUnit.UnmaskAsync(context, note.Unit);
         }
         _memory.Forget();
         return true;

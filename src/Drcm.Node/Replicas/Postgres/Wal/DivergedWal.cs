@@ -8,7 +8,7 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 
 /// <summary>WAL of a former primary that the present one lacks. No replica has confirmed its commits, but somebody may
 /// ask for them: a client that cancels the wait gets no error.</summary>
-internal sealed class DivergedWal(CopySite site)
+internal sealed class DivergedWal(ReplicaContext context)
 {
     /// <summary>Characters of the timeline and of the number in the name of a segment.</summary>
     private const int TimelineChars = 8;
@@ -19,14 +19,14 @@ internal sealed class DivergedWal(CopySite site)
     /// <exception cref="IOException">Not stored.</exception>
     public void Save(WalEnd fork, WalEnd end, string evidence)
     {
-        var files = site.Files;
+        var files = context.Files;
         var segments = new DirectoryInfo(files.Wal).GetFiles()
             .Where(f => f.Name.Length == NameChars && f.Name.All(char.IsAsciiHexDigit) && IsBetween(f, fork, end))
             .ToArray();
         if (segments.Length == 0) return;
-        var folder = KeptData.FolderFor(site, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
+        var folder = KeptData.FolderFor(context, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
         var why = $"it is WAL that the primary lacks, and {evidence}";
-        site.Safety.Retire(site.Subject, folder, why);
+        context.Safety.Retire(context.Subject, folder, why);
         // An earlier attempt has left some.
         var bytes = segments.Where(s => !File.Exists(Path.Combine(folder, s.Name))).Sum(s => s.Length);
         if (DataSafety.WhyNoRoom(Path.GetDirectoryName(folder)!, bytes) is { } full) throw new IOException(full);
@@ -34,7 +34,7 @@ internal sealed class DivergedWal(CopySite site)
         {
             foreach (var segment in segments) CopyDurably(segment.FullName, folder);
         });
-        site.Safety.Retire(site.Subject, folder, why);
+        context.Safety.Retire(context.Subject, folder, why);
     }
 
     /// <summary>The original is removed next, so the copy has to outlast a power cut.</summary>

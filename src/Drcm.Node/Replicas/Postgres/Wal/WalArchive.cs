@@ -6,7 +6,7 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 
 /// <summary>Has each primary archive the WAL that the one before it has left. PostgreSQL takes all that a standby receives for archived, and a former
 /// primary archives nothing more (docs/internals/postgres.md).</summary>
-internal sealed class WalArchive(CopySite site)
+internal sealed class WalArchive(ReplicaContext context)
 {
     /// <summary>A primary that is cut off may archive this many files after its last mark: 1 GB with segments of the usual size.</summary>
     private const int UnsureMax = 64;
@@ -23,13 +23,13 @@ internal sealed class WalArchive(CopySite site)
         """;
 
     /// <summary>After a planned move, the last mark of the former primary arrives within this time.</summary>
-    private static readonly TimeSpan MarkPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MarkTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>A former primary repeats its last mark this long, so that the next one sees it.</summary>
     private static readonly TimeSpan LastMarkTime = TimeSpan.FromSeconds(10);
 
-    private readonly ArchiveMarkFile _file = new($"{site.Memory.Path}@archive");
-    private readonly ArchiveQueue _queue = new(site.Files);
+    private readonly ArchiveMarkFile _file = new($"{context.Memory.Path}@archive");
+    private readonly ArchiveQueue _queue = new(context.Files);
 
     private long? _stoppedAt;
     private long? _promotedAt;
@@ -40,7 +40,7 @@ internal sealed class WalArchive(CopySite site)
     /// <summary>A primary: why backups are at risk, with the remedy; null: they are not.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>See <see cref="CopyReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL until a move is done.</summary>
+    /// <summary>See <see cref="ReplicaReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL until a move is done.</summary>
     public bool IsBehind { get; private set; }
 
     /// <summary>A primary finds out <see cref="IsBehind"/>, and changes nothing.</summary>
@@ -50,7 +50,7 @@ internal sealed class WalArchive(CopySite site)
 
     /// <summary>A standby remembers how far the archive is.</summary>
     /// <exception cref="IOException">Not stored.</exception>
-    public async Task FollowAsync(CopyOrder order, CancellationToken cancellationToken)
+    public async Task FollowAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         (Problem, IsBehind) = (null, false);
         if (IsWithin(_stoppedAt, LastMarkTime) || await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
@@ -67,7 +67,7 @@ internal sealed class WalArchive(CopySite site)
         var isQueued = mark is not null && mark.At != order.Entry && session is not null
             && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
         await promote();
-        _promotedAt = site.Time.GetTimestamp();
+        _promotedAt = context.Time.GetTimestamp();
         if (isQueued) _ = BestEffort.Do(() => Inherit(order, mark));
     }
 
@@ -88,14 +88,14 @@ internal sealed class WalArchive(CopySite site)
             if (former is not null && former.At != own.At) Queue(order, former);
             Inherit(order, former);
         }
-        var (mark, timeline) = (Mark!, TimelineFile.Newest(site.Files));
+        var (mark, timeline) = (Mark!, TimelineFile.Newest(context.Files));
         // The last mark of the former primary may have come after the promotion.
         if (order.History is [.., var before, _] && heard.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last)
         {
-            if (_queue.RemoveArchived(last)) Postmaster.WakeArchiver(site.Files);
+            if (_queue.RemoveArchived(last)) Postmaster.WakeArchiver(context.Files);
             mark = mark with { Doubtful = Left(order, last).Take(last.Unsure).LastOrDefault() };
         }
-        if (refused is not null && _queue.Waits(refused) && _queue.Segments.FileOf(refused) is { } file && mark.Doubts(file, timeline) && !IsWithin(_promotedAt, MarkPatience))
+        if (refused is not null && _queue.Waits(refused) && _queue.Segments.FileOf(refused) is { } file && mark.Doubts(file, timeline) && !IsWithin(_promotedAt, MarkTimeout))
         {
             Store(mark = mark with { GapBefore = timeline }, timeline);
             PassOver(refused, timeline);
@@ -110,29 +110,29 @@ internal sealed class WalArchive(CopySite site)
     /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
     public void NoteStop()
     {
-        if (Mark is not { } mark || mark.At != site.Memory.Stored.Used || ControlFile.Of(site.Files) is not { System: not 0, IsStandby: false }) return;
-        _stoppedAt = site.Time.GetTimestamp();
-        _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(site.Files)));
+        if (Mark is not { } mark || mark.At != context.Memory.Stored.Used || ControlFile.Of(context.Files) is not { System: not 0, IsReplica: false }) return;
+        _stoppedAt = context.Time.GetTimestamp();
+        _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(context.Files)));
     }
 
-    private bool IsWithin(long? since, TimeSpan time) => since is { } at && site.Time.GetElapsedTime(at) < time;
+    private bool IsWithin(long? since, TimeSpan time) => since is { } at && context.Time.GetElapsedTime(at) < time;
 
-    private async Task<ArchiveMark?> NewestAsync(CopyOrder order, CancellationToken cancellationToken) =>
+    private async Task<ArchiveMark?> NewestAsync(ReplicaOrder order, CancellationToken cancellationToken) =>
         ArchiveMark.Newest(order, [Mark, .. await HeardAsync(cancellationToken)]);
 
     private async Task<ArchiveMark?[]> HeardAsync(CancellationToken cancellationToken) =>
-        [.. (await site.HeardCopies().WaitAsync(cancellationToken)).Select(copy => copy.Archive)];
+        [.. (await context.ReplicaReports().WaitAsync(cancellationToken)).Select(copy => copy.Archive)];
 
-    private void Queue(CopyOrder order, ArchiveMark mark)
+    private void Queue(ReplicaOrder order, ArchiveMark mark)
     {
         _ = _queue.RemoveArchived(mark);
         _queue.Add(Left(order, mark));
     }
 
     /// <summary>Stores the first mark of this primary. Until its promotion, PostgreSQL has removed old files even if they were queued.</summary>
-    private void Inherit(CopyOrder order, ArchiveMark? former)
+    private void Inherit(ReplicaOrder order, ArchiveMark? former)
     {
-        var (own, timeline) = (order.History[^1], TimelineFile.Newest(site.Files));
+        var (own, timeline) = (order.History[^1], TimelineFile.Newest(context.Files));
         var first = new ArchiveMark(own.At, 0, default) { Unsure = UnsureMax };
         if (former is null) Store(order.Loss is null && order.History.All(p => p.Node == own.Node) ? first : first with { GapBefore = timeline }, timeline);
         else if (former.At == own.At) _file.Store(former);
@@ -141,7 +141,7 @@ internal sealed class WalArchive(CopySite site)
             var present = _queue.Present();
             var lacking = Left(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
             if (lacking != default)
-                site.Notice($"{site.Database}: the former primary had not archived all WAL up to {_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup");
+                context.Notice($"{context.Database}: the former primary had not archived all WAL up to {_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup");
             // A primary in between may have left no mark.
             var doubtful = Left(order, former).Take(former.At == order.History[^2].At ? former.Unsure : UnsureMax).LastOrDefault();
             Store(first with { Waiting = former.Waiting, Doubtful = doubtful, GapBefore = lacking == default ? former.GapBefore : timeline }, timeline);
@@ -149,10 +149,10 @@ internal sealed class WalArchive(CopySite site)
     }
 
     /// <summary>The files between the mark and the newest promotion, in the order of the archiver.</summary>
-    private IEnumerable<WalEnd> Left(CopyOrder order, ArchiveMark mark)
+    private IEnumerable<WalEnd> Left(ReplicaOrder order, ArchiveMark mark)
     {
         var from = order.History[^1].From;
-        return _queue.From(mark.Waiting, TimelineFile.ForksOf(site.Files, from.Timeline).Add(from)).Where(f => !mark.Covers(f)).OrderBy(f => f.Position > 0);
+        return _queue.From(mark.Waiting, TimelineFile.ForksOf(context.Files, from.Timeline).Add(from)).Where(f => !mark.Covers(f)).OrderBy(f => f.Position > 0);
     }
 
     /// <summary>Many commands refuse a file that the archive has. PostgreSQL would never stop trying it, and archive nothing after it. Nobody knows whether
@@ -160,13 +160,13 @@ internal sealed class WalArchive(CopySite site)
     private void PassOver(string refused, int timeline)
     {
         const string reason = "the archive has refused this WAL, and may not have all of it";
-        var folder = KeptData.FolderFor(site, $"{KeptData.Unarchived}{timeline}");
-        site.Safety.SetAside(site.Subject, folder, reason);
-        site.Files.Owner.Do(() => DivergedWal.CopyDurably(Path.Combine(site.Files.Wal, refused), folder));
-        site.Safety.SetAside(site.Subject, folder, reason);
+        var folder = KeptData.FolderFor(context, $"{KeptData.Unarchived}{timeline}");
+        context.Safety.SetAside(context.Subject, folder, reason);
+        context.Files.Owner.Do(() => DivergedWal.CopyDurably(Path.Combine(context.Files.Wal, refused), folder));
+        context.Safety.SetAside(context.Subject, folder, reason);
         _queue.Remove(refused);
-        Postmaster.WakeArchiver(site.Files);
-        site.Notice($"{site.Database}: the archive refuses {refused}, which the former primary may have archived. "
+        Postmaster.WakeArchiver(context.Files);
+        context.Notice($"{context.Database}: the archive refuses {refused}, which the former primary may have archived. "
             + $"It is left out, and stays in {folder}");
     }
 

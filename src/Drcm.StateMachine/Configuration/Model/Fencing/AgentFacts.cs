@@ -70,9 +70,9 @@ public sealed record AgentFacts(FenceReach Reach, ImmutableSortedSet<string> Act
     /// limits the rounds of questions for the new state, not the seconds.</summary>
     private double VerifiedChange(FenceDefinition fence)
     {
-        var patience = Seconds(fence, "power_timeout", 20);
-        var rounds = patience * (StatusRound(fence) + Seconds(fence, "stonith_status_sleep", 1));
-        return (Outlets(fence) * (Seconds(fence, "power_wait", 0) + patience)) + rounds;
+        var timeout = Seconds(fence, "power_timeout", 20);
+        var rounds = timeout * (StatusRound(fence) + Seconds(fence, "stonith_status_sleep", 1));
+        return (Outlets(fence) * (Seconds(fence, "power_wait", 0) + timeout)) + rounds;
     }
 
     /// <summary>One question for the state of each outlet.</summary>

@@ -14,7 +14,7 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
         new(null, "is not executable", $"chmod 755 {ShellWords.Quoted(agent)}");
 
     /// <summary>An agent answers within this time, or counts as broken. Interpreters that load the modules of a cloud provider take 2 to 3 s.</summary>
-    public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(10);
+    public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(10);
 
     public static ImmutableArray<string> Arguments { get; } = ["-o", "metadata"];
 
@@ -31,12 +31,12 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
     public static AgentMetadata NotStarted(string agent, string why) => new(null, $"cannot be started: {why}", RemedyOf(agent));
 
     /// <param name="agent">Name or path.</param>
-    /// <param name="exitCode">Null if the agent did not end within <see cref="Patience"/>.</param>
+    /// <param name="exitCode">Null if the agent did not end within <see cref="Timeout"/>.</param>
     /// <param name="output">What it printed; warnings may stand before and after the metadata.</param>
     public static AgentMetadata Read(string agent, int? exitCode, string output)
     {
         var remedy = RemedyOf(agent);
-        if (exitCode is null) return new(null, $"did not print its metadata within {Patience.TotalSeconds:0} s", remedy);
+        if (exitCode is null) return new(null, $"did not print its metadata within {Timeout.TotalSeconds:0} s", remedy);
         var begin = output.IndexOf($"<{Root}", StringComparison.Ordinal);
         if (begin < 0)
         {

@@ -36,7 +36,7 @@ public sealed record FenceMeans(NodeId Node, FenceDefinition Fence, AgentMetadat
             yield return new(Severity.Error, $"{Name} has no action {Action}", Fence.Reboots ? "leave action=reboot out" : "write action=reboot");
         if (facts.Reach == FenceReach.Nothing)
             yield return new(Severity.Error, $"{Name} stops nothing that runs there, and releases nothing", "choose an agent that switches the host off");
-        foreach (var (option, why) in HastyOptions.Of(Fence, facts))
+        foreach (var (option, why) in AsyncOptions.Of(Fence, facts))
         {
             var what = $"{Name} is run without its option {option}: {why}";
             yield return new(Severity.Warning, what, $"remove {option} from fence");

@@ -31,7 +31,7 @@ internal static class AcceptedLoss
     {
         if (database.IsLossAccepted || view.IsMaintained || !view.Lost.Contains(database.Last.Node) || !view.IsRestUp) return null;
         if (WhyStillServing(database, view) is not null) return null;
-        if (!view.Up.All(n => view.Of(n) is { Role: CopyRole.Standby }) || Best(view) is not { Report.IsStray: false } best) return null;
+        if (!view.Up.All(n => view.Of(n) is { Role: ReplicaRole.Standby }) || Best(view) is not { Report.IsStray: false } best) return null;
         return new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, database.Last.At, best.Node, best.Report.Copy),
             $"an operator recovered the cluster without {database.Last.Node}, so the rows of {database.FullName} that only {database.Last.Node} has are lost: {best.Node} continues with its copy");
@@ -93,7 +93,7 @@ internal static class AcceptedLoss
             : null;
 
     /// <summary>The copy that loses the fewest rows; null: none can continue.</summary>
-    private static HeardCopy? Best(DatabaseView view) => view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));
+    private static ReportedReplica? Best(DatabaseView view) => view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));
 
     /// <summary>A sentence; null: only with a loss can a node continue.</summary>
     private static string? WhyNeedless(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> heardBy)

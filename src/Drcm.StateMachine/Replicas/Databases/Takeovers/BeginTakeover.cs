@@ -28,7 +28,7 @@ internal static class BeginTakeover
                 ? $"{database.Server} on {last.Node}, the primary of {database.FullName}, hangs"
                 : $"{last.Node} cannot be the primary of {database.FullName} at present";
         if (report.Copy != last.Copy) return $"{last.Node} has other data of {database.FullName} than when it was promoted";
-        if (report.Used != last.At || report.Role is not (CopyRole.Down or CopyRole.Standby)) return null;
+        if (report.Used != last.At || report.Role is not (ReplicaRole.Down or ReplicaRole.Standby)) return null;
         return database.Move is { } move
             ? $"{last.Node} has stopped {database.FullName}, so that {move.Node} takes over"
             : $"{database.Server} on {last.Node}, the primary of {database.FullName}, has stopped";
@@ -36,7 +36,7 @@ internal static class BeginTakeover
 
     /// <summary>A primary that is short of room still serves, and has more WAL than it has reported. So it is stopped
     /// only if its standbys are enough without it.</summary>
-    private static bool HasSuccessor(DatabaseState database, DatabaseView view, CopyReport primary)
+    private static bool HasSuccessor(DatabaseState database, DatabaseView view, ReplicaReport primary)
     {
         var counted = primary.IsHung ? view.Copies : view.Copies.RemoveAll(c => c.Node == database.Last.Node);
         return counted.Any(

@@ -33,8 +33,8 @@ internal static class ChooseList
 
     /// <summary>The standby receives, and has read of the promotion. An older timeline could be ahead of the primary, and would
     /// confirm what it does not have.</summary>
-    private static bool IsReady(DatabaseState database, DatabaseView view, CopyReport primary, HeardCopy copy) =>
-        view.IsLasting(copy) && copy.Node != database.Last.Node && copy.Report.Receipt == WalReceipt.Streaming
+    private static bool IsReady(DatabaseState database, DatabaseView view, ReplicaReport primary, ReportedReplica copy) =>
+        view.IsLasting(copy) && copy.Node != database.Last.Node && copy.Report.Receipt == StreamState.Streaming
         && copy.Report.Entry == database.Last.At && copy.Report.End.Timeline == primary.End.Timeline;
 
     /// <summary>Members of the list that are not given up: their nodes are up, and they have lost the primary for a moment at
@@ -45,7 +45,7 @@ internal static class ChooseList
         if (!view.Up.Except(view.Remote).All(n => view.Of(n) is not null)) return database.List.Members;
         // Standbys may notice the death of the primary before the log does. They have to stay its successors.
         var mayBeDead = view.Copies.Any(c => c.Node == database.Last.Node && c.IsOverdue);
-        return view.Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != WalReceipt.Lost))
+        return view.Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != StreamState.Lost))
             .Select(c => c.Report.Copy).Intersect(database.List.Copies);
     }
 }

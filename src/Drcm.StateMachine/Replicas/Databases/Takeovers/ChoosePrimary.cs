@@ -25,10 +25,10 @@ internal static class ChoosePrimary
     }
 
     /// <summary>Why another node than the expected one is promoted; empty: it is not.</summary>
-    private static string Preface(DatabaseState database, DatabaseView view, HeardCopy[] answers, NodeId chosen) =>
+    private static string Preface(DatabaseState database, DatabaseView view, ReportedReplica[] answers, NodeId chosen) =>
         SetBack.Finding(database, view) is { } finding ? $"{finding}; "
         : database.Move is { } vain && vain.Node != chosen
-            ? $"{vain.Node} did not take over, because {PlannedTarget.WhyPassedOver(database, view, answers, vain)}: "
+            ? $"{vain.Node} did not take over, because {SwitchoverTarget.WhyPassedOver(database, view, answers, vain)}: "
             : "";
 
     /// <summary>A sentence; null: no promotion is held back for an answer.</summary>
@@ -39,8 +39,8 @@ internal static class ChoosePrimary
         if (Best(database, view, answers) is not { } chosen) return null;
         if (Awaited(database, view, answers, chosen) is not [_, ..] awaited) return null;
         var (timeout, aim) = ForTarget(database, view, answers, chosen) is []
-            ? (PlannedTarget.AnswerTime, $"to check that {database.Last.Node} has lost no WAL")
-            : (PlannedTarget.Timeout(database), $"so that {database.Move!.Node} can take over");
+            ? (SwitchoverTarget.AnswerTime, $"to check that {database.Last.Node} has lost no WAL")
+            : (SwitchoverTarget.Timeout(database), $"so that {database.Move!.Node} can take over");
         return $"{database.FullName} waits up to {Words.Seconds(timeout)} for an answer from "
             + $"{Words.List(awaited)}, {aim}";
     }
@@ -58,33 +58,33 @@ internal static class ChoosePrimary
     }
 
     /// <summary>The copy would be promoted now, if it had the rows.</summary>
-    public static bool IsCandidate(DatabaseState database, DatabaseView view, HeardCopy copy) =>
+    public static bool IsCandidate(DatabaseState database, DatabaseView view, ReportedReplica copy) =>
         view.IsAble(copy) && !view.IsPassedOver(database, copy);
 
     /// <summary>Rule 4: a report counts for one takeover, and only after the replication has ended.</summary>
-    private static HeardCopy[] Answers(DatabaseState database, DatabaseView view) =>
+    private static ReportedReplica[] Answers(DatabaseState database, DatabaseView view) =>
         [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];
 
-    private static HeardCopy? Best(DatabaseState database, DatabaseView view, HeardCopy[] answers) => answers
+    private static ReportedReplica? Best(DatabaseState database, DatabaseView view, ReportedReplica[] answers) => answers
         .Where(a => IsCandidate(database, view, a))
         .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End)
         .ThenBy(a => a.Report.RefusesReplicas).ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
         .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
 
     /// <summary>Nodes that get time to answer before the chosen copy is promoted.</summary>
-    private static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen) =>
+    private static NodeId[] Awaited(DatabaseState database, DatabaseView view, ReportedReplica[] answers, ReportedReplica chosen) =>
         ForTarget(database, view, answers, chosen) is [_, ..] awaited ? awaited
-        : view.TakeoverFor >= PlannedTarget.AnswerTime ? []
+        : view.TakeoverFor >= SwitchoverTarget.AnswerTime ? []
         : SetBack.Awaited(database, view, answers, chosen);
 
     /// <summary>Those whose answers may keep a planned move from being given up.</summary>
     private static NodeId[] ForTarget(
-        DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen) =>
-        database.Move is { } move && move.Node != chosen.Node && view.TakeoverFor < PlannedTarget.Timeout(database)
-            ? PlannedTarget.Awaited(database, view, answers, move)
+        DatabaseState database, DatabaseView view, ReportedReplica[] answers, ReportedReplica chosen) =>
+        database.Move is { } move && move.Node != chosen.Node && view.TakeoverFor < SwitchoverTarget.Timeout(database)
+            ? SwitchoverTarget.Awaited(database, view, answers, move)
             : [];
 
-    private static SyncList ListOf(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen)
+    private static SyncList ListOf(DatabaseState database, DatabaseView view, ReportedReplica[] answers, ReportedReplica chosen)
     {
         var own = chosen.Report;
         var history = database.Promotions.Add(new Promotion(database.TakeoverAt, chosen.Node, own.Copy, own.End));

@@ -13,7 +13,7 @@ public sealed record DatabaseOutlook(
     public NodeId? Primary => State is { } state && View.Serving(state) is not null ? state.Last.Node : null;
 
     /// <summary>The copies that could replace the primary.</summary>
-    public IEnumerable<HeardCopy> Others => View.Copies.Where(c => c.Node != State?.Last.Node);
+    public IEnumerable<ReportedReplica> Others => View.Copies.Where(c => c.Node != State?.Last.Node);
 
     /// <summary>Nodes of which one takes over if the primary's host fails now, without losing an acknowledged row.</summary>
     public IEnumerable<NodeId> Successors => Nodes.Where(n => WhyNotSuccessor(n) is null);
@@ -58,7 +58,7 @@ public sealed record DatabaseOutlook(
     public bool IsListTooShort => Primary is not null && View.IsAlways && State!.List.IsShorterThan(View.Needed);
 
     /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
-    public bool IsHasty => Primary is { } primary && View.Of(primary)!.IsHasty;
+    public bool HasAsyncCommits => Primary is { } primary && View.Of(primary)!.HasAsyncCommits;
 
     /// <summary>WAL that the newest other copy lacks; null: there is none, or no primary. It is as old as the reports.</summary>
     public long? Missing => Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
@@ -75,17 +75,17 @@ public sealed record DatabaseOutlook(
         if (View.Of(node) is not { } report) return "has not reported its copy yet";
         if (report.Copied is { } part) return $"still copies the data ({part} %)";
         if (report.LacksTablespace) return report.Inability;
-        if (report.Role == CopyRole.Down) return $"does not run {Slot.Resource.Kind.Server()}";
+        if (report.Role == ReplicaRole.Down) return $"does not run {Slot.Resource.Kind.Server()}";
         if (report.IsStray) return "has left the history of the database, and is replaced";
         if (report.IsHung) return "does not answer";
-        if (IsStalled(report) && report.Receipt != WalReceipt.Lost) return $"confirms no WAL of {State.Last.Node}";
+        if (IsStalled(report) && report.Receipt != StreamState.Lost) return $"confirms no WAL of {State.Last.Node}";
         if (report.IsUnable) return report.Inability;
         if (report.IgnoresSettings) return "has an error in its settings";
-        if (IsRemote(node)) return report.Receipt == WalReceipt.Lost ? WhyLost : "is remote";
+        if (IsRemote(node)) return report.Receipt == StreamState.Lost ? WhyLost : "is remote";
         if (!IsDecidable) return "would have no quorum";
         var answering = Others.Where(c => View.IsUp(c) && !c.Report.CannotAnswer);
         if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, answering)) return null;
-        return report.Receipt == WalReceipt.Lost ? WhyLost : "may lack the newest rows";
+        return report.Receipt == StreamState.Lost ? WhyLost : "may lack the newest rows";
     }
 
     /// <summary>The node has a standby that only an operator lets take over.</summary>
@@ -96,20 +96,20 @@ public sealed record DatabaseOutlook(
     {
         if (Primary is not { } primary || !View.Up.Contains(node) || View.Of(node) is not { } report) return null;
         if (node == primary) return report.IsHung || report.IsLate ? "answers late, so clients may wait" : null;
-        if (report is { Copied: not null } or { Role: CopyRole.Down } or { IsStray: true } or { IsUnable: true }) return WhyNotSuccessor(node);
+        if (report is { Copied: not null } or { Role: ReplicaRole.Down } or { IsStray: true } or { IsUnable: true }) return WhyNotSuccessor(node);
         if (report.IsLate) return "answers late";
-        if (report.Receipt == WalReceipt.Lost) return $"does not receive from {primary}";
+        if (report.Receipt == StreamState.Lost) return $"does not receive from {primary}";
         if (IsStalled(report)) return $"confirms no WAL of {primary}";
         return View.Of(primary)!.Late.Contains(report.Copy) ? $"confirms the WAL of {primary} late" : null;
     }
 
     private string WhyLost => $"does not receive from {State!.Last.Node}";
 
-    private bool IsStalled(CopyReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
+    private bool IsStalled(ReplicaReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
 
     private string? WhyNotConfirming(NodeId node) =>
         !View.Up.Contains(node) || View.WithoutCopy.Contains(node) ? WhyNotSuccessor(node)
-        : View.Of(node) is { } report && (report.Receipt == WalReceipt.Lost || IsStalled(report))
+        : View.Of(node) is { } report && (report.Receipt == StreamState.Lost || IsStalled(report))
             ? WhyNotSuccessor(node) ?? WhyLost
             : null;
 }

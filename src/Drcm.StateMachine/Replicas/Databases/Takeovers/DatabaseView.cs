@@ -7,7 +7,7 @@ public sealed record DatabaseView
 {
     /// <summary>The newest report of each node that the database is configured for, in order of preference: the home node, then its
     /// backups. A node that the leader has not heard is missing.</summary>
-    public ImmutableArray<HeardCopy> Copies { get; init; } = [];
+    public ImmutableArray<ReportedReplica> Copies { get; init; } = [];
 
     /// <summary>Nodes of the database that are up according to the log.</summary>
     public ImmutableSortedSet<NodeId> Up { get; init; } = ImmutableSortedSet<NodeId>.Empty;
@@ -47,14 +47,14 @@ public sealed record DatabaseView
     /// <summary>How long the takeover has lasted, as far as this leader has seen.</summary>
     public TimeSpan TakeoverFor { get; init; }
 
-    /// <summary>The list of these copies. Without slots, two of them could be one (<see cref="CopyName.HasSlot"/>).</summary>
+    /// <summary>The list of these copies. Without slots, two of them could be one (<see cref="ReplicaName.HasSlot"/>).</summary>
     public SyncList ListOf(IEnumerable<string> copies)
     {
         var all = copies.ToArray();
-        return SyncList.Of(all, all.All(CopyName.HasSlot) ? Needed : 1);
+        return SyncList.Of(all, all.All(ReplicaName.HasSlot) ? Needed : 1);
     }
 
-    public CopyReport? Of(NodeId node) => Copies.FirstOrDefault(c => c.Node == node)?.Report;
+    public ReplicaReport? Of(NodeId node) => Copies.FirstOrDefault(c => c.Node == node)?.Report;
 
     /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown. It is as old as the reports.</summary>
     public long? Behind(DatabaseState database, NodeId node) =>
@@ -63,7 +63,7 @@ public sealed record DatabaseView
             : null;
 
     /// <summary>Ends the reason of an event that may replace the primary; empty: it has no such slots.</summary>
-    public static string SlotsLeft(CopyReport? primary) => primary is { SiteSlots: [_, ..] slots }
+    public static string SlotsLeft(ReplicaReport? primary) => primary is { UserSlots: [_, ..] slots }
         ? $"; another primary will not have the replication slots {slots}"
         : "";
 
@@ -74,31 +74,31 @@ public sealed record DatabaseView
             .Select(c => c.Node),
     ];
 
-    public bool IsUp(HeardCopy copy) => Up.Contains(copy.Node);
+    public bool IsUp(ReportedReplica copy) => Up.Contains(copy.Node);
 
     /// <summary>Commits may wait for the copy.</summary>
-    public bool IsLasting(HeardCopy copy) => IsUp(copy) && !Parting.Contains(copy.Node) && !Remote.Contains(copy.Node);
+    public bool IsLasting(ReportedReplica copy) => IsUp(copy) && !Parting.Contains(copy.Node) && !Remote.Contains(copy.Node);
 
     /// <summary>The copy could become primary now, if it has the rows.</summary>
-    public bool IsAble(HeardCopy copy) => IsUp(copy) && !copy.Report.IsUnable && !copy.IsSetBack;
+    public bool IsAble(ReportedReplica copy) => IsUp(copy) && !copy.Report.IsUnable && !copy.IsSetBack;
 
     /// <summary>Rule 5: a remote copy is not promoted, unless it may be the only one with all rows. It is in S if
     /// commits have waited for it before it became remote, or if an operator has chosen it.</summary>
-    public bool IsPassedOver(DatabaseState database, HeardCopy copy) =>
+    public bool IsPassedOver(DatabaseState database, ReportedReplica copy) =>
         Remote.Contains(copy.Node) && copy.Report.Copy != database.Last.Copy
         && !database.Successors.Copies.Contains(copy.Report.Copy);
 
     /// <summary>The report of the last primary if it serves clients and has read of its promotion; null: it does not.</summary>
-    public CopyReport? Serving(DatabaseState database)
+    public ReplicaReport? Serving(DatabaseState database)
     {
         var last = database.Last;
-        return !database.AwaitsPrimary && Up.Contains(last.Node) && Of(last.Node) is { Role: CopyRole.Primary } report
+        return !database.AwaitsPrimary && Up.Contains(last.Node) && Of(last.Node) is { Role: ReplicaRole.Primary } report
             && report.Copy == last.Copy && report.Used == last.At ? report : null;
     }
 }
 
 /// <summary>A node's newest report about its copy.</summary>
-public sealed record HeardCopy(NodeId Node, CopyReport Report)
+public sealed record ReportedReplica(NodeId Node, ReplicaReport Report)
 {
     /// <summary>The node has been silent for half of D, and may be dead.</summary>
     public bool IsOverdue { get; init; }

@@ -26,7 +26,7 @@ public static class RestoredCopy
 
     /// <param name="source">What was restored, for the sentence.</param>
     internal static (ReasonedEvent? Used, string? WhyNot) Use(
-        DatabaseState database, DatabaseView view, HeardCopy copy, string source)
+        DatabaseState database, DatabaseView view, ReportedReplica copy, string source)
     {
         var (name, node, end) = (database.FullName, copy.Node, copy.Report.End);
         if (WhyNot(database, view) is { } why) return (null, why);

@@ -6,7 +6,7 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// primary sends only what it has flushed, so no standby can have a whole record that it lacks.</summary>
 internal static class SetBack
 {
-    /// <summary>The view in which the last primary <see cref="HeardCopy.IsSetBack"/>, if the answers show that.
+    /// <summary>The view in which the last primary <see cref="ReportedReplica.IsSetBack"/>, if the answers show that.
     /// </summary>
     public static DatabaseView Marked(DatabaseState database, DatabaseView view)
     {
@@ -26,11 +26,11 @@ internal static class SetBack
     /// <summary>The nodes whose answers could still show that, if only the answer of the last primary allows the
     /// promotion. Other takeovers wait for nobody.</summary>
     /// <param name="answers">Reports of this takeover.</param>
-    public static NodeId[] Awaited(DatabaseState database, DatabaseView view, HeardCopy[] answers, HeardCopy chosen)
+    public static NodeId[] Awaited(DatabaseState database, DatabaseView view, ReportedReplica[] answers, ReportedReplica chosen)
     {
         // The target of a handover has received all WAL from the running primary.
-        var isHandedOver = chosen.Node == database.Move?.Node && chosen.Node != database.Last.Node;
-        if (!Applies(database) || isHandedOver) return [];
+        var isSwitchedOver = chosen.Node == database.Move?.Node && chosen.Node != database.Last.Node;
+        if (!Applies(database) || isSwitchedOver) return [];
         if (Succession.MayFollow(database, answers.Where(a => !IsLast(database, a)), chosen)) return [];
         var members = database.Successors.Members.Union(database.List.Members);
         var isAnyUnheard = !members.IsSubsetOf(view.Copies.Select(c => c.Report.Copy));
@@ -46,13 +46,13 @@ internal static class SetBack
     private static bool Applies(DatabaseState database) =>
         database is { AwaitsPrimary: true, IsInDoubt: false, IsLaterPrimaryGivenUp: false };
 
-    private static bool IsLast(DatabaseState database, HeardCopy copy) =>
+    private static bool IsLast(DatabaseState database, ReportedReplica copy) =>
         copy.Node == database.Last.Node && copy.Report.Copy == database.Last.Copy;
 
-    private static bool HasAnswered(DatabaseState database, HeardCopy copy) =>
+    private static bool HasAnswered(DatabaseState database, ReportedReplica copy) =>
         copy.Report.IsSilent && copy.Report.Entry == database.TakeoverAt;
 
-    private static NodeId[] Ahead(DatabaseState database, DatabaseView view, HeardCopy last) =>
+    private static NodeId[] Ahead(DatabaseState database, DatabaseView view, ReportedReplica last) =>
     [
         .. from copy in view.Copies
            where HasAnswered(database, copy) && !copy.Report.IsStray

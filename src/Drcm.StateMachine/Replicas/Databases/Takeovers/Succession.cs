@@ -7,7 +7,7 @@ internal static class Succession
 {
     /// <summary>Whether these copies include one that has every acknowledged row: the last primary, or so many members of S that one
     /// of them has confirmed each row.</summary>
-    public static bool IsEnough(DatabaseState database, IEnumerable<HeardCopy> copies)
+    public static bool IsEnough(DatabaseState database, IEnumerable<ReportedReplica> copies)
     {
         var all = database.Successors.Members;
         if (database.IsInDoubt)
@@ -26,6 +26,6 @@ internal static class Succession
 
     /// <summary>Whether a copy has at least as much WAL as enough others.</summary>
     /// <param name="answers">Reports of this takeover.</param>
-    public static bool MayFollow(DatabaseState database, IEnumerable<HeardCopy> answers, HeardCopy copy) =>
+    public static bool MayFollow(DatabaseState database, IEnumerable<ReportedReplica> answers, ReportedReplica copy) =>
         IsEnough(database, answers.Where(a => a.Report.End <= copy.Report.End));
 }

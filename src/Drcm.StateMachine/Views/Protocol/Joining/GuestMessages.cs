@@ -19,7 +19,7 @@ public sealed record GuestRequest(GuestStep Step, byte[] Secret, NewNode Node, i
 {
     /// <summary>How long the cluster waits for the keep-alives of a node that it has added. They take a second, unless
     /// a firewall drops them.</summary>
-    public static TimeSpan ArrivalPatience { get; } = TimeSpan.FromSeconds(30);
+    public static TimeSpan ArrivalTimeout { get; } = TimeSpan.FromSeconds(30);
 }
 
 /// <param name="Refusal">The reason with its remedy; null: the step is done.</param>

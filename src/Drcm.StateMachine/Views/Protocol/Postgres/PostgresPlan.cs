@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Drcm.StateMachine.Views.Protocol.Postgres;
 
 /// <summary>What <c>drcm postgres init</c> would do now, as seen by the node that was asked.</summary>
@@ -21,10 +23,10 @@ public sealed record PostgresPlan(
 /// <param name="Directory">Its data directory; empty if it has none yet.</param>
 /// <param name="Bytes">Size of the data that is replaced.</param>
 /// <param name="HasUserData">True if that is more than an empty cluster: it is set aside, after a yes.</param>
-/// <param name="IsStandby">True if it follows this database already, so that nothing is copied.</param>
+/// <param name="IsReplica">True if it follows this database already, so that nothing is copied.</param>
 /// <param name="IsSilent">True if it does not answer: it copies the data when it returns.</param>
 public sealed record PostgresHost(
-    string Node, string Problem, string Directory = "", long Bytes = 0, bool HasUserData = false, bool IsStandby = false, bool IsSilent = false)
+    string Node, string Problem, string Directory = "", long Bytes = 0, bool HasUserData = false, [property: JsonPropertyName("is_standby")] bool IsReplica = false, bool IsSilent = false)
 {
     /// <summary>True if its data are of this database, and last ran as a primary.</summary>
     public bool WasPrimary { get; init; }

@@ -17,7 +17,7 @@ public static class DatabaseFindings
         { WhyNoSuccessor: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}{Lacks(line)}.",
         { WhyHeld: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}.",
         _ => $"If {line.Primary} fails now, {string.Join(" or ", line.Successors)} takes over {line.Database}, and "
-            + (line.IsHasty ? "rows of clients with a lower synchronous_commit may be lost." : "no acknowledged row is lost."),
+            + (line.HasAsyncCommits ? "rows of clients with a lower synchronous_commit may be lost." : "no acknowledged row is lost."),
     };
 
     /// <summary>Bytes as PostgreSQL writes them: <c>12 MB</c>.</summary>

@@ -13,10 +13,10 @@ internal static class OwnServers
         where !line.IsNew && copy.Node == status.Cluster.Node
         select $". The server of {line.Database} on {copy.Node} {StateOf(copy.Role)}");
 
-    private static string StateOf(CopyRole? role) => role switch
+    private static string StateOf(ReplicaRole? role) => role switch
     {
-        CopyRole.Primary or CopyRole.Promoting => "still runs as a primary",
-        CopyRole.Standby or CopyRole.Down => "accepts no writes",
+        ReplicaRole.Primary or ReplicaRole.Promoting => "still runs as a primary",
+        ReplicaRole.Standby or ReplicaRole.Down => "accepts no writes",
         null => "may still run as a primary",
     };
 }

@@ -26,7 +26,7 @@ public sealed class PairStories
         using var observer = cluster.Observe();
         var lost = cluster.Network.Now;
         await gone.PowerOffAsync(Test);
-        var taken = await cluster.WithinPatienceAsync("node2 has node1's address", ct => observer.WaitForAsync(Front1, ct, "node2"), Test);
+        var taken = await cluster.WithinTimeoutAsync("node2 has node1's address", ct => observer.WaitForAsync(Front1, ct, "node2"), Test);
         Record("host gone to its address on the other one", taken.At - lost);
         await cluster.UntilAsync(survivor, "node2 has everything", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
 
@@ -48,7 +48,7 @@ public sealed class PairStories
         var stopped = cluster.Daemons[0];
         using var observer = cluster.Observe();
         Assert.Equal(0, await stopped.TerminateAsync(Test));
-        var taken = await cluster.WithinPatienceAsync("node2 has node1's address", ct => observer.WaitForAsync(Front1, ct, "node2"), Test);
+        var taken = await cluster.WithinTimeoutAsync("node2 has node1's address", ct => observer.WaitForAsync(Front1, ct, "node2"), Test);
         await cluster.UntilAsync("node2 has seen no sign of the other daemon for two D", () => cluster.Network.Now - taken.At > cluster.Timing.DeadAfter * 2, Test);
         Assert.Equal(["node2"], observer.Changes.Last(c => c.Address.Equals(Front1)).Holders);
         // The guard of the stopped daemon has reported that nothing is left on its host, although that host still answers.

@@ -18,15 +18,15 @@ public sealed class AcceptedLossTests
         await using var trio = await DatabaseTrio.StartAsync();
         var (a, b) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1]);
         trio.PromoteTo(a, (await trio.StopAsync(a)).End, SyncList.Nobody);
-        var primary = await trio.UntilAsync(a, r => r is { Role: CopyRole.Primary, IsInForce: true }
+        var primary = await trio.UntilAsync(a, r => r is { Role: ReplicaRole.Primary, IsInForce: true }
             && r.Entry == trio.State.ListAt);
         await trio[a].Database.AskAsync("create table t as select 1 as i");
         await trio[b].Database.UntilAsync("select count(*) from pg_class where relname = 't'", "1");
 
         await trio.CutAsync(a);
-        var standby = await trio.UntilAsync(b, r => r is { Receipt: WalReceipt.Lost, Role: CopyRole.Standby });
+        var replica = await trio.UntilAsync(b, r => r is { Receipt: StreamState.Lost, Role: ReplicaRole.Standby });
 
-        Assert.Equal(primary.End.Timeline, standby.End.Timeline);
+        Assert.Equal(primary.End.Timeline, replica.End.Timeline);
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class AcceptedLossTests
         for (var count = 0; count < promotions; count++)
         {
             trio.PromoteTo(a, (await trio.StopAsync(a)).End, SyncList.Nobody);
-            await trio.UntilAsync(a, r => r.Role == CopyRole.Primary && r.Entry == trio.State.ListAt && r.IsInForce);
+            await trio.UntilAsync(a, r => r.Role == ReplicaRole.Primary && r.Entry == trio.State.ListAt && r.IsInForce);
         }
         await trio[a].Database.AskAsync("insert into t values (2)");
         await trio.CutAsync(a);
@@ -54,12 +54,12 @@ public sealed class AcceptedLossTests
         trio.Boot(b);
         var silent = await trio.UntilAsync(b, r => r.IsSilent && r.Entry == takeover);
         trio.PromoteTo(b, silent.End, SyncList.Nobody, isLoss: true);
-        await trio.UntilAsync(b, r => r.Role == CopyRole.Primary);
+        await trio.UntilAsync(b, r => r.Role == ReplicaRole.Primary);
         await trio[b].Database.AskAsync("insert into t values (3)");
         trio.Boot(a);
         trio.Boot(c);
-        await trio.UntilAsync(a, r => r.Receipt == WalReceipt.Streaming);
-        await trio.UntilAsync(c, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(a, r => r.Receipt == StreamState.Streaming);
+        await trio.UntilAsync(c, r => r.Receipt == StreamState.Streaming);
 
         await trio[a].Database.UntilAsync(Rows, "1 3");
         await trio[c].Database.UntilAsync(Rows, "1 3");

@@ -43,13 +43,13 @@ internal sealed class DatabaseTrio : IAsyncDisposable
             await File.AppendAllTextAsync(trio[Names[0]].Database.Files.Settings, settings);
             trio.PromoteTo(Names[0], new WalEnd(1, long.MaxValue), SyncList.Nobody);
             trio.Boot(Names[0]);
-            await trio.UntilAsync(Names[0], r => r.Role == CopyRole.Primary);
+            await trio.UntilAsync(Names[0], r => r.Role == ReplicaRole.Primary);
             foreach (var name in Names[1..])
             {
                 trio.Add(name, await trio[Names[0]].Database.CopyAsync());
                 trio.Boot(name);
             }
-            foreach (var name in Names[1..]) await trio.UntilAsync(name, r => r.Receipt == WalReceipt.Streaming);
+            foreach (var name in Names[1..]) await trio.UntilAsync(name, r => r.Receipt == StreamState.Streaming);
             await trio.SecureAsync();
             return trio;
         }
@@ -61,9 +61,9 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     }
 
     /// <summary>Waits until the node reports this.</summary>
-    public async Task<CopyReport> UntilAsync(NodeId node, Func<CopyReport, bool> isReached)
+    public async Task<ReplicaReport> UntilAsync(NodeId node, Func<ReplicaReport, bool> isReached)
     {
-        CopyReport? report = null;
+        ReplicaReport? report = null;
         await Wait.UntilAsync(
             $"{node} reports what is expected", () => (report = _nodes[node].Report) is not null && isReached(report), TestContext.Current.CancellationToken,
             () => Task.FromResult($"{string.Join('\n', _nodes.Values.Select(n => $"{n.Problem} {n.Report}"))} {State}"));
@@ -71,7 +71,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     }
 
     /// <summary>The primary is to hand over to the node.</summary>
-    public void MoveTo(NodeId node) => State = State with { Move = new PlannedMove(Next(), node, _nodes[node].Memory.Stored.Name) };
+    public void MoveTo(NodeId node) => State = State with { Move = new Switchover(Next(), node, _nodes[node].Memory.Stored.Name) };
 
     public LogIndex BeginTakeover()
     {
@@ -80,7 +80,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     }
 
     /// <summary>All processes of a primary end, and it reports how much it has.</summary>
-    public async Task<CopyReport> StopAsync(NodeId node)
+    public async Task<ReplicaReport> StopAsync(NodeId node)
     {
         var takeover = BeginTakeover();
         return await UntilAsync(node, r => r.IsSilent && r.Entry == takeover);
@@ -116,10 +116,10 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     /// <summary>Puts all standbys on the list when they stream, and then into S.</summary>
     public async Task SecureAsync(int needed = 1)
     {
-        var standbys = new List<string>();
+        var replicas = new List<string>();
         // While a busy server is late with its answer, its report does not show the stream.
-        foreach (var node in Names.Where(n => n != State.Last.Node)) standbys.Add((await UntilAsync(node, r => r.Receipt == WalReceipt.Streaming)).Copy);
-        ChangeList(SyncList.Of(standbys, needed));
+        foreach (var node in Names.Where(n => n != State.Last.Node)) replicas.Add((await UntilAsync(node, r => r.Receipt == StreamState.Streaming)).Copy);
+        ChangeList(SyncList.Of(replicas, needed));
         await UntilAsync(State.Last.Node, r => r.Entry == State.ListAt && r.IsInForce && r.Flushed.Length == State.List.Copies.Count);
         State = State with { Successors = State.List };
     }
@@ -153,15 +153,15 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     /// <summary>One node, which carries out what the log orders.</summary>
     internal sealed class TestNode(NodeId name, TestDatabase database) : IAsyncDisposable
     {
-        private CopyDriver? _driver;
+        private PostgresDriver? _driver;
         private CancellationTokenSource _power = new();
         private Task _loop = Task.CompletedTask;
 
         public TestDatabase Database => database;
 
-        public CopyFile Memory { get; } = new(database.Beside("copy"), name);
+        public ReplicaStateFile Memory { get; } = new(database.Beside("copy"), name);
 
-        public CopyReport? Report { get; private set; }
+        public ReplicaReport? Report { get; private set; }
 
         public bool IsMaintained
         {
@@ -185,17 +185,17 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
         public void Start(DatabaseTrio trio, CancellationToken cancellationToken)
         {
-            _driver = new CopyDriver(new CopySite("shop", database.Files, Memory, n => trio[n].Database.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage)
+            _driver = new PostgresDriver(new ReplicaContext("shop", database.Files, Memory, n => trio[n].Database.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage)
             {
                 Self = name, HasSlots = () => trio.HasSlots, HungAfter = () => trio.HungAfter, SetAside = SetAside.Enqueue,
-                HeardCopies = () => Task.FromResult<CopyReport[]>([.. Names.Select(n => trio._nodes.GetValueOrDefault(n)?.Report).OfType<CopyReport>()]),
+                ReplicaReports = () => Task.FromResult<ReplicaReport[]>([.. Names.Select(n => trio._nodes.GetValueOrDefault(n)?.Report).OfType<ReplicaReport>()]),
             });
             _power = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             _loop = RunAsync(trio, _driver, _power.Token);
         }
 
         /// <param name="last">What the other nodes go on hearing.</param>
-        public async Task StopAsync(CopyReport? last = null)
+        public async Task StopAsync(ReplicaReport? last = null)
         {
             await _power.CancelAsync();
             await _loop;
@@ -211,13 +211,13 @@ internal sealed class DatabaseTrio : IAsyncDisposable
             _power.Dispose();
         }
 
-        private async Task RunAsync(DatabaseTrio trio, CopyDriver driver, CancellationToken cancellationToken)
+        private async Task RunAsync(DatabaseTrio trio, PostgresDriver driver, CancellationToken cancellationToken)
         {
             while (!cancellationToken.IsCancellationRequested)
             {
                 var report = await driver.ReportAsync(CancellationToken.None);
                 Report = report;
-                driver.Take(CopyOrders.Of(trio.State, name, report));
+                driver.Take(ReplicaOrders.Of(trio.State, name, report));
                 await Task.Delay(ReportInterval, CancellationToken.None);
             }
         }

@@ -9,12 +9,12 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 internal static class DriverReports
 {
     /// <summary>The text of the most urgent problem that hinders the order; null: there is none.</summary>
-    public static string? Problem(this CopyDriver driver) => driver.Problems.TextFor(ProblemEffects.HindersOrder);
+    public static string? Problem(this PostgresDriver driver) => driver.Problems.TextFor(ProblemEffects.HindersOrder);
 
     /// <summary>Waits until the driver reports this.</summary>
-    public static async Task<CopyReport> UntilAsync(this CopyDriver driver, Func<CopyReport, bool> isReached)
+    public static async Task<ReplicaReport> UntilAsync(this PostgresDriver driver, Func<ReplicaReport, bool> isReached)
     {
-        CopyReport? report = null;
+        ReplicaReport? report = null;
         await Wait.UntilAsync(
             "the copy is as expected", async limit => isReached(report = await driver.ReportAsync(limit)), TestContext.Current.CancellationToken,
             () => Task.FromResult($"{driver.Problem()} {report}"));

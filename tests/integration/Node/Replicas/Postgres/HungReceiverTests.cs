@@ -30,13 +30,13 @@ public sealed class HungReceiverTests
         }
         await trio[A].StopAsync();
         // While a busy server is late with its answer, its report does not show the stream.
-        await trio[B].StopAsync(last: await trio.UntilAsync(B, r => r.Receipt == WalReceipt.Streaming));
+        await trio[B].StopAsync(last: await trio.UntilAsync(B, r => r.Receipt == StreamState.Streaming));
 
         trio.Boot(A);
 
         await trio.UntilAsync(A, r => r.Stalled.SequenceEqual([copy]));
         _ = Posix.Kill(receiver, Thaw);
-        await trio.UntilAsync(A, r => r is { Role: CopyRole.Primary, Stalled: [] });
+        await trio.UntilAsync(A, r => r is { Role: ReplicaRole.Primary, Stalled: [] });
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class HungReceiverTests
 
         trio.Boot(B);
 
-        Assert.Null((await trio.UntilAsync(B, r => r.Role == CopyRole.Standby)).DelayMs);
+        Assert.Null((await trio.UntilAsync(B, r => r.Role == ReplicaRole.Standby)).DelayMs);
         _ = Posix.Kill(receiver, Thaw);
         await trio.UntilAsync(B, r => r.DelayMs is not null);
     }

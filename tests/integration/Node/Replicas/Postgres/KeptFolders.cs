@@ -9,10 +9,10 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 internal static class KeptFolders
 {
     /// <summary>Gives the yes for the data that the node has now.</summary>
-    public static CopySite Agreed(this CopySite site)
+    public static ReplicaContext Agreed(this ReplicaContext context)
     {
-        if (Agreement.NameOf(site.Files) is { } data) site.Agreement.Store(new Agreed(data, "operator test"));
-        return site;
+        if (Agreement.NameOf(context.Files) is { } data) context.Agreement.Store(new Agreed(data, "operator test"));
+        return context;
     }
 
     /// <summary>What the spool of the node has now.</summary>
@@ -20,12 +20,12 @@ internal static class KeptFolders
 
     /// <summary>As <c>drcm aside remove</c> does, for all that is set aside.</summary>
     /// <returns>Why something stays; null: nothing does.</returns>
-    public static async Task<string?> RemoveKeptAsync(this CopySite site)
+    public static async Task<string?> RemoveKeptAsync(this ReplicaContext context)
     {
-        site.Safety.InUse.Add(path => KeptData.WhyNeeded(site.Safety, [], path));
-        foreach (var item in site.Safety.All)
+        context.Safety.InUse.Add(path => KeptData.WhyNeeded(context.Safety, [], path));
+        foreach (var item in context.Safety.All)
         {
-            if (await new KeptFiles(site.Safety).DeleteAsync(item, TestContext.Current.CancellationToken) is { } why)
+            if (await new KeptFiles(context.Safety).DeleteAsync(item, TestContext.Current.CancellationToken) is { } why)
                 return why;
         }
         return null;

@@ -20,7 +20,7 @@ public sealed class ListProofTests
     public async Task EnforceAsync_CheckpointerIsBusy_WaitsUntilCommitsWait()
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
-        await using var standby = await primary.MakeStandbyAsync("b");
+        await using var replica = await primary.MakeStandbyAsync("b");
         await using var session = await primary.OpenAsync();
         var checkpointer = int.Parse((await session.OneAsync("select pid from pg_stat_activity where backend_type = 'checkpointer'", None))!);
         _ = Posix.Kill(checkpointer, 19);
@@ -31,9 +31,9 @@ public sealed class ListProofTests
 
         _ = Posix.Kill(checkpointer, 18);
         var since = await proof;
-        while (await ServerFacts.StandbysAsync(session, TestContext.Current.CancellationToken)
+        while (await ServerFacts.ReplicasAsync(session, TestContext.Current.CancellationToken)
             is not [("b", var flushed, true, true)] || flushed < since) await Task.Yield();
-        standby.Kill();
+        replica.Kill();
         var commit = primary.AskAsync(Insert);
         await primary.UntilAsync("select query from pg_stat_activity where wait_event = 'SyncRep'", Insert);
         Assert.False(commit.IsCompleted);
@@ -49,7 +49,7 @@ public sealed class ListProofTests
         await EnforceAsync(primary, session, SyncList.Nobody);
 
         await session.AskAsync(Insert, None);
-        Assert.Empty(await ServerFacts.StandbysAsync(session, None));
+        Assert.Empty(await ServerFacts.ReplicasAsync(session, None));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class ListProofTests
     public async Task EnforceAsync_CancelledDuringACommit_Ends()
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
-        await using var standby = await primary.MakeStandbyAsync("b");
+        await using var replica = await primary.MakeStandbyAsync("b");
         await using var session = await primary.OpenAsync();
         var checkpointer = int.Parse((await session.OneAsync("select pid from pg_stat_activity where backend_type = 'checkpointer'", None))!);
         _ = Posix.Kill(checkpointer, 19);

@@ -38,7 +38,7 @@ public sealed class MoveCommandsTests : IAsyncDisposable
         await ServeAsync();
         await _commands.BeginAsync(Test);
 
-        _commands.End(isHandedOver: true);
+        _commands.End(isSwitchedOver: true);
         _commands.See(isPrimary: true);
         Follow(new NodeId("c"), at: 2, isReachable: false);
         Follow(B, at: 3);
@@ -51,9 +51,9 @@ public sealed class MoveCommandsTests : IAsyncDisposable
     {
         await ServeAsync();
         await _commands.BeginAsync(Test);
-        _commands.End(isHandedOver: true);
+        _commands.End(isSwitchedOver: true);
 
-        _clock.Pass(MoveCommands.ReachPatience);
+        _clock.Pass(MoveCommands.ReachTimeout);
         _commands.See(isPrimary: false);
 
         await UntilAsync("after_move a", "before_move a", "after_move a");
@@ -72,7 +72,7 @@ public sealed class MoveCommandsTests : IAsyncDisposable
 
         await order.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => begun);
-        _commands.End(isHandedOver: false);
+        _commands.End(isSwitchedOver: false);
 
         await UntilAsync("after_move a", "before_move a", "after_move a");
     }

@@ -31,7 +31,7 @@ public sealed class ReplayTests
         await trio.UntilAsync(other, r => r.IsSilent);
         trio.PromoteTo(old, end, SyncList.Nobody);
 
-        await trio.UntilAsync(other, r => r.Receipt == WalReceipt.Streaming && r.End.Timeline > end.Timeline);
+        await trio.UntilAsync(other, r => r.Receipt == StreamState.Streaming && r.End.Timeline > end.Timeline);
         await Assert.ThrowsAsync<DatabaseException>(() => reader.AskAsync("select 1", Test));
     }
 
@@ -39,17 +39,17 @@ public sealed class ReplayTests
     public async Task Follow_ReplayIsDelayedByAFileOrByAlterSystem_ReplaysAtOnce()
     {
         await using var trio = await DatabaseTrio.StartAsync("recovery_min_apply_delay = '1d'\n");
-        NodeId primary = new("a"), standby = new("b");
-        Assert.Equal("0", await trio[standby].Database.AskAsync("show recovery_min_apply_delay"));
+        NodeId primary = new("a"), replica = new("b");
+        Assert.Equal("0", await trio[replica].Database.AskAsync("show recovery_min_apply_delay"));
 
-        trio[standby].IsMaintained = true;
-        await trio[standby].Database.AskAsync("alter system set recovery_min_apply_delay = '1d'");
-        await trio[standby].Database.AskAsync("select pg_reload_conf()");
-        await Wait.UntilAsync(() => trio[standby].SettingsProblem.Contains("delayed", StringComparison.Ordinal), Test);
+        trio[replica].IsMaintained = true;
+        await trio[replica].Database.AskAsync("alter system set recovery_min_apply_delay = '1d'");
+        await trio[replica].Database.AskAsync("select pg_reload_conf()");
+        await Wait.UntilAsync(() => trio[replica].SettingsProblem.Contains("delayed", StringComparison.Ordinal), Test);
         await trio[primary].Database.AskAsync("create table t (i int)");
-        trio[standby].IsMaintained = false;
+        trio[replica].IsMaintained = false;
 
-        await trio[standby].Database.UntilAsync("select to_regclass('t') is not null", "t");
+        await trio[replica].Database.UntilAsync("select to_regclass('t') is not null", "t");
     }
 
     [Fact]
@@ -80,18 +80,18 @@ public sealed class ReplayTests
     public async Task Report_ReplayIsPausedInMaintenance_HasTheDelayUntilThatEnds()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        NodeId primary = new("a"), standby = new("b");
-        await trio.UntilAsync(standby, r => r.DelayMs == 0 && r.Replayed == r.End.Position);
+        NodeId primary = new("a"), replica = new("b");
+        await trio.UntilAsync(replica, r => r.DelayMs == 0 && r.Replayed == r.End.Position);
 
-        trio[standby].IsMaintained = true;
-        await trio[standby].Database.AskAsync("select pg_wal_replay_pause()");
+        trio[replica].IsMaintained = true;
+        await trio[replica].Database.AskAsync("select pg_wal_replay_pause()");
         await trio[primary].Database.AskAsync("create table t (i int)");
-        var late = await trio.UntilAsync(standby, r => r.DelayMs >= 500);
-        await Wait.UntilAsync(() => trio[standby].SettingsProblem.Contains("paused", StringComparison.Ordinal), Test);
-        trio[standby].IsMaintained = false;
+        var late = await trio.UntilAsync(replica, r => r.DelayMs >= 500);
+        await Wait.UntilAsync(() => trio[replica].SettingsProblem.Contains("paused", StringComparison.Ordinal), Test);
+        trio[replica].IsMaintained = false;
 
         Assert.True(late.Replayed < late.End.Position);
-        await trio.UntilAsync(standby, r => r.DelayMs == 0 && r.Replayed == r.End.Position);
+        await trio.UntilAsync(replica, r => r.DelayMs == 0 && r.Replayed == r.End.Position);
     }
 
     [Fact]
@@ -100,15 +100,15 @@ public sealed class ReplayTests
         const int freeze = 19, thaw = 18;
         // Otherwise the receiver would count as lost after a while.
         await using var trio = await DatabaseTrio.StartAsync("wal_receiver_timeout = 0\n");
-        NodeId primary = new("a"), standby = new("b");
-        await trio.UntilAsync(standby, r => r.DelayMs == 0);
-        var receiver = int.Parse((await trio[standby].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
+        NodeId primary = new("a"), replica = new("b");
+        await trio.UntilAsync(replica, r => r.DelayMs == 0);
+        var receiver = int.Parse((await trio[replica].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
 
         _ = Posix.Kill(receiver, freeze);
         await trio[primary].Database.AskAsync("create table t (i int)");
 
-        await trio.UntilAsync(standby, r => r.DelayMs >= 1000);
+        await trio.UntilAsync(replica, r => r.DelayMs >= 1000);
         _ = Posix.Kill(receiver, thaw);
-        await trio.UntilAsync(standby, r => r.DelayMs == 0);
+        await trio.UntilAsync(replica, r => r.DelayMs == 0);
     }
 }

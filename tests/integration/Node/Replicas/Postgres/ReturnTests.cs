@@ -167,7 +167,7 @@ public sealed class ReturnTests
 
         Assert.True(File.Exists(dump));
         await disk.DisposeAsync();
-        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        await driver.UntilAsync(r => r.Receipt == StreamState.Streaming);
         Assert.Empty(old.Siblings(KeptData.Replaced));
     }
 
@@ -179,7 +179,7 @@ public sealed class ReturnTests
         var link = Path.Combine(database.Files.Data, "backups");
         Directory.CreateSymbolicLink(link, Directory.CreateDirectory(database.Beside("disk")).FullName);
 
-        Assert.StartsWith($"{link} is a link to a folder", CopyRewind.WhyNotSafe(database.Files), StringComparison.Ordinal);
+        Assert.StartsWith($"{link} is a link to a folder", PgRewind.WhyNotSafe(database.Files), StringComparison.Ordinal);
     }
 
     /// <summary>The history of the database no longer has the place where the primary has left the copy.</summary>
@@ -210,9 +210,9 @@ public sealed class ReturnTests
         var memory = MemoryOf(primary);
         var name = memory.Stored.Name;
         memory.Know(name, new WalEnd(2, long.MaxValue));
-        await using var driver = new CopyDriver(SiteOf(primary, primary, memory));
+        await using var driver = new PostgresDriver(SiteOf(primary, primary, memory));
 
-        driver.Take(new FallSilent(Second));
+        driver.Take(new DetachReplica(Second));
 
         Assert.NotEqual(name, (await driver.UntilAsync(r => r.IsSilent)).Copy);
     }
@@ -222,15 +222,15 @@ public sealed class ReturnTests
     public async Task Follow_NameOfTheCopyHasAnUmlaut_ConnectsUnderOneThatPostgresKeeps()
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
-        await using var standby = await primary.MakeStandbyAsync();
-        await File.WriteAllTextAsync(standby.Beside("copy"), "zürich_0a1b2c3d 0 0 0 \n", None);
-        await using var driver = new CopyDriver(SiteOf(standby, primary, new CopyFile(standby.Beside("copy"), new NodeId("zürich"))));
+        await using var replica = await primary.MakeStandbyAsync();
+        await File.WriteAllTextAsync(replica.Beside("copy"), "zürich_0a1b2c3d 0 0 0 \n", None);
+        await using var driver = new PostgresDriver(SiteOf(replica, primary, new ReplicaStateFile(replica.Beside("copy"), new NodeId("zürich"))));
 
         driver.Take(new Follow(First, new NodeId("next")) { History = [new Promotion(First, new NodeId("next"), "copy", new WalEnd(1, long.MaxValue))] });
 
         var copy = (await driver.UntilAsync(r => r.Copy.StartsWith("z_rich_", StringComparison.Ordinal))).Copy;
         await primary.UntilAsync($"select state from pg_stat_replication where application_name = '{copy}'", "streaming");
-        Assert.Empty(standby.Siblings(KeptData.Replaced));
+        Assert.Empty(replica.Siblings(KeptData.Replaced));
     }
 
     /// <summary>Row 1 is on both, row 2 only on the old primary, row 3 only on the new one.</summary>
@@ -242,7 +242,7 @@ public sealed class ReturnTests
         next.Settings.Write("", SyncList.Closed);
         WalEnd end;
         await using (var session = await next.OpenAsync())
-            end = await new StandbySilence(next.Files).ReachAsync(next.Server.Running!, session, None);
+            end = await new ReplicaDetach(next.Files).ReachAsync(next.Server.Running!, session, None);
         await old.AskAsync("insert into t values (2)");
         old.Kill();
         await next.PromoteAsync();
@@ -251,17 +251,17 @@ public sealed class ReturnTests
     }
 
     /// <returns>Copied part of a base backup.</returns>
-    private static async Task<double> FollowAsync(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
+    private static async Task<double> FollowAsync(TestDatabase old, TestDatabase next, ReplicaStateFile memory, WalEnd fork)
     {
         await using var driver = DriverOf(old, next, memory, fork);
-        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        await driver.UntilAsync(r => r.Receipt == StreamState.Streaming);
         return driver.Copied;
     }
 
-    private static CopyDriver DriverOf(TestDatabase old, TestDatabase next, CopyFile memory, WalEnd fork)
+    private static PostgresDriver DriverOf(TestDatabase old, TestDatabase next, ReplicaStateFile memory, WalEnd fork)
     {
         memory.Use(First);
-        var driver = new CopyDriver(SiteOf(old, next, memory));
+        var driver = new PostgresDriver(SiteOf(old, next, memory));
         driver.Take(new Follow(Second, new NodeId("next"))
         {
             History = [new Promotion(First, new NodeId("old"), memory.Stored.Name, new WalEnd(1, long.MaxValue)), new Promotion(Second, new NodeId("next"), "copy", fork)],
@@ -276,8 +276,8 @@ public sealed class ReturnTests
         return path;
     });
 
-    private static CopyFile MemoryOf(TestDatabase database) => new(database.Beside("copy"), new NodeId("old"));
+    private static ReplicaStateFile MemoryOf(TestDatabase database) => new(database.Beside("copy"), new NodeId("old"));
 
-    private static CopySite SiteOf(TestDatabase own, TestDatabase other, CopyFile memory) =>
+    private static ReplicaContext SiteOf(TestDatabase own, TestDatabase other, ReplicaStateFile memory) =>
         new("shop", own.Files, memory, _ => other.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage);
 }

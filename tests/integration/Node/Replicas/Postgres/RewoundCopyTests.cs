@@ -29,9 +29,9 @@ public sealed class RewoundCopyTests
         await DivergeAsync(trio);
 
         trio.Boot(Former);
-        var back = await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming);
+        var back = await WriteUntilAsync(trio, r => r.Receipt == StreamState.Streaming);
 
-        Assert.True(CopyName.HasSlot(back.Copy));
+        Assert.True(ReplicaName.HasSlot(back.Copy));
         Assert.Equal("1", await trio[Primary].Database.AskAsync("select count(*) from pg_replication_slots where active"));
     }
 
@@ -45,7 +45,7 @@ public sealed class RewoundCopyTests
         await trio[Primary].Database.AskAsync(FreeAllSlots);
         trio.Boot(Former);
 
-        Assert.Equal(rewound, (await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming)).Copy);
+        Assert.Equal(rewound, (await WriteUntilAsync(trio, r => r.Receipt == StreamState.Streaming)).Copy);
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class RewoundCopyTests
         var lacksWal = new RewindMark(trio[Former].Database.Files).IsSet;
         await trio[Primary].Database.AskAsync(FreeAllSlots);
 
-        var back = await WriteUntilAsync(trio, r => r.Receipt == WalReceipt.Streaming);
+        var back = await WriteUntilAsync(trio, r => r.Receipt == StreamState.Streaming);
 
         Assert.False(lacksWal && back.Copy == rewound);
     }
@@ -83,7 +83,7 @@ public sealed class RewoundCopyTests
 
         trio.Boot(Former);
 
-        Assert.NotEqual(name, (await trio.UntilAsync(Former, r => r.Receipt == WalReceipt.Streaming)).Copy);
+        Assert.NotEqual(name, (await trio.UntilAsync(Former, r => r.Receipt == StreamState.Streaming)).Copy);
     }
 
     /// <summary>The first node is off, and has WAL that the new primary lacks.</summary>
@@ -110,10 +110,10 @@ public sealed class RewoundCopyTests
         await trio[Primary].Database.AskAsync(Write);
         trio.Boot(Former);
         var files = trio[Former].Database.Files;
-        return (await WriteUntilAsync(trio, r => CopyName.HasSlot(r.Copy) && !File.Exists(files.BackupLabel))).Copy;
+        return (await WriteUntilAsync(trio, r => ReplicaName.HasSlot(r.Copy) && !File.Exists(files.BackupLabel))).Copy;
     }
 
-    private static async Task<CopyReport> WriteUntilAsync(DatabaseTrio trio, Func<CopyReport, bool> isReached)
+    private static async Task<ReplicaReport> WriteUntilAsync(DatabaseTrio trio, Func<ReplicaReport, bool> isReached)
     {
         var reached = trio.UntilAsync(Former, isReached);
         while (!reached.IsCompleted) await trio[Primary].Database.AskAsync(Write);

@@ -99,8 +99,8 @@ public sealed class SetBackTests
         await trio.UntilAsync(A, r => r.IsInForce);
     }
 
-    private static Task<CopyReport> UntilFollowingAsync(DatabaseTrio trio, NodeId node) =>
-        trio.UntilAsync(node, r => r.Entry == trio.State.Last.At && r.Receipt == WalReceipt.Streaming);
+    private static Task<ReplicaReport> UntilFollowingAsync(DatabaseTrio trio, NodeId node) =>
+        trio.UntilAsync(node, r => r.Entry == trio.State.Last.At && r.Receipt == StreamState.Streaming);
 
     /// <summary>Nothing is written meanwhile, so the copy is what a snapshot of the disk would have.</summary>
     private static async Task SnapshotAsync(TestDatabase primary)

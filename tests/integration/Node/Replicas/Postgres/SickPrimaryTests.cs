@@ -30,7 +30,7 @@ public sealed class SickPrimaryTests
         await Wait.UntilAsync(() => trio[Primary].Problem.Contains($"{before.SocketFile} is gone", StringComparison.Ordinal), Test);
         Assert.Equal(before, trio[Primary].Database.Server.Running);
         trio.ChangeList(SyncList.Nobody);
-        await trio.UntilAsync(Primary, r => r.Role is CopyRole.Down or CopyRole.Standby);
+        await trio.UntilAsync(Primary, r => r.Role is ReplicaRole.Down or ReplicaRole.Standby);
     }
 
     [Fact]
@@ -39,20 +39,20 @@ public sealed class SickPrimaryTests
         await using var primary = await TestDatabase.MakeAsync();
         primary.Listen();
         await primary.StartPlainAsync();
-        var site = new CopySite("shop", primary.Files, new CopyFile(primary.Beside("copy"), Primary), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
+        var context = new ReplicaContext("shop", primary.Files, new ReplicaStateFile(primary.Beside("copy"), Primary), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
         {
             HungAfter = () => TimeSpan.FromSeconds(2),
         };
-        await using var watch = new ServerWatch(site);
+        await using var watch = new ServerWatch(context);
         var server = primary.Server.Running!;
         await Wait.UntilAsync("it answers", async end =>
-            await watch.AskServerAsync(server, new CopyProgress(default), end) is { Facts.End.Timeline: > 0 }, Test);
+            await watch.AskServerAsync(server, new OrderProgress(default), end) is { Facts.End.Timeline: > 0 }, Test);
 
         File.Delete(server.SocketFile);
         _ = Posix.Kill(server.Id, DatabaseServer.Halt);
 
         await Wait.UntilAsync("it counts as hung", async end =>
-            await watch.AskServerAsync(server, new CopyProgress(default), end) is not null && watch.IsHung, Test);
+            await watch.AskServerAsync(server, new OrderProgress(default), end) is not null && watch.IsHung, Test);
     }
 
     /// <summary>With <c>commit_delay</c>, a session has the lock for writing WAL nearly all the time.</summary>
@@ -95,9 +95,9 @@ public sealed class SickPrimaryTests
         await database.AskAsync("alter system set synchronous_standby_names = ''");
         await database.AskAsync("select pg_reload_conf()");
 
-        await trio.UntilAsync(Primary, r => r.IsHasty);
+        await trio.UntilAsync(Primary, r => r.HasAsyncCommits);
         trio[Primary].IsMaintained = false;
-        await trio.UntilAsync(Primary, r => !r.IsHasty);
+        await trio.UntilAsync(Primary, r => !r.HasAsyncCommits);
         Assert.Equal(before, await database.AskAsync(list));
     }
 
@@ -135,7 +135,7 @@ public sealed class SickPrimaryTests
         trio.MoveTo(DatabaseTrio.Names[1]);
 
         var report = await trio.UntilAsync(Primary, r => r.Entry == trio.State.Move!.At && trio[Primary].Problem.Contains("LOGIN on the primary", StringComparison.Ordinal));
-        Assert.Equal((CopyRole.Primary, before), (report.Role, trio[Primary].Database.Server.Running));
+        Assert.Equal((ReplicaRole.Primary, before), (report.Role, trio[Primary].Database.Server.Running));
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class SickPrimaryTests
 
         _ = Posix.Kill(copy.Database.Server.Running!.Id, Posix.SigTerm);
 
-        await trio.UntilAsync(new NodeId(node), r => r.Role == CopyRole.Down && copy.Database.Server.Running is null);
+        await trio.UntilAsync(new NodeId(node), r => r.Role == ReplicaRole.Down && copy.Database.Server.Running is null);
         Assert.False(File.Exists(Postmaster.FileOf(copy.Database.Files)));
     }
 
@@ -228,7 +228,7 @@ public sealed class SickPrimaryTests
         await using var trio = await DatabaseTrio.StartAsync();
         var checkpointer = Postmaster.Named(trio[Primary].Database.Files, "checkpointer").Single();
         _ = Posix.Kill(checkpointer, DatabaseServer.Halt);
-        foreach (var standby in DatabaseTrio.Names[1..]) await trio.CutAsync(standby);
+        foreach (var replica in DatabaseTrio.Names[1..]) await trio.CutAsync(replica);
 
         trio.ChangeList(SyncList.Nobody);
 

@@ -48,7 +48,7 @@ public sealed class SickStandbyTests
         trio.HungAfter = TimeSpan.FromSeconds(2);
 
         trio.PromoteTo(Sick, silent.End, SyncList.Nobody);
-        await trio.UntilAsync(Sick, r => r.Used == trio.State.Last.At && r.Role is CopyRole.Down or CopyRole.Standby);
+        await trio.UntilAsync(Sick, r => r.Used == trio.State.Last.At && r.Role is ReplicaRole.Down or ReplicaRole.Standby);
 
         var again = await trio.StopAsync(Sick);
         Assert.Equal((silent.Copy, silent.End), (again.Copy, again.End));
@@ -72,7 +72,7 @@ public sealed class SickStandbyTests
         await using var trio = await DatabaseTrio.StartAsync();
         var node = trio[Sick];
 
-        for (var i = 0; i < StandbyCrashes.CountMin; i++) await RestartedAsync(_ => node.EndServer());
+        for (var i = 0; i < ReplicaCrashes.CountMin; i++) await RestartedAsync(_ => node.EndServer());
         Assert.Null(node.Faults);
 
         await Wait.UntilAsync("the crashes are a fault", async limit =>
@@ -130,7 +130,7 @@ public sealed class SickStandbyTests
             Sick, r => r.IgnoresSettings && trio[Sick].Problem.Contains("inodes", StringComparison.Ordinal));
         Directory.Delete(obstacle);
 
-        Assert.Equal(WalReceipt.Streaming, (await trio.UntilAsync(Sick, r => !r.IgnoresSettings)).Receipt);
+        Assert.Equal(StreamState.Streaming, (await trio.UntilAsync(Sick, r => !r.IgnoresSettings)).Receipt);
     }
 
     /// <summary>Its disk has filled up just before, so that the takeover needs its answer.</summary>
@@ -152,10 +152,10 @@ public sealed class SickStandbyTests
     public async Task Takeover_AlterSystemNamesThePrimary_AnswersAndServes()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        var standby = trio[Sick].Database;
+        var replica = trio[Sick].Database;
 
-        await standby.AskAsync($"alter system set primary_conninfo = $${await standby.AskAsync("show primary_conninfo")}$$");
-        await standby.AskAsync("select pg_reload_conf()");
+        await replica.AskAsync($"alter system set primary_conninfo = $${await replica.AskAsync("show primary_conninfo")}$$");
+        await replica.AskAsync("select pg_reload_conf()");
 
         await TakeOverAsync(trio);
     }
@@ -194,11 +194,11 @@ public sealed class SickStandbyTests
         await trio.UntilAsync(Sick, _ => trio[Sick].Problem.EndsWith($"then remove {trio[Sick].Memory.Path} for a new copy", StringComparison.Ordinal));
         File.Delete(trio[Sick].Memory.Path);
 
-        await trio.UntilAsync(Sick, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(Sick, r => r.Receipt == StreamState.Streaming);
     }
 
-    private static async Task FreezeReplayAsync(TestDatabase standby) =>
-        _ = Posix.Kill(int.Parse((await standby.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
+    private static async Task FreezeReplayAsync(TestDatabase replica) =>
+        _ = Posix.Kill(int.Parse((await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
 
     /// <summary>The sick standby has a new row when the primary fails, and then serves it.</summary>
     private static async Task TakeOverAsync(DatabaseTrio trio)

@@ -110,7 +110,7 @@ public sealed class SiteHabitsTests
         trio.BeginTakeover();
         trio.PromoteTo(next, (await trio.UntilAsync(next, r => r.IsSilent)).End, SyncList.Nobody);
 
-        Assert.Equal(CopyRole.Primary, (await trio.UntilAsync(next, r => r.IsInForce)).Role);
+        Assert.Equal(ReplicaRole.Primary, (await trio.UntilAsync(next, r => r.IsInForce)).Role);
     }
 
     /// <summary>A failed rewind leaves them empty, and the server does not start with an empty lock file.</summary>
@@ -121,7 +121,7 @@ public sealed class SiteHabitsTests
         foreach (var name in (string[])[".s.PGSQL.5432", ".s.PGSQL.5432.lock", "server.key"])
             await File.WriteAllTextAsync(Path.Combine(database.Files.Data, name), "", Test);
 
-        var kept = new SiteEntries(database.Files).All.Select(e => e.Name).ToArray();
+        var kept = new UserFiles(database.Files).All.Select(e => e.Name).ToArray();
 
         Assert.Contains("server.key", kept);
         Assert.DoesNotContain(kept, name => name.StartsWith(".s.", StringComparison.Ordinal));
@@ -138,7 +138,7 @@ public sealed class SiteHabitsTests
 
         trio.PromoteTo(next, end with { Position = end.Position + 1 }, SyncList.Closed);
 
-        await trio.UntilAsync(next, r => r is { IsStray: true, Role: CopyRole.Down });
+        await trio.UntilAsync(next, r => r is { IsStray: true, Role: ReplicaRole.Down });
         Assert.Contains("although it had WAL up to", Assert.Single(trio[next].SetAside), StringComparison.Ordinal);
     }
 
@@ -223,10 +223,10 @@ public sealed class SiteHabitsTests
 
     private static async Task ServeAsync(DatabaseFiles files, string memory)
     {
-        await using var driver = new CopyDriver(new CopySite(
-            "shop", files, new CopyFile(memory, new NodeId("n1")), _ => throw new DatabaseException("it is alone"), TimeSpan.FromSeconds(3), _ => { }));
+        await using var driver = new PostgresDriver(new ReplicaContext(
+            "shop", files, new ReplicaStateFile(memory, new NodeId("n1")), _ => throw new DatabaseException("it is alone"), TimeSpan.FromSeconds(3), _ => { }));
         driver.Take(new Promote(Begin, SyncList.Nobody));
-        await driver.UntilAsync(r => r.Role == CopyRole.Primary);
+        await driver.UntilAsync(r => r.Role == ReplicaRole.Primary);
         driver.Take(new Serve(Begin, SyncList.Closed));
         Assert.True((await driver.UntilAsync(r => r.IsInForce)).InForceSince > 0);
     }

@@ -16,7 +16,7 @@ public sealed class SyncCopiesTests
         var (a, b, c) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1], DatabaseTrio.Names[2]);
         await trio[a].Database.AskAsync("create table t (i int)");
         trio.HasSlots = true;
-        foreach (var node in DatabaseTrio.Names[1..]) await trio.UntilAsync(node, r => CopyName.HasSlot(r.Copy) && r.Receipt == WalReceipt.Streaming);
+        foreach (var node in DatabaseTrio.Names[1..]) await trio.UntilAsync(node, r => ReplicaName.HasSlot(r.Copy) && r.Receipt == StreamState.Streaming);
         await trio.SecureAsync(needed: 2);
         await trio[a].Database.AskAsync(Insert);
 
@@ -37,7 +37,7 @@ public sealed class SyncCopiesTests
     {
         await using var trio = await DatabaseTrio.StartAsync();
         var (a, b) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1]);
-        await trio[b].StopAsync(trio[b].Report! with { Copy = $"b_0123abcd{CopyName.WithSlot}" });
+        await trio[b].StopAsync(trio[b].Report! with { Copy = $"b_0123abcd{ReplicaName.WithSlot}" });
 
         trio.ChangeList(SyncList.Closed);
 

@@ -35,20 +35,20 @@ public sealed class TakeoverTests
         var begun = Stopwatch.GetTimestamp();
         var takeover = trio.BeginTakeover();
         var others = DatabaseTrio.Names.Where(n => n != old).ToArray();
-        var reports = new List<(NodeId Node, CopyReport Report)>();
+        var reports = new List<(NodeId Node, ReplicaReport Report)>();
         foreach (var node in others)
             reports.Add((node, await trio.UntilAsync(node, r => r.IsSilent && r.Entry == takeover)));
         var reported = Stopwatch.GetTimestamp();
 
         var (next, best) = reports.MaxBy(r => r.Report.End);
         trio.PromoteTo(next, best.End, SyncList.Of(reports.Where(r => r.Node != next).Select(r => r.Report.Copy), 1));
-        await trio.UntilAsync(next, r => r.Role == CopyRole.Primary);
+        await trio.UntilAsync(next, r => r.Role == ReplicaRole.Primary);
         var promoted = Stopwatch.GetTimestamp();
         var written = await client.NextAsync(reported);
 
         trio.Boot(old);
         var booted = Stopwatch.GetTimestamp();
-        await trio.UntilAsync(old, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(old, r => r.Receipt == StreamState.Streaming);
         var returned = Stopwatch.GetTimestamp();
         await trio.SecureAsync();
         TestContext.Current.SendDiagnosticMessage(

@@ -101,12 +101,12 @@ internal sealed class TestDatabase : IAsyncDisposable
     /// <summary>A standby that has caught up and streams.</summary>
     public async Task<TestDatabase> MakeStandbyAsync(string name = "copy")
     {
-        var standby = await CopyAsync();
-        await standby.StartAsync(this, name);
-        await standby.UntilAsync("select status from pg_stat_wal_receiver", "streaming");
+        var replica = await CopyAsync();
+        await replica.StartAsync(this, name);
+        await replica.UntilAsync("select status from pg_stat_wal_receiver", "streaming");
         // The receiver says so as soon as the first data arrives. Only the sender knows when it has sent all.
         await UntilAsync($"select state from pg_stat_replication where application_name = '{name}'", "streaming");
-        return standby;
+        return replica;
     }
 
     /// <summary>Another node with a copy of the data; its server does not run yet.</summary>
@@ -154,7 +154,7 @@ internal sealed class TestDatabase : IAsyncDisposable
     public async Task PromoteAsync(SyncList? list = null)
     {
         await using var session = await OpenAsync();
-        await new StandbyPromotion(Server, Settings, new ServerLimits(Files)).RunAsync(session, list ?? SyncList.Nobody, CancellationToken.None);
+        await new ReplicaPromotion(Server, Settings, new ServerLimits(Files)).RunAsync(session, list ?? SyncList.Nobody, CancellationToken.None);
     }
 
     /// <summary>As a power cut does: no process writes a last word, and no memory stays.</summary>

@@ -39,7 +39,7 @@ public sealed class WorkByHandTests
 
         Assert.Equal((true, false), (stray.IsStray, stray.IsSilent));
         trio.PromoteTo(B, silent.End, SyncList.Nobody);
-        await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, IsStray: false });
+        await trio.UntilAsync(C, r => r is { Receipt: StreamState.Streaming, IsStray: false });
         await trio[C].Database.UntilAsync(Rows, "1");
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
         Assert.StartsWith("has run as a primary", Assert.Single(trio[C].SetAside), StringComparison.Ordinal);
@@ -57,7 +57,7 @@ public sealed class WorkByHandTests
         trio.Boot(C);
         var stray = await trio.UntilAsync(C, r => r is { IsStray: true, End.Timeline: > 0 } && trio[C].Problem != "");
 
-        Assert.Equal((CopyRole.Standby, null), (stray.Role, stray.Copied));
+        Assert.Equal((ReplicaRole.Standby, null), (stray.Role, stray.Copied));
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(C, _ => trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal));
         File.Delete(trio[C].Memory.Path);
 
-        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(C, r => r.Receipt == StreamState.Streaming);
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
     }
 
@@ -85,7 +85,7 @@ public sealed class WorkByHandTests
 
         trio.Boot(C);
 
-        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(C, r => r.Receipt == StreamState.Streaming);
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
     }
 
@@ -132,7 +132,7 @@ public sealed class WorkByHandTests
 
         trio.Boot(C);
 
-        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming && r.Copy != name);
+        await trio.UntilAsync(C, r => r.Receipt == StreamState.Streaming && r.Copy != name);
         await trio[C].Database.UntilAsync(Rows, "1");
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
     }
@@ -156,7 +156,7 @@ public sealed class WorkByHandTests
         trio.PromoteTo(B, silent.End, SyncList.Nobody);
         trio.Boot(A);
 
-        await trio.UntilAsync(A, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(A, r => r.Receipt == StreamState.Streaming);
         Assert.Single(trio[A].Database.Siblings(KeptData.Replaced));
     }
 
@@ -178,7 +178,7 @@ public sealed class WorkByHandTests
     public async Task Discard_HostWasLeftBehindByARecovery_StopsItsPrimary()
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
-        var copies = new OwnCopies(A, new Incarnation(1));
+        var copies = new LocalReplicas(A, new Incarnation(1));
         copies.Servers[ResourceKind.Postgres] = new PostgresServers((_, _) => throw new InvalidOperationException());
 
         copies.Discard([new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = primary.Files.Data }]);
@@ -191,7 +191,7 @@ public sealed class WorkByHandTests
     public async Task Leave_NodeWasRemovedWhileItsDaemonWasDown_StopsItsPrimary()
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
-        var copies = new OwnCopies(A, new Incarnation(1));
+        var copies = new LocalReplicas(A, new Incarnation(1));
         copies.Servers[ResourceKind.Postgres] = new PostgresServers((_, _) => throw new InvalidOperationException());
         var id = new ResourceId(ResourceKind.Postgres, "shop");
 
@@ -209,10 +209,10 @@ public sealed class WorkByHandTests
 
         await trio[B].Database.Server.StopAsync(Test);
 
-        await trio.UntilAsync(B, r => r.Role == CopyRole.Down && trio[B].Problem.Contains("until the maintenance ends", StringComparison.Ordinal));
+        await trio.UntilAsync(B, r => r.Role == ReplicaRole.Down && trio[B].Problem.Contains("until the maintenance ends", StringComparison.Ordinal));
         Assert.Null(trio[B].Database.Server.Running);
         trio[B].IsMaintained = false;
-        await trio.UntilAsync(B, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(B, r => r.Receipt == StreamState.Streaming);
     }
 
     [Fact]
@@ -230,7 +230,7 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(A, _ => trio[A].Problem.Contains("until the maintenance ends", StringComparison.Ordinal) || primary.Server.Running?.Id != server);
         Assert.Equal(server, primary.Server.Running?.Id);
         _ = Posix.Kill(checkpointer, thaw);
-        await trio.UntilAsync(A, r => r.Role == CopyRole.Down && primary.Server.Running is null);
+        await trio.UntilAsync(A, r => r.Role == ReplicaRole.Down && primary.Server.Running is null);
         trio[A].IsMaintained = false;
         await trio.UntilAsync(A, r => r.IsSilent);
     }
@@ -251,7 +251,7 @@ public sealed class WorkByHandTests
 
         await trio.UntilAsync(A, r => r.Stalled.SequenceEqual([copy]));
         _ = Posix.Kill(receiver, thaw);
-        await trio.UntilAsync(A, r => r is { Role: CopyRole.Primary, Stalled: [] });
+        await trio.UntilAsync(A, r => r is { Role: ReplicaRole.Primary, Stalled: [] });
     }
 
     [Fact]
@@ -259,16 +259,16 @@ public sealed class WorkByHandTests
     {
         const int freeze = 19, thaw = 18;
         await using var primary = await TestDatabase.MakePrimaryAsync();
-        await using var driver = new CopyDriver(
-            new CopySite("shop", primary.Files, new CopyFile(primary.Beside("copy"), A), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { }));
-        await driver.UntilAsync(r => r is { Role: CopyRole.Primary, End.Timeline: > 0 });
+        await using var driver = new PostgresDriver(
+            new ReplicaContext("shop", primary.Files, new ReplicaStateFile(primary.Beside("copy"), A), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { }));
+        await driver.UntilAsync(r => r is { Role: ReplicaRole.Primary, End.Timeline: > 0 });
         int[] processes = [.. Postmaster.Processes(primary.Files)];
 
         foreach (var process in processes) _ = Posix.Kill(process, freeze);
         var late = await driver.UntilAsync(r => r.IsLate);
 
         foreach (var process in processes) _ = Posix.Kill(process, thaw);
-        Assert.Equal((CopyRole.Primary, false), (late.Role, late.IsUnable));
+        Assert.Equal((ReplicaRole.Primary, false), (late.Role, late.IsUnable));
         await driver.UntilAsync(r => !r.IsLate);
     }
 
@@ -280,18 +280,18 @@ public sealed class WorkByHandTests
     {
         const int freeze = 19, thaw = 18;
         await using var primary = await TestDatabase.MakePrimaryAsync();
-        await using var driver = new CopyDriver(
-            new CopySite("shop", primary.Files, new CopyFile(primary.Beside("copy"), A), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
+        await using var driver = new PostgresDriver(
+            new ReplicaContext("shop", primary.Files, new ReplicaStateFile(primary.Beside("copy"), A), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
             {
                 HungAfter = () => TimeSpan.FromSeconds(2),
             });
-        await driver.UntilAsync(r => r is { Role: CopyRole.Primary, End.Timeline: > 0 });
+        await driver.UntilAsync(r => r is { Role: ReplicaRole.Primary, End.Timeline: > 0 });
         int[] processes = isWhole ? [.. Postmaster.Processes(primary.Files)] : [primary.Server.Running!.Id];
 
         foreach (var process in processes) _ = Posix.Kill(process, freeze);
         var hung = await driver.UntilAsync(r => r.IsHung);
 
-        Assert.Equal((CopyRole.Primary, true), (hung.Role, hung.IsUnable));
+        Assert.Equal((ReplicaRole.Primary, true), (hung.Role, hung.IsUnable));
         foreach (var process in processes) _ = Posix.Kill(process, thaw);
         await driver.UntilAsync(r => !r.IsUnable);
     }

@@ -40,7 +40,7 @@ public sealed class CallerTests : IDisposable
 
     private sealed class Endless(ResourceDefinition resource, ManualResetEventSlim goesOn) : ResourceWork(resource)
     {
-        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+        private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
         public override ProbeResult Probe() => Wait();
 
@@ -50,6 +50,6 @@ public sealed class CallerTests : IDisposable
             return Task.FromResult(WorkStep.Done);
         }
 
-        private ProbeResult Wait() => goesOn.Wait(Patience) ? new ProbeResult(ProbeState.Absent, "") : throw new TimeoutException("the caller waits for this");
+        private ProbeResult Wait() => goesOn.Wait(Timeout) ? new ProbeResult(ProbeState.Absent, "") : throw new TimeoutException("the caller waits for this");
     }
 }

@@ -12,7 +12,7 @@ namespace Drcm.Integration.Tests.Node.Resources.Addresses;
 public sealed class ClaimMonitorTests
 {
     private static readonly TimeSpan Lease = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -25,7 +25,7 @@ public sealed class ClaimMonitorTests
         var (owner, stranger) = (network.Hosts[0], network.Hosts[1]);
         var address = IPAddress.Parse(text);
         await owner.RunAsync(["ip", "address", "add", $"{text}/{length}", "dev", "eth0", "nodad"], Test);
-        Assert.True(await network.Client.IsAnsweredByAsync(address, Patience));
+        Assert.True(await network.Client.IsAnsweredByAsync(address, Timeout));
         var log = new RecordedLog<ClaimMonitor>();
         using var watch = new ClaimMonitor(new AddressAnnouncer().AnnounceOnce, log);
         watch.Hold([address]);
@@ -122,7 +122,7 @@ public sealed class ClaimMonitorTests
         foreach (var address in claimed) Claim(network.Hosts[1], address);
         while (!seen.IsSupersetOf(claimed[(isPassed ? 0 : 1)..]))
         {
-            var bytes = socket.Receive(frame, Patience);
+            var bytes = socket.Receive(frame, Timeout);
             Assert.NotEqual(0, bytes);
             seen.Add(AnnouncementFrames.Claimed(frame.AsSpan(0, bytes), out _));
         }

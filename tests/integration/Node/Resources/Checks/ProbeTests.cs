@@ -40,14 +40,14 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Theory]
-    [InlineData(CopyRole.Standby, 4900L, "")]
-    [InlineData(CopyRole.Standby, 5100L, "postgres:shop is more than 5 s behind")]
-    [InlineData(CopyRole.Standby, null, "it is not known how old the data of postgres:shop are")]
-    [InlineData(CopyRole.Primary, null, "postgres:shop is the primary here")]
-    [InlineData(CopyRole.Down, null, "postgres:shop does not run here")]
-    public async Task Standby_IsGoodIfItsDataAreNewEnough(CopyRole role, long? delay, string expected)
+    [InlineData(ReplicaRole.Standby, 4900L, "")]
+    [InlineData(ReplicaRole.Standby, 5100L, "postgres:shop is more than 5 s behind")]
+    [InlineData(ReplicaRole.Standby, null, "it is not known how old the data of postgres:shop are")]
+    [InlineData(ReplicaRole.Primary, null, "postgres:shop is the primary here")]
+    [InlineData(ReplicaRole.Down, null, "postgres:shop does not run here")]
+    public async Task Standby_IsGoodIfItsDataAreNewEnough(ReplicaRole role, long? delay, string expected)
     {
-        using var probe = new StandbyProbe("shop 5", _ => new CopyReport("shop", "n1.1", role, default) { DelayMs = delay });
+        using var probe = new ReplicaProbe("shop 5", _ => new ReplicaReport("shop", "n1.1", role, default) { DelayMs = delay });
         Assert.Equal(expected, (await probe.CheckAsync(Test)).Why ?? "");
     }
 

@@ -160,7 +160,7 @@ public sealed class ChannelTests : IDisposable
         // The kernel accepts the connection. Nobody reads from it.
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        var hasty = new AlertSender(new NodeId("n2"), "", new ScriptRunner(), TimeProvider.System) { Patience = TimeSpan.FromSeconds(1) };
+        var hasty = new AlertSender(new NodeId("n2"), "", new ScriptRunner(), TimeProvider.System) { Timeout = TimeSpan.FromSeconds(1) };
 
         var result = await hasty.SendAsync(Row($"webhook, url=http://{server.LocalEndpoint}/hook/"), Message, Test);
 

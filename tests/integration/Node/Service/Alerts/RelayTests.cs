@@ -14,7 +14,7 @@ namespace Drcm.Integration.Tests.Node.Service.Alerts;
 /// <summary>Relays as RFC 5321 and MailKit's documentation describe them.</summary>
 public sealed class RelayTests : IDisposable
 {
-    private static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly AlertMessage Message = AlertMessage.Of(TestAlert.Of(new NodeId("n2"), DateTimeOffset.UtcNow));
 
@@ -120,11 +120,11 @@ public sealed class RelayTests : IDisposable
     [Fact]
     public async Task LastReply_TakesLongerThanTheOthersMay_IsWaitedFor()
     {
-        await using var relay = new SmtpListener { BeforeReply = _ => Task.Delay(ShortPatience * 1.2, Test) };
+        await using var relay = new SmtpListener { BeforeReply = _ => Task.Delay(ShortTimeout * 1.2, Test) };
         var row = Row($"mail, to=root, relay={relay.Endpoint}");
         var text = new AlertText(new NodeId("n2"), TimeSpan.Zero);
 
-        var result = await new RelayChannel(row, "") { ReplyPatience = ShortPatience }.SendAsync(MailText.Of(row, Message, text, "", DateTimeOffset.UtcNow), before: null, Test);
+        var result = await new RelayChannel(row, "") { ReplyTimeout = ShortTimeout }.SendAsync(MailText.Of(row, Message, text, "", DateTimeOffset.UtcNow), before: null, Test);
 
         Assert.True(result.IsDone, result.Detail);
         Assert.Single(relay.Mails);
@@ -133,7 +133,7 @@ public sealed class RelayTests : IDisposable
     [Fact]
     public async Task LastReply_ThenTheRelayCloses_TheMailCountsAsSent()
     {
-        await using var relay = new SmtpListener { IsHasty = true };
+        await using var relay = new SmtpListener { HasAsyncCommits = true };
 
         Assert.True((await SendAsync($"mail, to=root, relay={relay.Endpoint}")).IsDone);
     }

@@ -39,7 +39,7 @@ internal sealed class SmtpListener : IAsyncDisposable
     public Func<ReceivedMail, Task> BeforeReply { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>Whether the server closes the connection right after it has confirmed a mail, without waiting for QUIT.</summary>
-    public bool IsHasty { get; init; }
+    public bool HasAsyncCommits { get; init; }
 
     public async ValueTask DisposeAsync()
     {
@@ -111,7 +111,7 @@ internal sealed class SmtpListener : IAsyncDisposable
             to.Clear();
             await BeforeReply(mail).WaitAsync(_stopping.Token);
             await SayAsync(stream, "250 taken");
-            if (IsHasty) return null;
+            if (HasAsyncCommits) return null;
         }
         return null;
     }

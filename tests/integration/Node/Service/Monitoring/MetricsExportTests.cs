@@ -10,7 +10,7 @@ namespace Drcm.Integration.Tests.Node.Service.Monitoring;
 /// <summary>Export of metrics to a collector.</summary>
 public sealed class MetricsExportTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task Start_WithAnOtlpEndpoint_PushesItsFiguresThere()
@@ -20,9 +20,9 @@ public sealed class MetricsExportTests
         using var meter = new Meter(NodeMeters.Name);
         meter.CreateObservableGauge("drcm_test_figure", () => 7, "s", "Of this test.");
 
-        using (var provider = MetricsExport.Start(receiver.Endpoint, "n1@alpha.example.com")) provider.ForceFlush((int)Patience.TotalMilliseconds);
+        using (var provider = MetricsExport.Start(receiver.Endpoint, "n1@alpha.example.com")) provider.ForceFlush((int)Timeout.TotalMilliseconds);
 
-        var message = await receiver.Received.WaitAsync(Patience, ended);
+        var message = await receiver.Received.WaitAsync(Timeout, ended);
         Assert.Contains("drcm_test_figure", message, StringComparison.Ordinal);
         Assert.Contains("Of this test.", message, StringComparison.Ordinal);
         // Otherwise a collector would take the metrics of all nodes for one series.
@@ -81,10 +81,10 @@ public sealed class MetricsExportTests
         using (var provider = MetricsExport.Start(receiver.Endpoint, "n1@alpha.example.com"))
         {
             if (makesRoom) growing.MakeRoom(slots);
-            provider.ForceFlush((int)Patience.TotalMilliseconds);
+            provider.ForceFlush((int)Timeout.TotalMilliseconds);
         }
 
-        var message = await receiver.Received.WaitAsync(Patience, ended);
+        var message = await receiver.Received.WaitAsync(Timeout, ended);
         Assert.Equal(makesRoom, Enumerable.Range(0, slots).All(i => message.Contains($"slot-{i}-", StringComparison.Ordinal)));
         Assert.Equal(!makesRoom, message.Contains("overflow", StringComparison.Ordinal));
     }

@@ -19,7 +19,7 @@ public sealed partial record OcfMetadata(string Version, string Short, string Lo
     ImmutableArray<OcfParameter> Parameters, ImmutableArray<OcfAction> Actions, string? Problem = null)
 {
     /// <summary>An agent answers within this time, or counts as broken.</summary>
-    public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(10);
+    public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(10);
 
     private const string Root = "resource-agent";
 
@@ -33,11 +33,11 @@ public sealed partial record OcfMetadata(string Version, string Short, string Lo
 
     public static OcfMetadata None(string problem) => new("", "", "", [], [], problem);
 
-    /// <param name="exitCode">Null if the agent did not end within <see cref="Patience"/>, or was not started.</param>
+    /// <param name="exitCode">Null if the agent did not end within <see cref="Timeout"/>, or was not started.</param>
     /// <param name="output">What it printed; warnings may stand before and after the metadata.</param>
     public static OcfMetadata Read(int? exitCode, string output)
     {
-        if (exitCode is null) return None($"did not print its metadata within {Patience.TotalSeconds:0} s");
+        if (exitCode is null) return None($"did not print its metadata within {Timeout.TotalSeconds:0} s");
         var (begin, end) = (output.IndexOf($"<{Root}", StringComparison.Ordinal), output.LastIndexOf($"</{Root}>", StringComparison.Ordinal));
         if (begin < 0 || end < begin) return None($"prints no metadata (exit {exitCode})");
         try

@@ -14,13 +14,13 @@ public sealed class KeptDataTests : IDisposable
     private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
 
     private readonly TemporaryDirectory _directory = TestDatabase.NewDirectory();
-    private readonly CopySite _site;
+    private readonly ReplicaContext _context;
 
     public KeptDataTests()
     {
         var files = new DatabaseFiles(_directory["main"], "", "", 0, FileOwner.Of(_directory.Root), "");
-        var memory = new CopyFile(_directory["shop"], new NodeId("n1"));
-        _site = new CopySite("shop", files, memory, _ => new("", 0, "", ""), TimeSpan.Zero, _ => { });
+        var memory = new ReplicaStateFile(_directory["shop"], new NodeId("n1"));
+        _context = new ReplicaContext("shop", files, memory, _ => new("", 0, "", ""), TimeSpan.Zero, _ => { });
     }
 
     public void Dispose() => _directory.Dispose();
@@ -41,8 +41,8 @@ public sealed class KeptDataTests : IDisposable
             $"1 1 {future} {Uri.EscapeDataString($"/not/mounted/{Replaced}")}",
         ]));
 
-        KeptData.Migrate(_site.Safety, record, Now);
-        KeptData.Migrate(_site.Safety, record, Now);
+        KeptData.Migrate(_context.Safety, record, Now);
+        KeptData.Migrate(_context.Safety, record, Now);
 
         var kept = new DataSafety(_directory.Root).All;
         Assert.Equal(
@@ -51,20 +51,20 @@ public sealed class KeptDataTests : IDisposable
         Assert.Equal(_directory["wal.replaced-20260101-000000"], Assert.Single(kept[0].Parts).Path);
         Assert.Contains("mounted", File.ReadAllText(_directory[DataSafety.FileName]), StringComparison.Ordinal);
         Assert.Equal(
-            ["main.restored", "main.copy-20260101-000000"], _site.Folders.All.Select(f => Path.GetFileName(f.Path)));
+            ["main.restored", "main.copy-20260101-000000"], _context.Folders.All.Select(f => Path.GetFileName(f.Path)));
     }
 
     [Fact]
     public void SetAsideOverdue_NobodyHasAskedForARestore_ItStaysAndIsReported()
     {
-        var restored = _site.Folders.Make(_directory["main.restored"], Now);
-        KeptData.SetAsideOverdue(_site, Now);
-        Assert.Empty(_site.Safety.All);
+        var restored = _context.Folders.Make(_directory["main.restored"], Now);
+        KeptData.SetAsideOverdue(_context, Now);
+        Assert.Empty(_context.Safety.All);
 
-        KeptData.SetAsideOverdue(_site, Now.AddSeconds(1));
+        KeptData.SetAsideOverdue(_context, Now.AddSeconds(1));
 
-        _site.Folders.Remove(_ => true);
-        Assert.Equal((restored, null), _site.Safety.All.Select(item => (item.Path, item.Until)).Single());
+        _context.Folders.Remove(_ => true);
+        Assert.Equal((restored, null), _context.Safety.All.Select(item => (item.Path, item.Until)).Single());
     }
 
     [Fact]
@@ -73,30 +73,30 @@ public sealed class KeptDataTests : IDisposable
         string[] folders =
         [
             Make("main.copy-20260101-000000"), Make("main.old"), Make($"{Replaced}.mine"),
-            _site.Folders.Make(_directory["main.copy-20260102-000000"]),
+            _context.Folders.Make(_directory["main.copy-20260102-000000"]),
         ];
         foreach (var folder in folders) File.WriteAllText($"{folder}/PG_VERSION", "15");
 
-        KeptData.SetAsideUnrecorded(_site);
+        KeptData.SetAsideUnrecorded(_context);
 
-        Assert.Equal((folders[0], null), _site.Safety.All.Select(item => (item.Path, item.Until)).Single());
+        Assert.Equal((folders[0], null), _context.Safety.All.Select(item => (item.Path, item.Until)).Single());
     }
 
     [Fact]
     public async Task WhyNeeded_PresentDataLinkToKeptWal_NothingIsDeleted()
     {
         var (kept, wal) = (Make(Replaced), Make("wal.replaced-20260101-000000"));
-        _site.Safety.Retire(_site.Subject, kept, "a test", wal);
+        _context.Safety.Retire(_context.Subject, kept, "a test", wal);
         Directory.CreateSymbolicLink($"{Make("main")}/pg_wal", wal);
 
-        Assert.Equal($"the data in {_site.Files.Data} use {wal}", await _site.RemoveKeptAsync());
+        Assert.Equal($"the data in {_context.Files.Data} use {wal}", await _context.RemoveKeptAsync());
 
         Assert.True(Directory.Exists(kept) && Directory.Exists(wal));
     }
 
     private string Make(string name)
     {
-        _site.Files.Owner.MakeFolder(_directory[name]);
+        _context.Files.Owner.MakeFolder(_directory[name]);
         return _directory[name];
     }
 }

@@ -16,16 +16,16 @@ public sealed class RestoredCheckTests
     {
         await using var shop = await TestDatabase.MakePrimaryAsync();
         await using var stage = await shop.MakeStandbyAsync();
-        var (folder, memory) = (stage.Files.Data, new CopyFile(shop.Beside("copy"), new NodeId("n1")));
-        var site = new CopySite("shop", shop.Files, memory, _ => shop.Address, TimeSpan.Zero, _ => { });
-        var withRow = site with { OtherFolders = _ => Task.FromResult<string[]>([folder]) };
+        var (folder, memory) = (stage.Files.Data, new ReplicaStateFile(shop.Beside("copy"), new NodeId("n1")));
+        var context = new ReplicaContext("shop", shop.Files, memory, _ => shop.Address, TimeSpan.Zero, _ => { });
+        var withRow = context with { OtherFolders = _ => Task.FromResult<string[]>([folder]) };
 
-        var runs = await Assert.ThrowsAsync<DatabaseException>(() => new Restorer(site).CheckAsync(folder, Test));
+        var runs = await Assert.ThrowsAsync<DatabaseException>(() => new Restorer(context).CheckAsync(folder, Test));
         await stage.Server.StopAsync(Test);
         var listed = await Assert.ThrowsAsync<DatabaseException>(() => new Restorer(withRow).CheckAsync(folder, Test));
 
         Assert.StartsWith($"a server runs on {folder}", runs.Message, StringComparison.Ordinal);
         Assert.Contains("cm.cfg has a row", listed.Message, StringComparison.Ordinal);
-        await new Restorer(site).CheckAsync(folder, Test);
+        await new Restorer(context).CheckAsync(folder, Test);
     }
 }

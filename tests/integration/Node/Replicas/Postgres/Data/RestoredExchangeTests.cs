@@ -19,19 +19,19 @@ public sealed class RestoredExchangeTests
         await using var own = await TestDatabase.MakePrimaryAsync();
         var (data, restored, node) = (own.Files.Data, $"{own.Files.Data}.restored", new NodeId("n1"));
         own.Files.Owner.Do(() => File.WriteAllText($"{Directory.CreateDirectory(restored)}/rows", "restored"));
-        var site = new CopySite(
-            "shop", own.Files, new CopyFile(own.Beside("copy"), node), _ => own.Address, TimeSpan.Zero, _ => { });
-        var exchange = new RestoredExchange(site);
+        var context = new ReplicaContext(
+            "shop", own.Files, new ReplicaStateFile(own.Beside("copy"), node), _ => own.Address, TimeSpan.Zero, _ => { });
+        var exchange = new RestoredExchange(context);
         var loss = new Promotion(new LogIndex(1), node, exchange.Offer(restored), new WalEnd(1, 0));
         await own.Server.StopAsync(TestContext.Current.CancellationToken);
         if (wasInterrupted) await SiblingFolders.SwapAsync(own.Files.Owner, data, restored);
 
-        await exchange.RunAsync(new FallSilent(loss.At) { Loss = loss }, new(), TestContext.Current.CancellationToken);
+        await exchange.RunAsync(new DetachReplica(loss.At) { Loss = loss }, new(), TestContext.Current.CancellationToken);
 
         Assert.True(File.Exists($"{data}/rows"));
         var former = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(data)!, $"*{KeptData.Replaced}*"));
         Assert.True(File.Exists($"{former}/PG_VERSION"));
         Assert.Equal((former, null), own.Kept().Select(item => (item.Path, item.Until)).Single());
-        Assert.Empty(site.Folders.All);
+        Assert.Empty(context.Folders.All);
     }
 }

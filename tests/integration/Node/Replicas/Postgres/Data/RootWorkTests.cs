@@ -43,11 +43,11 @@ public sealed class RootWorkTests : IDisposable
         await using var own = await TestDatabase.MakeAsync();
         Directory.Move(own.Files.Wal, own.Beside("away"));
         Link(own.Files.Wal, Site);
-        var memory = new CopyFile(own.Beside("copy"), new NodeId("n2"));
-        var site = new CopySite("shop", own.Files, memory, _ => primary.Address, TimeSpan.Zero, _ => { });
+        var memory = new ReplicaStateFile(own.Beside("copy"), new NodeId("n2"));
+        var context = new ReplicaContext("shop", own.Files, memory, _ => primary.Address, TimeSpan.Zero, _ => { });
 
         var refusal = await Assert.ThrowsAsync<DatabaseException>(
-            () => new BaseBackup(site).CopyAsync(primary.Address, _ => { }, Test));
+            () => new BaseBackup(context).CopyAsync(primary.Address, _ => { }, Test));
 
         Assert.Contains($"{Site} does not belong to", refusal.Message, StringComparison.Ordinal);
         AssertUntouched();

@@ -42,17 +42,17 @@ public sealed class SiteFilesTests
         await UseAsync(own);
         foreach (var folder in folders.Select(f => $"{data}.{f}").Append(data)) Directory.SetLastWriteTimeUtc(folder, DateTime.UtcNow.AddDays(-30));
 
-        var site = await FollowAsync(own, primary);
+        var context = await FollowAsync(own, primary);
 
         Assert.All(folders, ending => Assert.Equal("mine", File.ReadAllText($"{data}.{ending}/postgresql.auto.conf")));
         Assert.All((string[])["conf.d/host.conf", "server.key"], name => Assert.Equal("mine", File.ReadAllText($"{data}/{name}")));
         Assert.Equal(Posix.EffectiveUser(), FileFacts.Of($"{data}/of-root")?.User);
         Assert.Equal(wal, FileFacts.RealPath(own.Files.Wal));
-        var kept = Assert.Single(site.Safety.All);
+        var kept = Assert.Single(context.Safety.All);
         var notice = $"stay in {kept.Path} (with {kept.Parts[0].Path}) until you remove them";
         Assert.Contains(_notices, n => n.Contains(notice, StringComparison.Ordinal));
         Directory.Move(kept.Path, own.Beside("mine"));
-        Assert.Null(await site.RemoveKeptAsync());
+        Assert.Null(await context.RemoveKeptAsync());
         Assert.Equal("f", await AskKeptAsync(own, own.Beside("mine"), "select pg_is_in_recovery()"));
     }
 
@@ -95,14 +95,14 @@ public sealed class SiteFilesTests
         await using var disk = await own.MountAsync(own.Files.Wal, wal);
         Directory.CreateSymbolicLink(own.Files.Wal, wal);
         own.Files.Owner.Do(() => Write($"{wal}/dumps/monday", "mine"));
-        Assert.False(CopyRewind.IsChosen(own.Files));
+        Assert.False(PgRewind.IsChosen(own.Files));
         await UseAsync(own);
 
-        var site = await FollowAsync(own, primary);
+        var context = await FollowAsync(own, primary);
 
-        var kept = Assert.Single(site.Safety.All);
+        var kept = Assert.Single(context.Safety.All);
         Assert.NotEmpty(Directory.GetFiles($"{kept.Path}/pg_wal", "0*"));
-        Assert.Null(await site.RemoveKeptAsync());
+        Assert.Null(await context.RemoveKeptAsync());
         Assert.Equal([$"{wal}/dumps", FileFacts.RealPath(own.Files.Wal)], Directory.GetFileSystemEntries(wal).Order(StringComparer.Ordinal));
     }
 
@@ -110,15 +110,15 @@ public sealed class SiteFilesTests
     public async Task Remove_ServerRunsOnKeptData_WaitsForItsEnd()
     {
         await using var kept = await TestDatabase.MakeAsync();
-        var site = SiteOf(kept, kept);
-        site.Safety.SetAside(site.Subject, kept.Files.Data, "a test");
+        var context = SiteOf(kept, kept);
+        context.Safety.SetAside(context.Subject, kept.Files.Data, "a test");
         await kept.StartPlainAsync();
 
-        Assert.StartsWith("PostgreSQL runs on", await site.RemoveKeptAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("PostgreSQL runs on", await context.RemoveKeptAsync(), StringComparison.Ordinal);
 
         Assert.Equal("1", await kept.AskAsync("select 1"));
         await kept.Server.StopAsync(TestContext.Current.CancellationToken);
-        Assert.Null(await site.RemoveKeptAsync());
+        Assert.Null(await context.RemoveKeptAsync());
         Assert.False(Directory.Exists(kept.Files.Data));
     }
 
@@ -141,9 +141,9 @@ public sealed class SiteFilesTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = await TestDatabase.MakeAsync();
-        var site = SiteOf(own, primary);
-        site.Memory.Know(site.Memory.Stored.Name, new WalEnd(2, 5));
-        await using var driver = new CopyDriver(site);
+        var context = SiteOf(own, primary);
+        context.Memory.Know(context.Memory.Stored.Name, new WalEnd(2, 5));
+        await using var driver = new PostgresDriver(context);
 
         driver.Take(FollowOrder());
 
@@ -176,10 +176,10 @@ public sealed class SiteFilesTests
         await database.AskAsync($"create tablespace space location '{place}'");
         Write($"{place}/dumps/monday", "mine");
 
-        Assert.False(CopyRewind.IsChosen(database.Files));
+        Assert.False(PgRewind.IsChosen(database.Files));
 
         Directory.Move($"{place}/dumps", database.Beside("dumps"));
-        Assert.True(CopyRewind.IsChosen(database.Files));
+        Assert.True(PgRewind.IsChosen(database.Files));
     }
 
     /// <summary>Makes it a site's database.</summary>
@@ -198,16 +198,16 @@ public sealed class SiteFilesTests
 
     private static Follow FollowOrder() => new(Begin, new NodeId("n1")) { History = [new Promotion(Begin, new NodeId("n1"), "first", new WalEnd(1, long.MaxValue))] };
 
-    private CopySite SiteOf(TestDatabase own, TestDatabase primary) => new(
-        "shop", own.Files, new CopyFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address, TimeSpan.FromSeconds(3), _notices.Enqueue);
+    private ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) => new(
+        "shop", own.Files, new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address, TimeSpan.FromSeconds(3), _notices.Enqueue);
 
-    private async Task<CopySite> FollowAsync(TestDatabase own, TestDatabase primary)
+    private async Task<ReplicaContext> FollowAsync(TestDatabase own, TestDatabase primary)
     {
-        var site = SiteOf(own, primary).Agreed();
-        await using var driver = new CopyDriver(site);
+        var context = SiteOf(own, primary).Agreed();
+        await using var driver = new PostgresDriver(context);
         driver.Take(FollowOrder());
-        await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
-        return site;
+        await driver.UntilAsync(r => r.Receipt == StreamState.Streaming);
+        return context;
     }
 
     /// <summary>Starts the kept data in the place of the present ones.</summary>

@@ -31,23 +31,23 @@ public sealed class TablespaceTests
         await using var own = await TestDatabase.MakePrimaryAsync();
         var (place, former) = (await AddAsync(primary, "a=b c", row: 1), await AddAsync(own, "former", row: 7));
         await File.WriteAllTextAsync($"{former}/dump", "mine", Test);
-        var site = SiteOf(own, primary).Agreed();
-        await using (var driver = new CopyDriver(site))
+        var context = SiteOf(own, primary).Agreed();
+        await using (var driver = new PostgresDriver(context))
         {
             driver.Take(Order);
-            await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+            await driver.UntilAsync(r => r.Receipt == StreamState.Streaming);
             var replaced = driver.ReplaceAsync();
             driver.Take(Order);
             Assert.Null(await replaced.WaitAsync(Wait.Limit, Test));
-            await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+            await driver.UntilAsync(r => r.Receipt == StreamState.Streaming);
         }
         await own.Server.StopAsync(Test);
 
-        var kept = site.Safety.All;
+        var kept = context.Safety.All;
         // Only the second are former data of this database.
         Assert.Equal([false, true], kept.Select(item => item.Until is not null));
         Assert.Equal(("7", "1"), (await AskKeptAsync(own, kept[0]), await AskKeptAsync(own, kept[1])));
-        Assert.Null(await site.RemoveKeptAsync());
+        Assert.Null(await context.RemoveKeptAsync());
 
         Assert.Empty(own.Siblings(KeptData.Replaced));
         Assert.Equal([$"{former}/dump"], Directory.GetFileSystemEntries(former));
@@ -62,9 +62,9 @@ public sealed class TablespaceTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = await TestDatabase.MakeAsync();
         await AddAsync(primary, "space", row: 1);
-        await using var driver = new CopyDriver(SiteOf(own, primary));
+        await using var driver = new PostgresDriver(SiteOf(own, primary));
         driver.Take(Order);
-        var copy = (await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming)).Copy;
+        var copy = (await driver.UntilAsync(r => r.Receipt == StreamState.Streaming)).Copy;
         var location = TablespaceLink.In(own.Files.Data)[0].Location;
 
         Directory.Move(location, own.Beside("away"));
@@ -77,7 +77,7 @@ public sealed class TablespaceTests
         var back = await driver.UntilAsync(r =>
         {
             driver.Take(Order);
-            return r is { IsUnable: false, Receipt: WalReceipt.Streaming };
+            return r is { IsUnable: false, Receipt: StreamState.Streaming };
         });
         Assert.Equal(copy, back.Copy);
         await own.UntilAsync(Rows, "1 2");
@@ -88,11 +88,11 @@ public sealed class TablespaceTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = await TestDatabase.MakeAsync();
-        await using var driver = new CopyDriver(SiteOf(primary, primary));
+        await using var driver = new PostgresDriver(SiteOf(primary, primary));
 
         Directory.Move(await AddAsync(primary, "space", row: 1), primary.Beside("away"));
 
-        await driver.UntilAsync(r => r is { Role: CopyRole.Primary, IsUnable: true, LacksTablespace: true });
+        await driver.UntilAsync(r => r is { Role: ReplicaRole.Primary, IsUnable: true, LacksTablespace: true });
         var refusal = await Assert.ThrowsAsync<DatabaseException>(
             () => new BaseBackup(SiteOf(own, primary)).CopyAsync(primary.Address, _ => { }, Test));
         Assert.StartsWith("the primary lacks its tablespace", refusal.Message, StringComparison.Ordinal);
@@ -149,8 +149,8 @@ public sealed class TablespaceTests
         return place;
     }
 
-    private static CopySite SiteOf(TestDatabase own, TestDatabase primary) => new(
-        "shop", own.Files, new CopyFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address,
+    private static ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) => new(
+        "shop", own.Files, new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address,
         TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage);
 
     /// <summary>Runs kept data in the place of the present ones.</summary>

@@ -19,7 +19,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
     private static readonly NodeId First = new("n1");
     private static readonly NodeId Second = new("n2");
 
-    private readonly List<CopyDriver> _drivers = [];
+    private readonly List<PostgresDriver> _drivers = [];
     private readonly List<string> _notices = [];
     private readonly Dictionary<NodeId, TestDatabase> _databases = [];
     private string _password = "first";
@@ -139,7 +139,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
         await MakeAsync(Second);
         var driver = NewDriver(Second);
         driver.Take(FirstNode());
-        var name = (await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming)).Copy;
+        var name = (await driver.UntilAsync(r => r.Receipt == StreamState.Streaming)).Copy;
         _drivers.Remove(driver);
         await driver.DisposeAsync();
         _databases[Second].Kill();
@@ -198,26 +198,26 @@ public sealed class FirstCopyTests : IAsyncDisposable
     {
         var driver = NewDriver(First);
         driver.Take(new Promote(Begin, SyncList.Nobody));
-        await driver.UntilAsync(r => r is { Role: CopyRole.Primary, Used: var used } && used == Begin);
+        await driver.UntilAsync(r => r is { Role: ReplicaRole.Primary, Used: var used } && used == Begin);
         driver.Take(new Serve(Begin, SyncList.Nobody));
     }
 
-    private async Task<CopyReport> FollowAsync()
+    private async Task<ReplicaReport> FollowAsync()
     {
         var driver = NewDriver(Second);
         driver.Take(FirstNode());
-        return await driver.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        return await driver.UntilAsync(r => r.Receipt == StreamState.Streaming);
     }
 
-    private CopyDriver NewDriver(NodeId node)
+    private PostgresDriver NewDriver(NodeId node)
     {
-        var driver = new CopyDriver(SiteOf(node));
+        var driver = new PostgresDriver(SiteOf(node));
         _drivers.Add(driver);
         return driver;
     }
 
-    private CopySite SiteOf(NodeId node) => new(
-        "shop", _databases[node].Files, new CopyFile(_databases[node].Beside("copy"), node),
+    private ReplicaContext SiteOf(NodeId node) => new(
+        "shop", _databases[node].Files, new ReplicaStateFile(_databases[node].Beside("copy"), node),
         other => new PrimaryAddress(_databases[other].Host, _databases[other].Files.Port, PrimaryAddress.Role, _password),
         TimeSpan.FromSeconds(3), _notices.Add)
     {

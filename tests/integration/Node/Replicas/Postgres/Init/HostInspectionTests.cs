@@ -87,8 +87,8 @@ public sealed class HostInspectionTests
 
         var differences = new HostDifferences(new NodeId("n2"), NeedsOf(own) with { Access = HostDifferences.NeededAccess(other) });
 
-        Assert.EndsWith("takeover: host all app 192.0.2.0/24 ldap. Copy the file from n1", differences.OfAccess(own, isStandby: false), StringComparison.Ordinal);
-        Assert.Null(differences.OfAccess(own with { Access = Path.Combine(own.Data, "pg_hba.conf") }, isStandby: false));
+        Assert.EndsWith("takeover: host all app 192.0.2.0/24 ldap. Copy the file from n1", differences.OfAccess(own, isReplica: false), StringComparison.Ordinal);
+        Assert.Null(differences.OfAccess(own with { Access = Path.Combine(own.Data, "pg_hba.conf") }, isReplica: false));
     }
 
     /// <summary>After a major upgrade, a standby still has the cluster of the former version.</summary>

@@ -34,14 +34,14 @@ public sealed class OtherDatabaseTests
         await own.AskAsync("create table wages as select 7 as i");
         var server = own.Server.Running!.Id;
 
-        foreach (var order in (CopyOrder[])[Order, new FallSilent(new LogIndex(2)), new StayStopped(Begin)])
+        foreach (var order in (ReplicaOrder[])[Order, new DetachReplica(new LogIndex(2)), new StayStopped(Begin)])
         {
-            await using var driver = new CopyDriver(SiteOf(own, primary));
+            await using var driver = new PostgresDriver(SiteOf(own, primary));
             driver.Take(order with { History = Order.History });
             var report = await driver.UntilAsync(_ => driver.HasOtherDatabase && driver.Problem() is not null);
             Assert.Contains("run drcm postgres reinit shop n2", driver.Problem(), StringComparison.Ordinal);
-            Assert.Equal((CopyRole.Down, false), (report.Role, report.IsSilent));
-            driver.Take(new StopCopy(LogIndex.None));
+            Assert.Equal((ReplicaRole.Down, false), (report.Role, report.IsSilent));
+            driver.Take(new StopReplica(LogIndex.None));
             await driver.UntilAsync(_ => driver.HasStopped);
         }
 
@@ -56,21 +56,21 @@ public sealed class OtherDatabaseTests
         await using var own = await TestDatabase.MakeAsync();
         await own.StartPlainAsync();
         await own.AskAsync("create table wages (i int)");
-        var site = SiteOf(own, primary).Agreed();
+        var context = SiteOf(own, primary).Agreed();
         await own.AskAsync("create database later");
 
-        await using (var driver = new CopyDriver(site))
+        await using (var driver = new PostgresDriver(context))
             Assert.Contains("has another database", await ReinitAsync(driver), StringComparison.Ordinal);
-        site.Agreement.Store(new Agreed(Agreement.NameOf(own.Files)!, "operator test", IsForReinit: true));
-        await using (var restarted = new CopyDriver(site))
+        context.Agreement.Store(new Agreed(Agreement.NameOf(own.Files)!, "operator test", IsForReinit: true));
+        await using (var restarted = new PostgresDriver(context))
         {
             restarted.Take(Order);
             await restarted.UntilAsync(_ => restarted.HasOtherDatabase);
         }
-        await using var asked = new CopyDriver(site);
+        await using var asked = new PostgresDriver(context);
         Assert.Null(await ReinitAsync(asked));
 
-        await asked.UntilAsync(r => r.Receipt == WalReceipt.Streaming);
+        await asked.UntilAsync(r => r.Receipt == StreamState.Streaming);
         Assert.False(asked.HasOtherDatabase);
         Assert.Null(Assert.Single(own.Kept()).Until);
     }
@@ -80,7 +80,7 @@ public sealed class OtherDatabaseTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = await TestDatabase.MakePrimaryAsync();
-        await using var driver = new CopyDriver(SiteOf(own, primary));
+        await using var driver = new PostgresDriver(SiteOf(own, primary));
 
         driver.Take(Order);
 
@@ -88,15 +88,15 @@ public sealed class OtherDatabaseTests
         Assert.Empty(own.Siblings(KeptData.Replaced).Concat(own.Siblings(BaseBackup.New)));
     }
 
-    private static Task<string?> ReinitAsync(CopyDriver driver)
+    private static Task<string?> ReinitAsync(PostgresDriver driver)
     {
         var replaced = driver.ReplaceAsync();
         driver.Take(Order);
         return replaced.WaitAsync(Wait.Limit, Test);
     }
 
-    private static CopySite SiteOf(TestDatabase own, TestDatabase primary) => new(
-        "shop", own.Files, new CopyFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address,
+    private static ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) => new(
+        "shop", own.Files, new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address,
         TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage)
     {
         Self = new NodeId("n2"),

@@ -37,7 +37,7 @@ public sealed class SecondBeginningTests
 
         trio.Boot(other);
 
-        await trio.UntilAsync(other, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(other, r => r.Receipt == StreamState.Streaming);
         await trio[other].Database.UntilAsync("select count(*) from pg_class where relname = 'u'", "1");
         Assert.Equal(isAhead ? null : "t", await trio[other].Database.AskAsync("select to_regclass('t')::text"));
         Assert.Equal(isAhead ? 1 : 0, trio[other].Database.Siblings(KeptData.Replaced).Length);

@@ -35,7 +35,7 @@ public sealed class DatabaseServerTests
         await File.AppendAllTextAsync(database.Files.Settings, lines, None);
         await database.StartPlainAsync();
         await database.AskAsync("create table t (i int)");
-        var server = new DatabaseServer(database.Files) { LingerPatience = TimeSpan.Zero };
+        var server = new DatabaseServer(database.Files) { LingerTimeout = TimeSpan.Zero };
 
         await Wait.UntilAsync("it has stopped", async end =>
         {

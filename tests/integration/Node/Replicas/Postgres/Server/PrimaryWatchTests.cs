@@ -43,7 +43,7 @@ public sealed class PrimaryWatchTests
 
         next.LeaseMoved(null);
 
-        await trio.UntilAsync(DatabaseTrio.Names[0], report => report is { Role: CopyRole.Standby, IsSilent: true });
+        await trio.UntilAsync(DatabaseTrio.Names[0], report => report is { Role: ReplicaRole.Standby, IsSilent: true });
         Assert.Contains($"(process {server}) is stopped", await said.Task.WaitAsync(Test), StringComparison.Ordinal);
     }
 }

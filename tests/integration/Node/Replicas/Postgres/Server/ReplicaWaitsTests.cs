@@ -29,8 +29,8 @@ public sealed class ReplicaWaitsTests : IDisposable
     {
         var data = _root.CreateSubdirectory("data").FullName;
         var files = new DatabaseFiles(data, "", "", 15, FileOwner.Of(data), "") { Time = _clock };
-        await using var driver = new CopyDriver(new CopySite(
-            "shop", files, new CopyFile(Path.Combine(_root.FullName, "shop"), Self),
+        await using var driver = new PostgresDriver(new ReplicaContext(
+            "shop", files, new ReplicaStateFile(Path.Combine(_root.FullName, "shop"), Self),
             _ => throw new DatabaseException("no primary") { IsCostly = isCostly }, TimeSpan.FromSeconds(3), _ => { }));
 
         driver.Take(new Follow(new LogIndex(1), new NodeId("n1")));
@@ -50,12 +50,12 @@ public sealed class ReplicaWaitsTests : IDisposable
     {
         var row = new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = "15/main" };
         var servers = new PostgresServers((_, _) => throw new DatabaseException("no cluster"));
-        await using var replica = new OwnCopy(
+        await using var replica = new LocalReplica(
             Self, row, null, isMaintained: false, servers, () => { }, _ => { },
             new MoveCommands(Self, _clock, _ => { }), time: _clock);
 
         var wait = await _clock.NextWaitAsync();
-        while (_clock.GetUtcNow() - _clock.Start < LastingProblem.Patience)
+        while (_clock.GetUtcNow() - _clock.Start < LastingProblem.Timeout)
         {
             Assert.Null(replica.Problem);
             _clock.Advance(wait);

@@ -22,25 +22,25 @@ public sealed class SettingsTrialTests
         string wanted, string loaded, string value, bool isRefused)
     {
         await using var database = await TestDatabase.MakeAsync();
-        var memory = new CopyFile(database.Beside("copy"), new NodeId("a"));
-        var site = new CopySite("shop", database.Files, memory, _ => database.Address, TimeSpan.Zero, _ => { })
+        var memory = new ReplicaStateFile(database.Beside("copy"), new NodeId("a"));
+        var context = new ReplicaContext("shop", database.Files, memory, _ => database.Address, TimeSpan.Zero, _ => { })
         {
             WantedSettings = () => Of(wanted),
         };
         // After the clean stop of a standby, pg_ctl 18 reports success for a start that fails.
-        new DatabaseSettings(site.Files).Write("", SyncList.Closed);
-        await new DatabaseServer(site.Files).StartAsync(TestContext.Current.CancellationToken);
-        await new DatabaseServer(site.Files).StopAsync(TestContext.Current.CancellationToken);
-        site.Settings.Kept = new KeptSettings(Of(Bad), Of(loaded), Of("work_mem = 3MB"));
-        new DatabaseSettings(site.Files, shared: site.Settings).Write("", SyncList.Closed);
-        var server = new DatabaseServer(site.Files) { AroundStart = new SettingsTrial(site).StartAsync };
+        new DatabaseSettings(context.Files).Write("", SyncList.Closed);
+        await new DatabaseServer(context.Files).StartAsync(TestContext.Current.CancellationToken);
+        await new DatabaseServer(context.Files).StopAsync(TestContext.Current.CancellationToken);
+        context.Settings.Kept = new KeptSettings(Of(Bad), Of(loaded), Of("work_mem = 3MB"));
+        new DatabaseSettings(context.Files, shared: context.Settings).Write("", SyncList.Closed);
+        var server = new DatabaseServer(context.Files) { AroundStart = new SettingsTrial(context).StartAsync };
 
         await server.StartAsync(TestContext.Current.CancellationToken);
 
         await using var session = await database.OpenAsync();
         Assert.Equal(value, await session.OneAsync("show work_mem", TestContext.Current.CancellationToken));
-        Assert.Equal(isRefused, site.Settings.Refused?.Why.Contains("none_such", StringComparison.Ordinal) == true);
-        Assert.Equal(site.Settings.Kept, new SettingsMemory($"{memory.Path}@settings").Kept);
+        Assert.Equal(isRefused, context.Settings.Refused?.Why.Contains("none_such", StringComparison.Ordinal) == true);
+        Assert.Equal(context.Settings.Kept, new SettingsFile($"{memory.Path}@settings").Kept);
     }
 
     [Theory]
@@ -49,15 +49,15 @@ public sealed class SettingsTrialTests
     public async Task Run_AlterSystemOverridesTheLine_JudgesItAllTheSame(string line, string? why)
     {
         await using var database = await TestDatabase.MakeAsync();
-        var memory = new CopyFile(database.Beside("copy"), new NodeId("a"));
-        var site = new CopySite("shop", database.Files, memory, _ => database.Address, TimeSpan.Zero, _ => { });
+        var memory = new ReplicaStateFile(database.Beside("copy"), new NodeId("a"));
+        var context = new ReplicaContext("shop", database.Files, memory, _ => database.Address, TimeSpan.Zero, _ => { });
         var test = TestContext.Current.CancellationToken;
         await File.AppendAllTextAsync($"{database.Files.Data}/postgresql.auto.conf", "work_mem = '5MB'\n", test);
-        new DatabaseSettings(site.Files, shared: site.Settings).Write("", SyncList.Closed);
-        await new DatabaseServer(site.Files).StartAsync(test);
+        new DatabaseSettings(context.Files, shared: context.Settings).Write("", SyncList.Closed);
+        await new DatabaseServer(context.Files).StartAsync(test);
         await using var session = await database.OpenAsync();
 
-        var refused = await new SettingsTrial(site).RunAsync(Of(line), session, test);
+        var refused = await new SettingsTrial(context).RunAsync(Of(line), session, test);
 
         Assert.Equal(why, refused?.Why.Split(';')[0]);
     }

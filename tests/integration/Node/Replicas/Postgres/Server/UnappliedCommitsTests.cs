@@ -12,14 +12,14 @@ public sealed class UnappliedCommitsTests
     public async Task FindAsync_CommitWaitsForAReplay_SaysSoUntilItEnds()
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
-        await using var standby = await primary.MakeStandbyAsync();
+        await using var replica = await primary.MakeStandbyAsync();
         await primary.AskAsync("alter system set synchronous_standby_names = 'copy'");
         await primary.AskAsync("select pg_reload_conf()");
         await primary.UntilAsync("select sync_state from pg_stat_replication", "sync");
-        await standby.AskAsync("select pg_wal_replay_pause()");
-        var memory = new CopyFile(primary.Beside("copy"), new NodeId("a"));
+        await replica.AskAsync("select pg_wal_replay_pause()");
+        var memory = new ReplicaStateFile(primary.Beside("copy"), new NodeId("a"));
         var commits = new UnappliedCommits(
-            new CopySite("shop", primary.Files, memory, _ => primary.Address, TimeSpan.Zero, _ => { })
+            new ReplicaContext("shop", primary.Files, memory, _ => primary.Address, TimeSpan.Zero, _ => { })
             {
                 HungAfter = () => TimeSpan.Zero,
             });
@@ -35,7 +35,7 @@ public sealed class UnappliedCommitsTests
             "1");
 
         Assert.StartsWith("commits with remote_apply wait", await commits.FindAsync(session, test));
-        await standby.AskAsync("select pg_wal_replay_resume()");
+        await replica.AskAsync("select pg_wal_replay_resume()");
         _ = await commit;
         Assert.Null(await commits.FindAsync(session, test));
     }

@@ -16,11 +16,11 @@ public sealed class DivergedWalTests
     public void Save_RecycledSegmentsFollow_CopiesOnlyThoseFromTheForkToTheEnd()
     {
         using var directory = new TemporaryDirectory();
-        var (site, names) = SiteWith(directory, segments: 5);
+        var (context, names) = SiteWith(directory, segments: 5);
 
-        new DivergedWal(site).Save(new WalEnd(2, SegmentBytes + 1), new WalEnd(2, (2 * SegmentBytes) + 1), "shown");
+        new DivergedWal(context).Save(new WalEnd(2, SegmentBytes + 1), new WalEnd(2, (2 * SegmentBytes) + 1), "shown");
 
-        Assert.Equal(names[1..3], NamesIn(Assert.Single(site.Safety.All).Path));
+        Assert.Equal(names[1..3], NamesIn(Assert.Single(context.Safety.All).Path));
     }
 
     [Fact]
@@ -28,25 +28,25 @@ public sealed class DivergedWalTests
     {
         const int segments = 70, rewinds = 5;
         using var directory = new TemporaryDirectory();
-        var (site, names) = SiteWith(directory, segments);
+        var (context, names) = SiteWith(directory, segments);
 
         for (var fork = 1; fork <= rewinds; fork++)
-            new DivergedWal(site).Save(new WalEnd(2, fork), new WalEnd(2, segments * SegmentBytes), "shown");
+            new DivergedWal(context).Save(new WalEnd(2, fork), new WalEnd(2, segments * SegmentBytes), "shown");
 
-        Assert.Equal(rewinds, site.Safety.All.Count(item => item.Until is not null));
-        Assert.All(site.Safety.All, item => Assert.Equal(names, NamesIn(item.Path)));
+        Assert.Equal(rewinds, context.Safety.All.Count(item => item.Until is not null));
+        Assert.All(context.Safety.All, item => Assert.Equal(names, NamesIn(item.Path)));
     }
 
     private static string[] NamesIn(string folder) =>
         [.. new DirectoryInfo(folder).GetFiles().Select(f => f.Name).Order(StringComparer.Ordinal)];
 
-    private static (CopySite Site, string[] Names) SiteWith(TemporaryDirectory directory, int segments)
+    private static (ReplicaContext Site, string[] Names) SiteWith(TemporaryDirectory directory, int segments)
     {
         directory.Make("data/pg_wal");
         string[] names = [.. Enumerable.Range(0, segments).Select(n => $"00000002{n:X16}")];
         foreach (var name in names) directory.Write($"data/pg_wal/{name}", new string('x', SegmentBytes));
         var files = new DatabaseFiles(directory["data"], "", "", 0, FileOwner.Of(directory.Root), "");
-        var memory = new CopyFile(directory["copy"], new NodeId("n1"));
-        return (new CopySite("shop", files, memory, _ => new("", 0, "", ""), TimeSpan.Zero, _ => { }), names);
+        var memory = new ReplicaStateFile(directory["copy"], new NodeId("n1"));
+        return (new ReplicaContext("shop", files, memory, _ => new("", 0, "", ""), TimeSpan.Zero, _ => { }), names);
     }
 }

@@ -95,7 +95,7 @@ public sealed class WalArchiveTests : IDisposable
         await trio.UntilAsync(A, r => r.Archive is { Unsure: 0 });
         await TakeOverAsync(trio, B);
         await trio.UntilAsync(B, r => r.Archive is { LastHistory: 3, Unsure: 0 });
-        await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, End.Timeline: 3 });
+        await trio.UntilAsync(C, r => r is { Receipt: StreamState.Streaming, End.Timeline: 3 });
 
         await TakeOverAsync(trio, C);
 
@@ -137,7 +137,7 @@ public sealed class WalArchiveTests : IDisposable
 
         await TakeOverAsync(trio, B);
         await trio.UntilAsync(B, _ => trio[B].ArchiveProblem.EndsWith(NewBackup, StringComparison.Ordinal));
-        await trio.UntilAsync(C, r => r.Receipt == WalReceipt.Streaming);
+        await trio.UntilAsync(C, r => r.Receipt == StreamState.Streaming);
         await TakeOverAsync(trio, C);
         await trio.UntilAsync(C, _ => trio[C].ArchiveProblem.EndsWith(NewBackup, StringComparison.Ordinal));
 
@@ -170,7 +170,7 @@ public sealed class WalArchiveTests : IDisposable
 
         trio.Boot(C);
 
-        await trio.UntilAsync(C, r => r is { Receipt: WalReceipt.Streaming, IsStray: false });
+        await trio.UntilAsync(C, r => r is { Receipt: StreamState.Streaming, IsStray: false });
         Assert.Contains("has archived its timeline 3", Assert.Single(trio[C].SetAside), StringComparison.Ordinal);
     }
 
@@ -187,7 +187,7 @@ public sealed class WalArchiveTests : IDisposable
         await trio.UntilAsync(A, r => r.IsArchiveBehind);
         File.Delete(_archive["down"]);
         await ArchiveAllAsync(trio);
-        await trio.UntilAsync(A, r => r is { Role: CopyRole.Primary, IsArchiveBehind: false });
+        await trio.UntilAsync(A, r => r is { Role: ReplicaRole.Primary, IsArchiveBehind: false });
     }
 
     /// <summary>Completes a segment, and waits until the standbys that run have replayed it.</summary>

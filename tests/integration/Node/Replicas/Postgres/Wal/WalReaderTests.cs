@@ -49,6 +49,6 @@ public sealed class WalReaderTests
     {
         await database.StartAsync();
         await using var session = await database.OpenAsync();
-        return await new StandbySilence(database.Files).ReachAsync(database.Server.Running!, session, Test);
+        return await new ReplicaDetach(database.Files).ReachAsync(database.Server.Running!, session, Test);
     }
 }

@@ -1,0 +1,113 @@
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Spool.Safety;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>One database on this node, as the configuration has it.</summary>
+/// <param name="Database">Its nickname.</param>
+/// <param name="Addresses">Where each node offers its copy.</param>
+/// <param name="LostAfter">Time without WAL from the primary after which a standby counts as lost (D).</param>
+/// <param name="Notice">Receives what an administrator should know.</param>
+internal sealed record ReplicaContext(
+    string Database, DatabaseFiles Files, ReplicaStateFile Memory, Func<NodeId, PrimaryAddress> Addresses, TimeSpan LostAfter,
+    Action<string> Notice)
+{
+    public NodeId Self { get; init; }
+
+    public TimeProvider Time => Files.Time;
+
+    /// <summary>As the row of cm.cfg has it.</summary>
+    public string Cluster { get; init; } = "";
+
+    /// <summary>Names the database for <see cref="Safety"/>.</summary>
+    public string Subject => new ResourceId(ResourceKind.Postgres, Database).ToString();
+
+    /// <summary>That of the daemon. Without a daemon, its record is beside the memory of the copy.</summary>
+    public DataSafety Safety
+    {
+        get => LazyInitializer.EnsureInitialized(ref field, () => new(Path.GetDirectoryName(Memory.Path)!));
+        init;
+    }
+
+    public Agreement Agreement => new(Memory.Path, Time);
+
+    /// <summary>The folders of the other rows of cm.cfg on this host.</summary>
+    public Func<CancellationToken, Task<string[]>> OtherFolders { get; init; } = _ => Task.FromResult<string[]>([]);
+
+    public OwnFolders Folders => LazyInitializer.EnsureInitialized(
+        ref field, () => new(Memory.Path + KeptData.OwnRecord, Files.Owner, Tell)
+        {
+            Linked = () => TablespaceLink.In(Files.Data).Select(link => link.Location)
+                .Concat(new FileInfo(Files.Wal).LinkTarget is null ? [] : [Files.Wal]),
+        });
+
+    public SettingsFile Settings =>
+        LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@settings"));
+
+    public UnusedCluster Unused { get; } = new();
+
+    public IdleReceiver Receiver { get; } = new();
+
+    /// <summary>The lines that cm.cfg has for the server now.</summary>
+    public Func<SharedSettings> WantedSettings { get; init; } = () => SharedSettings.None;
+
+    /// <summary>Null: nothing runs around a planned move.</summary>
+    public MoveCommands? Moves { get; init; }
+
+    /// <summary>What cm.cfg demands now, without the name of a host; null: nothing.</summary>
+    public Func<TlsDemand?> Tls { get; init; } = () => null;
+
+    public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
+
+    /// <summary>No other node is listed for the database.</summary>
+    public Func<bool> IsOnlyCopy { get; init; } = () => true;
+
+    /// <summary>See <see cref="DistributionUnit.Of(string)"/>.</summary>
+    public string? Unit { get; init; }
+
+    /// <summary>Receives the path of each folder with former data that was deleted.</summary>
+    public Action<string> Deleted { get; init; } = _ => { };
+
+    /// <summary>Receives why the copy has become stray, as what follows "the copy" in a sentence.</summary>
+    public Action<string> SetAside { get; init; } = _ => { };
+
+    /// <summary>Whether the log has a node as down, or no longer has it.</summary>
+    public Func<NodeId, bool> IsDown { get; init; } = _ => false;
+
+    /// <summary>What the nodes report about their copies.</summary>
+    public Func<Task<ReplicaReport[]>> ReplicaReports { get; init; } = () => Task.FromResult<ReplicaReport[]>([]);
+
+    /// <summary>The log has withdrawn the database, or would do so if this node gave up (<see cref="DatabaseState.MayBeWithdrawn"/>).</summary>
+    public Func<bool> MayGiveUp { get; init; } = () => false;
+
+    /// <summary>How long the first start as a primary may keep failing.</summary>
+    public TimeSpan BeginTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long PostgreSQL may do no work before its first promotion has ended.</summary>
+    public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>Time without an answer after which the server counts as hung, and a standby as stalled.</summary>
+    public Func<TimeSpan> HungAfter { get; init; } = () => TimeSpan.MaxValue;
+
+    /// <summary>Addresses from which nodes copy the data; empty: they use the local socket, as the superuser.</summary>
+    public Func<ImmutableArray<string>> Nodes { get; init; } = () => [];
+
+    public Func<ImmutableArray<ClientAddress>> Clients { get; init; } = () => [];
+
+    /// <summary>Each standby needs a slot (<see cref="ReplicaSlots"/>): commits wait for several, or they copy logical
+    /// slots.</summary>
+    public Func<bool> HasSlots { get; init; } = () => false;
+
+    /// <summary>The copy has to reconnect, through a slot.</summary>
+    public bool LacksSlot => HasSlots() && !ReplicaName.HasSlot(Memory.Stored.Name);
+
+    private void Tell(OwnFolder folder)
+    {
+        Notice($"{Database}: deleted {folder.Path}");
+        Deleted(folder.Path);
+    }
+}

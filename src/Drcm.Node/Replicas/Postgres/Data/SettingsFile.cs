@@ -1,0 +1,72 @@
+using System.Text;
+using Drcm.Node.Host.Files;
+
+namespace Drcm.Node.Replicas.Postgres.Data;
+
+/// <summary>Which lines of cm.cfg the server of a copy gets. Kept in a file of the spool, because a base backup and a
+/// rewind bring the files of another node. Changed only by the task that carries out the orders.</summary>
+internal sealed class SettingsFile(string path)
+{
+    private KeptSettings? _kept;
+
+    /// <exception cref="IOException">The file cannot be read; or not stored, and the former memory counts.</exception>
+    public KeptSettings Kept
+    {
+        get => _kept ??= KeptSettings.Parse(File.Exists(path) ? File.ReadAllText(path).Split('\n') : []);
+        set
+        {
+            if (value == Kept) return;
+            DurableFile.Replace(path, Encoding.UTF8.GetBytes(value.Text));
+            _kept = value;
+        }
+    }
+
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public SharedSettings Accepted => Kept.Accepted;
+
+    /// <summary>The lines of the newest start by this daemon; null: there was none.</summary>
+    public SharedSettings? OfStart { get; set; }
+
+    /// <summary>The lines that are being tried; null: none.</summary>
+    public SharedSettings? OnTrial { get; set; }
+
+    /// <summary>The lines for the files of the server.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public SharedSettings Present => OnTrial ?? Accepted;
+
+    /// <summary>The newest lines that have failed; null: none.</summary>
+    public RefusedSettings? Refused { get; set; }
+
+    /// <summary>The database has left this node, or begins again.</summary>
+    /// <exception cref="IOException">The file is not removed.</exception>
+    public void Forget()
+    {
+        File.Delete(path);
+        (_kept, Refused, OfStart) = (null, null, null);
+    }
+}
+
+/// <param name="Accepted">The lines that have passed their trial.</param>
+/// <param name="Loaded">The same without the values that wait for a restart.</param>
+/// <param name="Started">The lines with which the server has last started, and then accepted a session. A reload
+/// tolerates values with which a start fails.</param>
+internal sealed record KeptSettings(SharedSettings Accepted, SharedSettings Loaded, SharedSettings Started)
+{
+    public string Text => TextOf("accepted", Accepted) + TextOf("loaded", Loaded) + TextOf("started", Started);
+
+    public static KeptSettings Parse(string[] lines)
+    {
+        ImmutableArray<string> After(string start) =>
+            [.. lines.Where(l => l.StartsWith(start, StringComparison.Ordinal)).Select(l => l[start.Length..])];
+        SharedSettings Named(string word) => new(After($"{word} setting "), After($"{word} hba "));
+        return new KeptSettings(Named("accepted"), Named("loaded"), Named("started"));
+    }
+
+    private static string TextOf(string word, SharedSettings lines) => string.Concat(
+        lines.Settings.Select(l => $"{word} setting {l}\n").Concat(lines.Access.Select(l => $"{word} hba {l}\n")));
+}
+
+/// <param name="Why">PostgreSQL's reason.</param>
+/// <param name="RetryAt">When they are tried again; null: only on request, because their trial disturbs the
+/// server.</param>
+internal sealed record RefusedSettings(string Digest, string Why, TimeSpan? RetryAt = null);

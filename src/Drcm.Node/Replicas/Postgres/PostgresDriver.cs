@@ -1,0 +1,415 @@
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Restores;
+using Drcm.Node.Replicas.Postgres.Roles;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Upgrades;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
+
+namespace Drcm.Node.Replicas.Postgres;
+
+/// <summary>Carries out the orders of the log with PostgreSQL.</summary>
+internal sealed class PostgresDriver : IReplicaDriver
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The pause after a costly failure doubles up to this.</summary>
+    private static readonly TimeSpan RetryIntervalMax = TimeSpan.FromMinutes(2);
+
+    /// <summary>A finer figure would only make each report differ from the one before.</summary>
+    private const long DelayStepMs = 100;
+
+    /// <summary>How soon a change by somebody else is noticed.</summary>
+    private static readonly TimeSpan UpkeepInterval = TimeSpan.FromSeconds(2);
+
+    private readonly ReplicaContext _context;
+    private readonly LocalSession _workSession;
+    private readonly WorkState _state;
+    private readonly OrderRunner _work;
+    private readonly ServerUpkeep _upkeep;
+    private readonly ServerWatch _watch;
+    private readonly HangWatch _idle;
+    private readonly LackingTablespace _tablespace;
+    private readonly ReplicaCrashes _crashes;
+    private readonly LostPrimary _lostPrimary;
+    private readonly MaintenanceHold _hold = new();
+    private readonly DatabaseServer _server;
+    private readonly Upgrader _upgrader;
+
+    /// <summary>The lock on the data directory. Either an order or <c>pg_upgrade</c> holds it.</summary>
+    private readonly SemaphoreSlim _dataLock = new(1);
+    private volatile ReplicaOrder? _order;
+    private CancellationTokenSource _cancel = new();
+    private Task _running = Task.CompletedTask;
+    private readonly ReplayDelay _delay = new();
+    private volatile ReplicaOrder? _done;
+    private volatile bool _hasFailedToBegin;
+    private volatile string? _whyDiskFull;
+    private bool _isToRepeat;
+    private TlsDemand? _tls;
+    private long? _firstFailure;
+
+    /// <summary>The first look that has found no stream since the last one that did, or since the order; 0: none.
+    /// </summary>
+    private long _unconnectedAt;
+
+    /// <summary>A standby: the last known report of a primary. It stays while that one's daemon restarts.</summary>
+    private ReplicaReport? _primary;
+
+    private bool _hasSampledReplica;
+
+    public PostgresDriver(ReplicaContext context)
+    {
+        _context = context;
+        _workSession = new LocalSession(context.Files);
+        _watch = new ServerWatch(context);
+        _idle = new HangWatch(context, _hold);
+        _tablespace = new LackingTablespace(context.Files);
+        _crashes = new ReplicaCrashes(context.Time, context.Files.Log);
+        _lostPrimary = new LostPrimary(context);
+        _server = new DatabaseServer(context.Files);
+        _upkeep = new ServerUpkeep(context, _hold);
+        _upgrader = new Upgrader(
+            context, _dataLock, () => _order is StayStopped && _done is StayStopped stop ? stop.Entry : null);
+        _state = new WorkState(context.Time, () => Progressed?.Invoke());
+        _work = new OrderRunner(context, _workSession, _hold, _upkeep, _state);
+    }
+
+    /// <summary>Called when the next report will tell something new.</summary>
+    public Action? Progressed { get; init; }
+
+    public bool IsOpenedBeforeInit { get; init; }
+
+    public IRestorer Restorer => new Restorer(_context);
+
+    public IUpgrader Upgrader => _upgrader;
+
+    public DatabaseFiles Files => _context.Files;
+
+    /// <summary>A server that runs is also found through a new link.</summary>
+    public bool MayHaveMoved => Server is null || FileFacts.RealPath(Files.Data) != Files.Data;
+
+    public int? Server => _server.Running?.Id;
+
+    public bool HasStopped => _order is null || (_order is StopReplica && _running.IsCompleted);
+
+    public IReadOnlyList<ReplicaProblem> Problems =>
+    [
+        .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, WhyHung),
+        .. ReplicaProblem.IfAny(ProblemCode.TablespaceMissing, ProblemEffects.HindersOrder, WhyTablespaceMissing),
+        .. ReplicaProblem.IfAny(ProblemCode.DiskFull, ProblemEffects.HindersOrder, _whyDiskFull),
+        .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _idle.Problem),
+        .. _state.Problems,
+        .. ReplicaProblem.IfAny(ProblemCode.ServerCrashes, ProblemEffects.NeedsRepair, _crashes.Problem),
+        .. ReplicaProblem.IfAny(
+            ProblemCode.Archive, ProblemEffects.BackupsAtRisk,
+            _order is Serve or SwitchOver ? _upkeep.Archive.Problem : null),
+        .. DifferencesFromPrimary(isFollowing: _order is Follow),
+        .. ReplicaProblem.IfAny(ProblemCode.Settings, ProblemEffects.KeepsFormerSettings, _context.Settings.Refused?.Why),
+    ];
+
+    public bool HasLowerLimit => _upkeep.Shared.Report.HasLowerLimit;
+
+    public bool IsAsking => _watch.IsAsking;
+
+    public bool IsBeginning => new FormerServer(_context).IsNoted;
+
+    public bool HasOtherDatabase => _state.HasOtherDatabase;
+
+    public bool IsMaintained
+    {
+        get => _hold.IsOn;
+        set => _hold.IsOn = value;
+    }
+
+    /// <summary>Copied part of a base backup: 0 to 1.</summary>
+    public double Copied => _state.Copied;
+
+    public void Take(ReplicaOrder order)
+    {
+        // A standby would otherwise keep trying with a demand that cm.cfg has taken back.
+        var tls = _context.Tls();
+        var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType()
+            && !Interlocked.Exchange(ref _isToRepeat, false) && (tls == _tls || order is not Follow);
+        _tls = tls;
+        if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order))) return;
+        if (!isSame) _unconnectedAt = 0;
+        else if (order is Follow && _hold is { IsOn: false, MayStart: false } && Server is null) _crashes.Count();
+        _order = order;
+        _cancel.Cancel();
+        _cancel = new CancellationTokenSource();
+        _running = RunAsync(_running, order, _cancel.Token);
+    }
+
+    /// <summary>Tells the server to stop. When it has, the next <see cref="Take"/> starts it again.</summary>
+    public void EndServer()
+    {
+        _hold.MayStart = true;
+        _server.End();
+    }
+
+    public Task<string?> ReloadAsync() => _upkeep.Shared.ReloadAsync();
+
+    public async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        await using var own = new LocalSession(_context.Files);
+        _ = await (await own.GetAsync(cancellationToken)).AskAsync("checkpoint", cancellationToken);
+    }
+
+    public Task<string?> ReplaceAsync()
+    {
+        var replaced = _state.AskReplacementAsync();
+        Volatile.Write(ref _isToRepeat, true);
+        return replaced;
+    }
+
+    /// <summary>The next order is carried out even if it looks like the last one.</summary>
+    public void Forget() => _order = null;
+
+    /// <exception cref="IOException">The memory of the copy cannot be stored. Without that, nothing may be
+    /// reported.</exception>
+    public async Task<ReplicaReport> ReportAsync(CancellationToken cancellationToken)
+    {
+        // A mistake in the program ends the daemon. Otherwise nobody would look after the copy any more.
+        if (_running.IsFaulted) await _running;
+        // The memory is read first, because a promotion is in the progress before it is in the memory. Read the other way
+        // round, a promotion could look like a stopped primary.
+        var before = _context.Memory.Stored;
+        // The name comes after the progress: what is said of a former copy must not count for its successor, nor the reverse.
+        var progress = _state.Progress;
+        var copy = _context.Memory.Stored.Name;
+        var server = _server.Running is { } running && running.IsOwn(_context.Files) ? running : null;
+        var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
+        await _state.PortClosed;
+        var look = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
+        if (look is { IsPrimary: false }) await HearPrimaryAsync(cancellationToken);
+        if (look is not null) _context.Memory.Know(copy, look.Known);
+        var memory = _context.Memory.Stored;
+        if (look is { IsStreaming: true }) _unconnectedAt = 0;
+        // A query that waits for a lock says nothing about the stream. The primary reports a standby that hangs.
+        else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = _context.Time.GetTimestamp();
+        var isPrimary = look is { IsPrimary: true };
+        var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
+        // A disk that hangs or is missing is not asked for its free space.
+        _whyDiskFull = _watch.IsHung || WhyTablespaceMissing is not null ? null : WalRoom.WhyFull(_context.Files);
+        var report = new ReplicaReport(_context.Database, memory.Name, RoleOf(progress, look), EndOf(progress, look, memory))
+        {
+            Used = memory.Name == before.Name ? before.Used : memory.Used,
+            IsStray = memory.IsStray,
+            Flushed = answer?.Flushed ?? [],
+        };
+        report = WithProgress(WithHealth(report, isPrimary, lacksTablespace), progress, look);
+        return isPrimary ? WithPrimaryFacts(report, progress) : report;
+    }
+
+    public async Task StopServerAsync(CancellationToken cancellationToken)
+    {
+        if (Postmaster.Of(Files)?.IsOwn(Files) == true) await new DatabaseServer(Files).StopAsync(cancellationToken);
+    }
+
+    /// <summary>Ends the work on the order. PostgreSQL continues to run.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _cancel.CancelAsync();
+        await _running;
+        await _upgrader.DisposeAsync();
+        // The next driver of this database may need the folder that is being removed.
+        await _upkeep.Removal.Ended;
+        _cancel.Dispose();
+        await _workSession.DisposeAsync();
+        await _watch.DisposeAsync();
+    }
+
+    /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that serves.</summary>
+    private bool HasGivenUp => _hasFailedToBegin && _context.MayGiveUp();
+
+    private string? WhyHung => _watch.IsHung
+        ? $"PostgreSQL hangs: it has not answered for {_context.HungAfter().TotalSeconds:0} s (hang_timeout)"
+        : null;
+
+    private string? WhyTablespaceMissing => _state.Progress.IsReturning ? null : _tablespace.Problem;
+
+    private ReplicaProblem[] DifferencesFromPrimary(bool isFollowing)
+    {
+        const ProblemEffects differs = ProblemEffects.DiffersFromPrimary;
+        return
+        [
+            .. ReplicaProblem.IfAny(ProblemCode.ReplayStalled, differs, isFollowing ? _work.ReplayProblem : null),
+            .. ReplicaProblem.IfAny(ProblemCode.Settings, differs, _upkeep.Unlike),
+            .. ReplicaProblem.IfAny(ProblemCode.ReplicationSlots, differs, isFollowing ? _upkeep.Slots.Lacking : null),
+        ];
+    }
+
+    /// <summary>The end of the WAL for the report. Data from before an accepted loss report none.</summary>
+    private WalEnd EndOf(OrderProgress progress, ServerFacts? look, StoredReplica memory)
+    {
+        // Without a primary, a standby shows only what it has replayed.
+        var end = progress.Silent ?? look switch
+        {
+            { End.Timeline: > 0 } => look.End,
+            null => memory.Known,
+            _ => BestEffort.Read(() => TimelineFile.Corrected(_context.Files, memory.Known), memory.Known),
+        };
+        return memory.Follows(progress.Loss) || memory.IsStray ? end : default;
+    }
+
+    private ReplicaReport WithHealth(ReplicaReport report, bool isPrimary, bool lacksTablespace)
+    {
+        var effects = _upkeep.Effects;
+        return report with
+        {
+            IsUnable = _watch.IsHung || lacksTablespace || WalRoom.IsTooSmall(_context.Files, isPrimary),
+            LacksTablespace = lacksTablespace,
+            IsHung = _watch.IsHung,
+            IsLate = _watch.IsLate,
+            IgnoresSettings =
+                effects.HasFlag(ProblemEffects.IgnoresReloads) || effects.HasFlag(ProblemEffects.RefusesLogins),
+            FailsToStart = _state.Problems.AllEffects().HasFlag(ProblemEffects.FailsToStart),
+            RefusesReplicas = effects.HasFlag(ProblemEffects.RefusesReplicas),
+            HasAsyncCommits = isPrimary && effects.HasFlag(ProblemEffects.AsynchronousCommits),
+            Settings = _upkeep.Settings,
+            HasGivenUp = HasGivenUp,
+            Archive = _upkeep.Archive.Mark,
+        };
+    }
+
+    private ReplicaReport WithProgress(ReplicaReport report, OrderProgress progress, ServerFacts? look) => report with
+    {
+        Entry = progress.Entry,
+        IsSilent = progress.Silent is not null && look is not { IsPrimary: true },
+        Receipt = ReceiptOf(progress, look),
+        ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, look),
+        Replayed = look?.Replayed ?? 0,
+        DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
+        Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
+    };
+
+    private ReplicaReport WithPrimaryFacts(ReplicaReport report, OrderProgress progress) => report with
+    {
+        IsInForce = progress.InForceSince is not null,
+        InForceSince = progress.InForceSince ?? 0,
+        Stalled = _watch.Stalled,
+        Late = _watch.Late,
+        UserSlots = _upkeep.Slots.Left,
+        IsArchiveBehind = _upkeep.Archive.IsBehind,
+    };
+
+    private long? DelayOf(OrderProgress progress, ServerFacts replica) =>
+        _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, replica), replica.Replayed) is { } delay
+            ? (long)delay.TotalMilliseconds / DelayStepMs * DelayStepMs
+            : null;
+
+    /// <summary>A WAL receiver that hangs keeps the last end that it has seen, so the primary's own report counts, too.
+    /// So does one whose primary is lost, for a minute.</summary>
+    private long? PrimaryEndOf(OrderProgress progress, ServerFacts replica) =>
+        replica.PrimaryEnd is not { } seen || (progress.Followed is not null && !replica.IsStreaming) ? null
+        : _lostPrimary.IsSilent ? null
+        : _primary?.End is { } heard && heard.Timeline == replica.End.Timeline ? Math.Max(seen, heard.Position)
+        : seen;
+
+    /// <summary>At the first look, it is not known yet which primary the standby follows.</summary>
+    private async Task HearPrimaryAsync(CancellationToken cancellationToken)
+    {
+        var heard = _hasSampledReplica ? [] : await _context.ReplicaReports().WaitAsync(cancellationToken);
+        _primary = _upkeep.Primary ?? heard.FirstOrDefault(copy => copy.Role == ReplicaRole.Primary) ?? _primary;
+        _hasSampledReplica = true;
+    }
+
+    /// <summary>A standby has ended by itself, somebody has promoted it, or somebody has started a stopped server.</summary>
+    private bool IsUndone(ReplicaOrder order) => order is StayStopped ? !_hold.IsOn && _server.Running is not null
+        : order is Follow or DetachReplica && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
+
+    private static ReplicaRole RoleOf(OrderProgress progress, ServerFacts? look) => look switch
+    {
+        _ when progress.IsPromoting => ReplicaRole.Promoting,
+        _ when progress.IsSwitchedOver => ReplicaRole.Down,
+        null => ReplicaRole.Down,
+        { IsPrimary: true } => ReplicaRole.Primary,
+        _ => ReplicaRole.Standby,
+    };
+
+    private StreamState ReceiptOf(OrderProgress progress, ServerFacts? look) => look switch
+    {
+        { IsStreaming: true } => StreamState.Streaming,
+        _ when progress.IsReturning => StreamState.Lost,
+        _ when _unconnectedAt is not 0 and var at && _context.Time.GetElapsedTime(at) >= _context.LostAfter => StreamState.Lost,
+        _ => StreamState.Waiting,
+    };
+
+    private async Task RunAsync(Task former, ReplicaOrder order, CancellationToken cancellationToken)
+    {
+        await former;
+        if (!HasGivenUp) _state.LastError = null;
+        var retry = RetryInterval;
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            var isCostly = false;
+            try
+            {
+                if (!HasGivenUp || order is StopReplica) await StepUnderLockAsync(order, cancellationToken);
+                if (order is StopReplica) return;
+            }
+            catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
+            {
+                _state.IsErrorOfStart = e is DatabaseException { IsOfStart: true };
+                if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException) Fail(e.Message);
+                isCostly = _state.IsErrorCostly = e is DatabaseException { IsCostly: true };
+            }
+            retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
+            Progressed?.Invoke();
+            var pause = ReferenceEquals(_done, order) && !isCostly ? UpkeepInterval : retry;
+            await Task.Delay(pause, _context.Time, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
+        }
+    }
+
+    private async Task StepUnderLockAsync(ReplicaOrder order, CancellationToken cancellationToken)
+    {
+        // An upgrade needs a stopped database. Any other order shows that the log continues with the former version.
+        var endsUpgrade = order is not StayStopped;
+        if (endsUpgrade) await _upgrader.CancelAsync();
+        await _dataLock.WaitAsync(cancellationToken);
+        try
+        {
+            if (endsUpgrade) await _upgrader.UndoAsync();
+            await StepAsync(order, cancellationToken);
+        }
+        finally
+        {
+            _dataLock.Release();
+        }
+        await _upgrader.RemoveObsoleteAsync(order);
+    }
+
+    private async Task StepAsync(ReplicaOrder order, CancellationToken cancellationToken)
+    {
+        if (!ReferenceEquals(_done, order) && await CarryOutAsync(order, cancellationToken) is { } whyHung)
+        {
+            (_state.LastError, _hasFailedToBegin) = (whyHung, _idle.MayGiveUp);
+            return;
+        }
+        _done = order;
+        _state.LastError = null;
+        if (order is not (StopReplica or StayStopped)) await _work.LookAfterAsync(order, cancellationToken);
+    }
+
+    /// <returns>Why the order was abandoned as hung; null: it is carried out.</returns>
+    private async Task<string?> CarryOutAsync(ReplicaOrder order, CancellationToken cancellationToken)
+    {
+        if (order is Promote or DetachReplica)
+            return await _idle.RunAsync(end => _work.RunAsync(order, end), cancellationToken);
+        await _work.RunAsync(order, cancellationToken);
+        return null;
+    }
+
+    private void Fail(string why)
+    {
+        _state.LastError = why;
+        _firstFailure = _idle.MayGiveUp ? _firstFailure ?? _context.Time.GetTimestamp() : null;
+        _hasFailedToBegin = _firstFailure is { } first && _context.Time.GetElapsedTime(first) >= _context.BeginTimeout;
+    }
+}

@@ -1,0 +1,176 @@
+using System.Collections.Concurrent;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Upgrades;
+using Drcm.Node.Spool.Keys;
+using Drcm.Node.Spool.Safety;
+using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres;
+
+/// <summary>Describes the copies that this node has of the databases in <c>[CM_POSTGRES]</c>.</summary>
+/// <param name="spool">Keeps what must not be forgotten about each copy.</param>
+/// <param name="configured">The present configuration. It is read at each use, so that a copy need not be described again when it
+/// changes, unless its own row does.</param>
+/// <param name="notice">Receives what an administrator should know.</param>
+internal sealed class ReplicaContexts(
+    NodeId self, string spool, KeyRing keys, Func<ClusterDefinition> configured, Action<string> notice)
+{
+    private const string DirectoryName = "postgres";
+
+    private readonly DatabaseSearch _search = new();
+
+    /// <summary>A node that has left the configuration keeps the primary until another one has it.</summary>
+    private readonly ConcurrentDictionary<NodeId, NodeDefinition> _known = [];
+
+    /// <summary>The data directory of each row that was found, by the row's value.</summary>
+    private readonly ConcurrentDictionary<string, string> _found = new(StringComparer.Ordinal);
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>That of the daemon.</summary>
+    public DataSafety Safety { get; init; } = new(spool);
+
+    /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
+    public Func<string, bool> IsCopied { get; init; } = _ => false;
+
+    /// <inheritdoc cref="ReplicaContext.IsDown"/>
+    public Func<NodeId, bool> IsDown { get; init; } = _ => false;
+
+    /// <summary>These four are as in <see cref="ReplicaContext"/>, with the nickname of the database first.</summary>
+    public Func<string, bool> MayGiveUp { get; init; } = _ => false;
+
+    public Func<string, Task<ReplicaReport[]>> ReplicaReports { get; init; } = _ => Task.FromResult<ReplicaReport[]>([]);
+
+    public Action<string, string> Deleted { get; init; } = (_, _) => { };
+
+    public Action<string, string> SetAside { get; init; } = (_, _) => { };
+
+    /// <summary>Finds the PostgreSQL of the row on this node. Changes nothing there, but creates one if it is missing and the first copy
+    /// will replace it.</summary>
+    /// <exception cref="DatabaseException">There is none, or this node cannot run it. The message says what to do. It may be
+    /// repeated.</exception>
+    /// <exception cref="IOException">The spool refuses.</exception>
+    public async Task<ReplicaContext> FindAsync(PostgresDefinition row, CancellationToken cancellationToken)
+    {
+        var name = row.Id.Nickname;
+        var isJoining = AgreementOf(name).TakeJoin(row.Cluster);
+        await new UpgradeStateFile(Memory(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
+        if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
+        {
+            if (Memory(name).WhyMissing(missing.Name, missing.State) is { } why) throw new DatabaseException(why);
+            await missing.CreateAsync(cancellationToken);
+        }
+        var files = await _search.FindAsync(row.Cluster, cancellationToken);
+        _found[row.Cluster] = files.Data;
+        // As on the way back from a major upgrade.
+        Safety.Release(files.Data);
+        if (isJoining && Agreement.NameOf(files) is { } data)
+            AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
+        return Describe(row, files with { Time = Time });
+    }
+
+    /// <summary>Connects the files of a database with the configuration and the rest of the daemon.</summary>
+    private ReplicaContext Describe(PostgresDefinition row, DatabaseFiles files)
+    {
+        var name = row.Id.Nickname;
+        WantedSlots Slots() => WantedSlots.Of(Present(row), files.Version);
+        return new ReplicaContext(
+            name, files, Memory(name), node => AddressOf(node, Present(row), files.Port), configured().Timing.DeadAfter,
+            notice)
+        {
+            Self = self,
+            IsDown = IsDown,
+            Cluster = row.Cluster,
+            Safety = Safety,
+            OtherFolders = token => OtherFoldersAsync(row.Id, token),
+            Unit = DistributionUnit.Of(row),
+            HungAfter = () => Present(row).HangTimeout,
+            Tls = () => TlsDemand.Of(Present(row), name: ""),
+            MayGiveUp = () => MayGiveUp(name),
+            ReplicaReports = () => ReplicaReports(name),
+            Deleted = folder => Deleted(name, folder),
+            SetAside = why => SetAside(name, why),
+            Nodes = () => [.. NodesOf(row.Id).SelectMany(node => node.KeepAliveAddresses)],
+            IsOnlyCopy = () => NodesOf(row.Id).All(node => node.Id == self),
+            WantedSettings = () => SharedSettings.Of(configured(), name, Slots().Settings),
+            Slots = Slots,
+            Clients = () => ClientAddress.Of(configured(), row.Id),
+            HasSlots = () => Present(row).SyncCopies > 1 || Slots().Logical,
+        };
+    }
+
+    /// <summary>Once, before any copy is opened: hands what earlier releases have kept to <see cref="Safety"/>, and
+    /// tells that what it must not delete.</summary>
+    public void ConnectSafety()
+    {
+        var folder = Path.Combine(spool, DirectoryName);
+        foreach (var record in BestEffort.Read(() => Directory.GetFiles(folder, $"*{KeptData.OwnRecord}"), []))
+        {
+            _ = BestEffort.Do(
+                () => KeptData.Migrate(Safety, record, Time.GetUtcNow()),
+                why => notice($"the status does not name the folders in {record} yet: {why}"));
+        }
+        Safety.InUse.Add(path => KeptData.WhyNeeded(Safety, LiveData(), path));
+        Safety.Deleted += (subject, path) =>
+        {
+            if (ResourceId.TryParse(subject, out var id) && id.Kind == ResourceKind.Postgres)
+                Deleted(id.Nickname, path);
+        };
+    }
+
+    public Agreement AgreementOf(string database) => new(PathOf(database), Time);
+
+    private IEnumerable<string> LiveData() => configured().Resources.OfType<PostgresDefinition>()
+        .Select(row => _found.GetValueOrDefault(row.Cluster)).OfType<string>();
+
+    /// <summary>Also of rows that do not list this node: the site may run them here by itself.</summary>
+    private async Task<string[]> OtherFoldersAsync(ResourceId own, CancellationToken cancellationToken)
+    {
+        var definition = configured();
+        List<string> folders = [.. definition.Replications.Select(row => row.Directory)];
+        foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(row => row.Id != own))
+        {
+            if (await _search.DataOfAsync(row.Cluster, cancellationToken) is { } data) folders.Add(data);
+        }
+        return [.. folders];
+    }
+
+    private PostgresDefinition Present(PostgresDefinition row) =>
+        configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row;
+
+    /// <summary>All copies of a database have the same port, because clients reach each of them through one address.</summary>
+    private PrimaryAddress AddressOf(NodeId node, PostgresDefinition row, int port)
+    {
+        foreach (var known in configured().Nodes) _known[known.Id] = known;
+        if (!_known.ContainsKey(node) && FormerNodes.Find(spool, node) is { } former) _known[node] = former;
+        return _known.TryGetValue(node, out var host)
+            ? new(host.KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(row.Id.Nickname))
+            {
+                Tls = TlsDemand.Of(row, host.Hostname),
+            }
+            : throw new DatabaseException($"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary");
+    }
+
+    /// <summary>The nodes that are listed for the database. The route decides from which of its addresses a node
+    /// connects.</summary>
+    private IEnumerable<NodeDefinition> NodesOf(ResourceId database)
+    {
+        var topology = Topology.Of(configured());
+        var nodes = topology.SlotsOf(database).SelectMany(s => topology.Slots[s].Candidates).Distinct();
+        return nodes.Select(n => topology.Definition.Nodes[n]);
+    }
+
+    /// <summary>The node may copy all data into a directory without its copy.</summary>
+    /// <exception cref="IOException">The spool refuses.</exception>
+    public void GiveUpReplica(string database) => File.Delete(PathOf(database));
+
+    private ReplicaStateFile Memory(string database) => new(PathOf(database), self);
+
+    private string PathOf(string database) =>
+        Path.Combine(Directory.CreateDirectory(Path.Combine(spool, DirectoryName)).FullName, Uri.EscapeDataString(database));
+}

@@ -1,0 +1,53 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Asks the primary what a <see cref="ClosedReplica"/> receives. It has to count as a standby: the commit that would open it may wait for one.</summary>
+internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own, WorkState state)
+{
+    private const string Question = """
+        select left(pg_walfile_name(pg_current_wal_lsn()), 8), flush_lsn, replay_lsn, pg_current_wal_insert_lsn()
+        from pg_stat_replication where application_name = $1 and replay_lsn is not null order by backend_start desc limit 1
+        """;
+
+    /// <summary>A rewound or new copy is whole when it has replayed what the primary had at some time afterwards.</summary>
+    private long? _wholeAt;
+
+    private WalEnd? _received;
+
+    /// <param name="session">On the primary.</param>
+    /// <returns>The position at which the standby waits for WAL; null: it receives some.</returns>
+    /// <exception cref="DatabaseException">The primary does not answer.</exception>
+    /// <exception cref="IOException">The own WAL cannot be read.</exception>
+    public async Task<long?> NeededAsync(ISqlSession session, CancellationToken cancellationToken)
+    {
+        // The primary still shows the connection from before a power cut.
+        if (!Postmaster.Named(context.Files, "walreceiver").Any()
+            || await session.AskAsync(Question, cancellationToken, context.Memory.Stored.Name) is not [[var timeline, var flushed, var replayed, var written]])
+        {
+            return await own.Closed.NeededAsync(cancellationToken);
+        }
+        _wholeAt ??= WalText.Position(written);
+        if (WalText.Position(replayed) >= _wholeAt)
+        {
+            own.Rewound.Remove();
+            _received = new WalEnd(Convert.ToInt32(timeline, 16), WalText.Position(flushed) ?? 0);
+        }
+        state.WaitsFor("PostgreSQL receives WAL, and accepts no session yet; a transaction with over 64 subtransactions on the primary delays that until it ends");
+        return null;
+    }
+
+    /// <summary>Puts the answer since the last call into the progress, or that there was none.</summary>
+    public void Report()
+    {
+        var progress = state.Progress;
+        state.Progress = _received is { } end
+            ? progress with { Closed = ServerFacts.OfClosed(end) with { IsStreaming = true }, IsReturning = false }
+            : progress with { Closed = progress.Closed is { } former ? former with { IsStreaming = false } : null };
+        _received = null;
+    }
+}

@@ -1,0 +1,285 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Carries out the orders for a standby: to follow a primary, and to fall silent.</summary>
+internal sealed class FollowOrders(ReplicaContext context, LocalSession local, MaintenanceHold hold, OwnServer own, WorkState state, DataRemoval removal)
+{
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly FormerServer _former = new(context);
+
+    /// <summary>Decides about data that are no copy of this database.</summary>
+    public OtherDatabase Other { get; } = new(context, state);
+
+    public async Task FollowAsync(Follow order, CancellationToken cancellationToken)
+    {
+        var primary = context.Addresses(order.Primary);
+        var way = Return();
+        if (own.Server.Running is null) hold.RefuseStart();
+        if (state.TakeReplacement() is { } asked)
+        {
+            await ReplaceAsAskedAsync(order, asked, cancellationToken);
+        }
+        else
+        {
+            await RefuseWithoutTablespaceAsync(cancellationToken);
+            await CarryOutAsync(order, await FindFactsAsync(order, primary, cancellationToken), cancellationToken);
+        }
+        context.Memory.Follow(order.Loss);
+        context.Memory.SetRunByHand(false);
+        own.Origin.IsCompared |= state.Progress.IsReturning;
+        if (own.Server.Running is { IsCold: true }) await own.StopAtOnceAsync();
+        if (own.Server.Running is null) await new ReplicaStream(context, own.Settings).StartAsync(primary, own.Server, cancellationToken);
+        hold.MayStart = false;
+        await StreamAsync(order, cancellationToken);
+        _former.Forget();
+        state.ClearOrderProblems();
+        await removal.RunAsync(way.Complete, cancellationToken);
+    }
+
+    /// <summary>A replay would write where the disk belongs, and a new copy would fill the disk below it.</summary>
+    /// <exception cref="DatabaseException">A tablespace is missing. The server is stopped, except in maintenance.
+    /// </exception>
+    public async Task RefuseWithoutTablespaceAsync(CancellationToken cancellationToken)
+    {
+        if (TablespaceLink.WhyLacking(context.Files) is null) return;
+        if (own.Server.Running is not null) await Task.Delay(TablespaceLink.DropTime, context.Time, cancellationToken);
+        if (TablespaceLink.WhyLacking(context.Files) is not { } why) return;
+        if (!hold.IsOn) await own.StopAtOnceAsync();
+        throw new DatabaseException(why);
+    }
+
+    /// <summary>Is tried once: after a failure, the copy follows with the data that it has.</summary>
+    private async Task ReplaceAsAskedAsync(
+        Follow order, TaskCompletionSource<string?> asked, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await CarryOutAsync(order, ReadFacts(order, ReplaceReason.Reinit), cancellationToken);
+            asked.SetResult(null);
+        }
+        catch (Exception e)
+        {
+            asked.SetResult(e is OperationCanceledException ? WorkState.Interrupted : e.Message);
+            throw;
+        }
+    }
+
+    /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator asks for it, by removing the file
+    /// of the copy from the spool. Data that have left the history are replaced in any case.</summary>
+    /// <returns>The end of the WAL; null: the server did not start or refuses drcm, and needs a base backup.</returns>
+    private async Task<WalEnd?> DetachAsync(Follow order, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await own.ReachSilenceAsync(order, cancellationToken);
+        }
+        catch (DatabaseException e) when (e.IsLockedOut && !hold.IsOn)
+        {
+            if (File.Exists(context.Memory.Path)) throw new DatabaseException($"{e.Message}; allow that on the primary, then remove {context.Memory.Path} for a new copy", e);
+        }
+        catch (Exception e) when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
+        {
+            if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
+                throw new DatabaseException($"{e.Message}; correct {context.Files.Access}", e);
+            if (File.Exists(context.Memory.Path) && !(context.Memory.Stored.IsStray && IsGivenUp(order)))
+            {
+                throw new DatabaseException(
+                    $"{e.Message}; correct that. Only if the data are damaged, "
+                    + $"remove {context.Memory.Path} for a new copy",
+                    e);
+            }
+        }
+        return null;
+    }
+
+    /// <summary>Finds the facts that <see cref="RejoinRule"/> asks for. Each step may change the files and the stored
+    /// state, so both are read again after it.</summary>
+    private async Task<RejoinFacts> FindFactsAsync(
+        Follow order, PrimaryAddress primary, CancellationToken cancellationToken)
+    {
+        var facts = ReadFacts(order);
+        while (true)
+        {
+            switch (RejoinRule.Decide(order, facts).Step)
+            {
+                case RejoinStep.Identify:
+                    var isReplica = await Return().IsReplicaOfAsync(primary, cancellationToken);
+                    facts = ReadFacts(order) with { IsReplicaOfPrimary = isReplica };
+                    break;
+                case RejoinStep.Detach:
+                    if (await DetachAsync(order, cancellationToken) is not { } end)
+                        return ReadFacts(order, ReplaceReason.Unusable);
+                    if (!own.Running.IsReady)
+                        state.Progress = state.Progress with { Closed = ServerFacts.OfClosed(end) };
+                    facts = ReadFacts(order) with { End = end };
+                    break;
+                case RejoinStep.AskPrimary:
+                    if (facts.IsGivenUp) await ReachPrimaryAsync(primary, cancellationToken);
+                    else await CompareAsync(order, facts.End!.Value, cancellationToken);
+                    facts = ReadFacts(order) with { End = facts.End, HasAskedPrimary = true };
+                    break;
+                default:
+                    return facts;
+            }
+        }
+    }
+
+    /// <summary>Reads what the files and the stored state show. Asks no server.</summary>
+    private RejoinFacts ReadFacts(Follow order, ReplaceReason? demand = null)
+    {
+        var (data, stored) = (Return(), context.Memory.Stored);
+        var isDamaged = data.IsDamaged;
+        return new RejoinFacts
+        {
+            Demand = demand,
+            IsDamaged = isDamaged,
+            HasKnownPosition = stored.Known != default,
+            IsUnstarted = data.IsNew,
+            IsForeign = data.IsForeign,
+            IsRewound = own.Rewound.IsSet,
+            // A mark that cannot be read must not prevent a reinit.
+            IsRewoundForOrder = demand is null && own.Rewound.IsFor(order.Entry),
+            IsGivenUp = IsGivenUp(order),
+            IsStray = stored.IsStray,
+            HasRunByHand = stored.HasRunByHand || (own.Origin.HasRunByHand && !isDamaged),
+            IsCompared = own.Origin.IsCompared,
+        };
+    }
+
+    /// <summary>Keeps, rewinds or replaces the data, as <see cref="RejoinRule"/> decides from complete facts.</summary>
+    private async Task CarryOutAsync(Follow order, RejoinFacts facts, CancellationToken cancellationToken)
+    {
+        switch (RejoinRule.Decide(order, facts))
+        {
+            case { Step: RejoinStep.Keep }:
+                break;
+            case { Step: RejoinStep.Retry }:
+                // The comparison is left out while the primary has too many clients and WAL senders.
+                throw new DatabaseException("the primary has too many clients to be compared with this copy");
+            case { Step: RejoinStep.Restart }:
+                BeginReturn();
+                await own.StopAtOnceAsync();
+                break;
+            case { Step: RejoinStep.Rewind, Former: { } former } when facts.End is { } end:
+                BeginReturn();
+                var primary = context.Addresses(order.Primary);
+                if (!await Return().RewindAsync(primary, order.History, end, former.Why, cancellationToken))
+                    await ReplaceAsync(order, former, cancellationToken);
+                break;
+            case { Step: RejoinStep.Replace, Former: { } former, Reason: var reason }:
+                if (reason == ReplaceReason.Foreign) RefuseIfDataAreMissing();
+                // These data are known to be of this database, so the report need not wait for the primary's answer.
+                if (reason is ReplaceReason.StaleRewind or ReplaceReason.UnknownFork) BeginReturn();
+                await ReplaceAsync(order, former, cancellationToken);
+                break;
+            default:
+                throw new InvalidOperationException($"the facts are incomplete: {facts}");
+        }
+    }
+
+    /// <summary>Refuses foreign data where the node has had a replica. Its disk may just not be mounted.</summary>
+    private void RefuseIfDataAreMissing()
+    {
+        if (context.Memory.WhyMissing(context.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+    }
+
+    /// <summary>All replacements of a standby's data come here.</summary>
+    private async Task ReplaceAsync(Follow order, FormerData former, CancellationToken cancellationToken)
+    {
+        var primary = context.Addresses(order.Primary);
+        former = await Other.BeforeReplacingAsync(order, primary, cancellationToken) ?? former;
+        BeginReturn();
+        await Return().ReplaceAsync(primary, former, cancellationToken);
+    }
+
+    /// <summary>The server stays silent until the primary has answered.</summary>
+    private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
+    {
+        var server = own.Running;
+        while (await own.Origin.WhyNotComparedAsync(order, context.Addresses(order.Primary), end, cancellationToken) is { } why)
+        {
+            var trouble = $"the primary cannot be reached: {why}";
+            state.WaitsFor(trouble);
+            await Task.Delay(CompareInterval, context.Time, cancellationToken);
+            if (own.Running != server) throw new DatabaseException(trouble);
+        }
+    }
+
+    /// <summary>Until there is a primary to copy from, the data count as whole: an operator may need them.</summary>
+    private async Task ReachPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
+    {
+        await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
+    }
+
+    private void BeginReturn() => state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };
+
+    private ReplicaRejoin Return() => new(context, own.Server, hold, state.Copies) { Removal = removal.Ended };
+
+    /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
+    private bool IsGivenUp(ReplicaOrder order) => context.Memory.Stored is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);
+
+    /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have changed.</summary>
+    public async Task StreamAsync(Follow order, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var primary = context.Addresses(order.Primary);
+            var stream = new ReplicaStream(context, own.Settings);
+            if (context.LacksSlot || !File.Exists(context.Files.OwnPassword)) state.Progress = state.Progress with { Followed = null };
+            if (state.Progress.Followed != primary) await stream.ConnectAsync(primary, own.Server, cancellationToken);
+            if (await stream.OpenAsync(primary, own, state, cancellationToken))
+            {
+                own.Rewound.Remove();
+                state.Progress = state.Progress with { Followed = primary, IsReturning = false, Closed = null };
+                await stream.KeepFromArchiveAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
+                if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken)) break;
+            }
+            context.Notice($"{context.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
+            await CarryOutAsync(order, ReadFacts(order, ReplaceReason.WalRemoved), cancellationToken);
+            own.Origin.IsCompared = true;
+            await stream.StartAsync(primary, own.Server, cancellationToken);
+        }
+    }
+
+    public async Task FallSilentAsync(DetachReplica order, CancellationToken cancellationToken)
+    {
+        if (own.Server.Running is null) hold.RefuseStart();
+        if (Return().IsForeign) RefuseIfDataAreMissing();
+        // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
+        if (Return().IsNew && context.Memory.Stored.Known != default) context.Memory.ReplaceRestored();
+        if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true } || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken)))
+            throw new DatabaseException(OwnServer.Incomplete);
+        // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
+        // This copy is asked for only if that one fails.
+        // The entry that begins the takeover repeats the order, and must not end the pause.
+        if (state.Pause is { } pause && pause.Time - context.Time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest) await Task.Delay(rest, context.Time, cancellationToken);
+        var end = await ReachSilenceOrRestartAsync(order, cancellationToken);
+        if (IsGivenUp(order))
+        {
+            throw new DatabaseException(context.Memory.Stored.IsStray
+                ? "this copy has left the history of the database; it needs a primary to copy from"
+                : "an operator has given up the rows of this copy; it needs a primary to copy from");
+        }
+        state.Progress = state.Progress with { Silent = end };
+    }
+
+    private async Task<WalEnd> ReachSilenceOrRestartAsync(DetachReplica order, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await own.ReachSilenceAsync(order, cancellationToken);
+        }
+        catch (DatabaseException e) when (e.IsOfLostFile && !hold.IsOn)
+        {
+            context.Notice($"{context.Database}: PostgreSQL restarts, because it accepts no session: {e.Message}");
+            await own.StopAtOnceAsync();
+            throw;
+        }
+    }
+}

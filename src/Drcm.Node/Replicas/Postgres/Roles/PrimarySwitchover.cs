@@ -1,0 +1,120 @@
+using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Server;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Prepares a primary to be stopped, so that a standby has all its WAL and writes pause only for a moment.</summary>
+/// <param name="session">On the primary.</param>
+/// <param name="server">Main process of the primary, which starts the sessions of clients.</param>
+/// <param name="to">Name of the standby's copy.</param>
+internal sealed class PrimarySwitchover(DatabaseSession session, int server, string to)
+{
+    /// <summary>A standby receives and replays this much within a few milliseconds.</summary>
+    private const int NearBytes = 1 << 20;
+
+    /// <summary>Sessions of clients end only if the standby gets the rest within this time.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The sessions of clients have ended in vain, so they get some time before the next try.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+
+    /// <summary>The stop would end the archive's command in the middle of a file. An archive that lags does not hold up the move.</summary>
+    private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan NearInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
+    private const int LooksPerEnd = 10;
+
+    private const string IsNear = """
+        select 1 from pg_stat_replication where application_name = $1 and state = 'streaming'
+          and pg_wal_lsn_diff(pg_current_wal_flush_lsn(), flush_lsn) < $2::int and pg_wal_lsn_diff(flush_lsn, replay_lsn) < $2::int
+        """;
+
+    private const string IsArchiving = "select 1 from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> 'off' limit 1";
+
+    private const string HasAll = """
+        select 1 from pg_stat_replication
+        where application_name = $1 and state = 'streaming' and flush_lsn >= pg_current_wal_insert_lsn()
+        """;
+
+    /// <summary>A commit that waits for standbys is left to them: ended, it would show a row that may be lost.</summary>
+    private const string End = """
+        select count(pg_terminate_backend(pid)) from pg_stat_activity
+        where backend_type in ('client backend', 'autovacuum worker') and application_name <> $1 and wait_event is distinct from 'SyncRep'
+        """;
+
+    /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s later.</summary>
+    private const string Flush = "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Null: nothing runs around the end of the sessions.</summary>
+    public MoveCommands? Commands { get; init; }
+
+    /// <summary>Returns when the standby has all WAL, and the sessions of clients were told to end.
+    /// The server lets no new client in until <see cref="DatabaseServer.LetClientsIn"/>.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        // The server will start as a standby soon, and then replays the WAL since its last checkpoint.
+        _ = await session.AskAsync("checkpoint", cancellationToken);
+        while (true)
+        {
+            var begun = Time.GetTimestamp();
+            while (Time.GetElapsedTime(begun) < ArchiveTimeout && await session.OneAsync(IsArchiving, cancellationToken) is not null)
+                await Task.Delay(NearInterval, Time, cancellationToken);
+            while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null) await Task.Delay(NearInterval, Time, cancellationToken);
+            if (await TryAsync(cancellationToken)) return;
+            await Task.Delay(Pause, Time, cancellationToken);
+        }
+    }
+
+    /// <summary>Clients that <c>before_move</c> has paused work again until the next try.</summary>
+    private async Task<bool> TryAsync(CancellationToken cancellationToken)
+    {
+        var isDone = false;
+        try
+        {
+            if (Commands is not null) await Commands.BeginAsync(cancellationToken);
+            return isDone = await EndSessionsAsync(cancellationToken);
+        }
+        finally
+        {
+            Commands?.End(isDone);
+        }
+    }
+
+    /// <returns>False: the standby did not get the rest in time.</returns>
+    private async Task<bool> EndSessionsAsync(CancellationToken cancellationToken)
+    {
+        var begun = Time.GetTimestamp();
+        var (isDone, hasAll) = (false, false);
+        // A client that comes back at once could write a row that only another standby has. Then that one would have to take over.
+        _ = Posix.Kill(server, DatabaseServer.Halt);
+        try
+        {
+            while (!isDone && Time.GetElapsedTime(begun) < Timeout)
+            {
+                _ = await session.AskAsync(End, cancellationToken, DatabaseSession.Name);
+                _ = await session.AskAsync(Flush, cancellationToken);
+                for (var look = 0; !isDone && look < LooksPerEnd; look++)
+                {
+                    await Task.Delay(PollInterval, Time, cancellationToken);
+                    hasAll = await session.OneAsync(HasAll, cancellationToken, to) is not null;
+                    // The server may have started a session in its last moment.
+                    isDone = hasAll && await session.OneAsync(End, cancellationToken, DatabaseSession.Name) == "0";
+                }
+            }
+            // Some sessions do not end, such as a parallel query, which waits for the halted server.
+            // The stop ends them.
+            isDone |= hasAll;
+            return isDone;
+        }
+        finally
+        {
+            if (!isDone) DatabaseServer.LetClientsIn(server);
+        }
+    }
+}

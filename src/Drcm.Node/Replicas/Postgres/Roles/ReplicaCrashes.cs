@@ -1,0 +1,24 @@
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Counts the ends of a standby that drcm has not caused. The server is back within a second, so no other
+/// problem lasts long enough to be shown.</summary>
+/// <param name="log">Path of the server's log.</param>
+internal sealed class ReplicaCrashes(TimeProvider time, string log)
+{
+    /// <summary>Fewer are no pattern. A resource leaves its node after as many failures.</summary>
+    public const int CountMin = 3;
+
+    /// <summary>Crashes are forgotten after this time without a new one, like the failures of a resource.</summary>
+    public static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(10);
+
+    private int _count;
+    private long _at;
+
+    /// <summary>Null: the standby does not crash again and again.</summary>
+    public string? Problem => Recent < CountMin ? null
+        : $"PostgreSQL keeps ending unexpectedly, and drcm restarts it; see {log}";
+
+    private int Recent => time.GetElapsedTime(_at) < KeptFor ? _count : 0;
+
+    public void Count() => (_count, _at) = (Math.Min(Recent + 1, CountMin), time.GetTimestamp());
+}

@@ -1,0 +1,94 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Ends the WAL receiver of a standby, and finds the end of its WAL (rule 4). The settings must name no
+/// primary.</summary>
+internal sealed class ReplicaDetach(DatabaseFiles files)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>A reload takes some milliseconds.</summary>
+    private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary><c>pg_stat_wal_receiver</c> is empty while a receiver connects, but its process is there. A
+    /// promotion would wait for the process that copies slots, which may wait for the lost primary.</summary>
+    private const string Question = """
+        select (select string_agg(pid::text, ' ') from pg_stat_activity
+            where backend_type in ('walreceiver', 'slotsync worker')),
+          current_setting('primary_conninfo'), pg_last_wal_receive_lsn(),
+          (select wait_event from pg_stat_activity where backend_type = 'startup')
+        where pg_is_in_recovery()
+        """;
+
+    /// <returns>The end of the flushed WAL, replayed or not. No more WAL is received until the settings name a
+    /// primary.</returns>
+    /// <exception cref="DatabaseException">The server does not answer, uses other settings, or somebody has promoted it. It may
+    /// be repeated.</exception>
+    /// <exception cref="IOException">The WAL cannot be read.</exception>
+    /// <exception cref="OperationCanceledException">A receiver may still run.</exception>
+    public async Task<WalEnd> ReachAsync(Postmaster server, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        var reloaded = files.Time.GetTimestamp();
+        while (true)
+        {
+            var before = await ReadReceiverAsync(session, cancellationToken);
+            // With a broken line in any file, PostgreSQL ignores a reload. The next one may succeed.
+            if (before.Primary is not "" && files.Time.GetElapsedTime(reloaded) > ReloadTimeout)
+                throw new DatabaseException(await WhyNotReloadedAsync(session, cancellationToken));
+            // The process that replays WAL ends the receiver, but not while it waits for a query.
+            foreach (var receiver in before.Receivers) Postmaster.EndProcess(files, receiver);
+            if (before.IsSilent)
+            {
+                var (end, isFromFiles) = await EndAsync(server, cancellationToken);
+                // A receiver that was requested before this new session was accepted has a process by now.
+                var after = await ReadReceiverAsync(session, cancellationToken);
+                if (after.IsSilent && after.Received == before.Received && (isFromFiles || before.IsComplete(end))) return end;
+            }
+            await Task.Delay(PollInterval, files.Time, cancellationToken);
+        }
+    }
+
+    /// <summary>Backups may have taken all of <c>max_wal_senders</c>. The files have all WAL that a receiver has flushed at its end.</summary>
+    private async Task<(WalEnd End, bool IsFromFiles)> EndAsync(Postmaster server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await DatabaseSession.ReadWalEndAsync(server, files.Owner, cancellationToken), false);
+        }
+        catch (DatabaseException e) when (e.IsFull)
+        {
+            return (await Task.Run(() => WalReader.EndOf(files, cancellationToken), cancellationToken), true);
+        }
+    }
+
+    private static async Task<string> WhyNotReloadedAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        await SettingFaults.FindAsync(session, null, 0, cancellationToken) is [var fault, ..]
+            ? fault.Text
+            : "PostgreSQL does not read its settings";
+
+    private static async Task<Receiver> ReadReceiverAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var rows = await session.AskAsync(Question, cancellationToken);
+        if (rows is not [[var receivers, var primary, var received, var startup]])
+            throw new DatabaseException("PostgreSQL is no standby any more; somebody has promoted it");
+        int[] processes = [.. (receivers ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
+        return new Receiver(processes, primary, WalText.Position(received), startup);
+    }
+
+    /// <param name="Received">Where the receiver has ended; null: it has not run since the start of the server.</param>
+    /// <param name="Startup">What the process that replays WAL waits for.</param>
+    private sealed record Receiver(int[] Receivers, string? Primary, long? Received, string? Startup)
+    {
+        public bool IsSilent =>
+            Receivers is [] && Primary is "" && Startup is not ("RecoveryWalStream" or "WalReceiverExit");
+
+        /// <summary>PostgreSQL leaves out received WAL after a restart, and while a new timeline is not replayed
+        /// yet.</summary>
+        public bool IsComplete(WalEnd end) => Received <= end.Position || Startup == "RecoveryRetrieveRetryInterval";
+    }
+}

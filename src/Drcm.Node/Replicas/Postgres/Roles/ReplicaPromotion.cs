@@ -1,0 +1,68 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Makes a standby the primary.</summary>
+internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings settings, ServerLimits limits)
+{
+    /// <summary>A condition for the row of the startup process in <c>pg_stat_activity</c>.</summary>
+    public const string WaitsForQuery = "wait_event like 'RecoveryConflict%' or wait_event_type in ('Lock', 'BufferPin')";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Ends the sessions of clients if replay waits for one of their queries. Otherwise it could wait for
+    /// <c>max_standby_streaming_delay</c>, by default 30 s.</summary>
+    private const string Question = $"""
+        select pg_is_in_recovery(), (select count(pg_terminate_backend(c.pid)) from pg_stat_activity c
+          where c.backend_type = 'client backend' and c.application_name <> $1
+          and exists (select from pg_stat_activity where backend_type = 'startup' and ({WaitsForQuery})))
+        """;
+
+    /// <summary>Sessions outlast a promotion. If readers have all of them, no writer would get one.</summary>
+    private const string MakeRoom = """
+        with client as (select * from pg_stat_activity where backend_type = 'client backend')
+        select pg_terminate_backend(pid) from client where application_name <> $1
+          and (select count(*) from client) >= current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+        """;
+
+    /// <summary>Returns when the server accepts writing sessions. It acknowledges their commits as the list
+    /// says.</summary>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task RunAsync(DatabaseSession session, SyncList list, CancellationToken cancellationToken)
+    {
+        settings.WriteDetached(list);
+        await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        _ = await session.AskAsync(MakeRoom, cancellationToken, DatabaseSession.Name);
+        _ = await session.AskAsync("select pg_promote(false)", cancellationToken);
+        await FinishAsync(session, cancellationToken);
+    }
+
+    /// <summary>Ends the sessions of clients if the replay waits for one of them.</summary>
+    /// <returns>Whether the server is a primary.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public static async Task<bool> FreeReplayAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        await session.OneAsync(Question, cancellationToken, DatabaseSession.Name) == "f";
+
+    /// <summary>Promotes a server that accepts no session yet.</summary>
+    /// <exception cref="DatabaseException">The server has ended.</exception>
+    public async Task RunClosedAsync(ClosedReplica closed, LocalSession local, SyncList list, CancellationToken cancellationToken)
+    {
+        settings.WriteDetached(list);
+        server.Reload();
+        await closed.PromoteAsync(cancellationToken);
+        await FinishAsync(await local.GetAsync(cancellationToken), cancellationToken);
+    }
+
+    private async Task FinishAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        while (!await FreeReplayAsync(session, cancellationToken))
+        {
+            if (await limits.HoldUpAsync(session, cancellationToken)) throw new DatabaseException("its WAL needs higher limits than it has");
+            await Task.Delay(PollInterval, server.Time, cancellationToken);
+        }
+        server.StartsAsReplica();
+    }
+}

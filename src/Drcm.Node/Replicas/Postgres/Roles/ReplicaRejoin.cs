@@ -1,0 +1,88 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Makes a copy that has WAL of its own one that can follow the primary.</summary>
+/// <param name="progress">Receives the part of a base backup that has been copied: 0 to 1.</param>
+internal sealed class ReplicaRejoin(ReplicaContext context, DatabaseServer server, MaintenanceHold hold, Action<double> progress)
+{
+    private readonly BaseBackup _backup = new(context);
+
+    /// <summary>Completes when data that was replaced earlier is removed. The next base backup needs its room and its folder.</summary>
+    public Task Removal { get; init; } = Task.CompletedTask;
+
+    /// <summary>An interrupted pg_rewind has left data that does not start.</summary>
+    public bool IsDamaged => server.Running is null && new LocalSettings(context.Files, context.Folders).AreSaved;
+
+    /// <summary>The data is not from drcm: an empty cluster, another database, or a standby that somebody has set up.</summary>
+    public bool IsForeign => !File.Exists(context.Files.OwnSettings);
+
+    /// <summary>The data is new. It starts only with the primary.</summary>
+    public bool IsNew => server.Running is null && File.Exists(context.Files.BackupLabel);
+
+    /// <summary>Whether the data is a standby of that server, so that it need not be copied. A clone of another host has the same
+    /// identifier, but was a primary.</summary>
+    /// <exception cref="DatabaseException">The primary does not answer.</exception>
+    public async Task<bool> IsReplicaOfAsync(PrimaryAddress primary, CancellationToken cancellationToken) =>
+        ControlFile.Of(context.Files) is { IsReplica: true } control
+        && await OtherDatabase.SystemOfAsync(context.Files, primary, cancellationToken) == control.System;
+
+    /// <summary>Rewinds a copy whose acknowledged commits the primary has. The server is stopped afterwards.</summary>
+    /// <param name="end">End of its WAL.</param>
+    /// <param name="evidence">A clause that says so.</param>
+    /// <returns>False: it has to be replaced instead.</returns>
+    /// <exception cref="DatabaseException">The primary does not answer.</exception>
+    public async Task<bool> RewindAsync(
+        PrimaryAddress primary, ImmutableArray<Promotion> history, WalEnd end, string evidence,
+        CancellationToken cancellationToken)
+    {
+        if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is not { From: var fork }
+            || !PgRewind.IsChosen(context.Files)
+            || !await PgRewind.IsPossibleAsync(context.Files, primary, cancellationToken))
+            return false;
+        hold.RefuseChange();
+        var rewind = new PgRewind(context.Files, context.Folders);
+        await rewind.PrepareAsync(primary, fork, cancellationToken);
+        new DivergedWal(context).Save(fork, end, evidence);
+        hold.RefuseChange();
+        await server.StopAsync(cancellationToken);
+        context.Safety.Verified(context.Subject, context.Files.Data, $"they are rewound, and {evidence}");
+        try
+        {
+            await rewind.RunAsync(primary, cancellationToken);
+            context.Memory.Forget();
+            new RewindMark(context.Files).Set(history[^1].At);
+            return true;
+        }
+        catch (DatabaseException e)
+        {
+            // The data may be damaged now, or does not allow a rewind.
+            context.Notice($"{context.Database}: {e.Message}; copying all data from the primary instead");
+            return false;
+        }
+    }
+
+    /// <summary>Replaces all data by that of the primary. It is another copy then (rule 7).</summary>
+    /// <exception cref="DatabaseException">The primary does not answer; the old data is still there.</exception>
+    public async Task ReplaceAsync(PrimaryAddress primary, FormerData former, CancellationToken cancellationToken)
+    {
+        hold.RefuseChange();
+        await Removal.WaitAsync(cancellationToken);
+        var copied = await _backup.CopyAsync(primary, progress, cancellationToken);
+        hold.RefuseChange();
+        await server.StopAtOnceAsync();
+        new FormerServer(context).Forget();
+        context.Memory.Replace();
+        await _backup.UseAsync(copied, context.Unused.IsIn(context.Files) ? FormerData.Unused : former);
+        new RewindMark(context.Files).Remove();
+        context.Agreement.Forget();
+    }
+
+    /// <summary>The copy streams, so the data before it is not needed any more.</summary>
+    public void Complete() => _backup.RemoveOld();
+}

@@ -1,0 +1,163 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Replicas.Postgres.Wal;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Connects a standby to its primary, and finds out why it receives nothing.</summary>
+internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings settings)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>A receiver tries to connect ten times a second.</summary>
+    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan SlotInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Where the receiver continues, once the WAL on the own disk is replayed.</summary>
+    private const string Position = """
+        select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) from pg_stat_activity
+        where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')
+        """;
+
+    /// <summary>The segments between the position and the end of the WAL that no timeline has. An older one may still wait for the archive.</summary>
+    private const string IsGone = """
+        with segment as (select pg_size_bytes(current_setting('wal_segment_size')) as size)
+        select generate_series(div($1::pg_lsn - '0/0', size), div(pg_current_wal_lsn() - '0/1', size)) from segment
+        except
+        select div((substr(f, 9, 8) || '/0')::pg_lsn - '0/0', size) + ('x' || right(f, 8))::bit(32)::bigint
+        from segment, pg_ls_dir('pg_wal', true, false) f where f ~ '^[0-9A-F]{24}$' limit 1
+        """;
+
+    /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a standby archives on purpose.</summary>
+    private const string Archiver = """
+        select name from pg_settings where name in ('archive_command', 'archive_library') and setting <> ''
+          and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
+        """;
+
+    private string Slot => ReplicaSlots.Of(context.Memory.Stored.Name);
+
+    /// <summary>Starts the server as a standby of that primary. A rewound copy accepts no session before it has received WAL, so
+    /// it needs its slot during the start.</summary>
+    /// <exception cref="DatabaseException">It did not start.</exception>
+    public async Task StartAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
+    {
+        Write(primary);
+        await AskForSlotAsync(primary, ReplicaSlots.PrepareAsync, cancellationToken);
+        var start = server.StartAsync(cancellationToken);
+        // The primary removes a slot that stays unused while a slow start replays its own WAL.
+        while (await Task.WhenAny(start, Task.Delay(SlotInterval, context.Time, CancellationToken.None)) != start)
+            await AskForSlotAsync(primary, ReplicaSlots.KeepAsync, cancellationToken);
+        await start;
+    }
+
+    /// <summary>Has the server follow that primary.</summary>
+    public async Task ConnectAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
+    {
+        Write(primary);
+        await AskForSlotAsync(primary, ReplicaSlots.PrepareAsync, cancellationToken);
+        server.Reload();
+    }
+
+    /// <summary>Waits until the standby accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary tells what it receives.</summary>
+    /// <returns>False: the primary has removed WAL that the copy needs.</returns>
+    /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
+    public async Task<bool> OpenAsync(PrimaryAddress primary, OwnServer own, WorkState state, CancellationToken cancellationToken)
+    {
+        var (asked, receipt) = (context.Time.GetTimestamp(), new ClosedReplicaStream(context, own, state));
+        while (!own.Running.IsReady)
+        {
+            // A smart shutdown waits for drcm's session, which is closed when the order is repeated.
+            if (own.Running.IsStopping) throw new DatabaseException("PostgreSQL is shutting down");
+            await Task.Delay(PollInterval, context.Time, cancellationToken);
+            if (context.Time.GetElapsedTime(asked) < AskInterval) continue;
+            var isGone = await IsGoneAsync(primary, session => receipt.NeededAsync(session, cancellationToken), state.WaitsFor, cancellationToken);
+            receipt.Report();
+            if (isGone) return false;
+            asked = context.Time.GetTimestamp();
+        }
+        return true;
+    }
+
+    /// <summary>Waits until the standby receives WAL.</summary>
+    /// <param name="tell">Receives why it does not, and what helps.</param>
+    /// <returns>False: the primary has removed WAL that the copy needs.</returns>
+    /// <exception cref="DatabaseException">The local server does not answer.</exception>
+    public async Task<bool> ReachAsync(
+        PrimaryAddress primary, LocalSession local, ReplayHolds holds, Action<string> tell,
+        CancellationToken cancellationToken)
+    {
+        var asked = context.Time.GetTimestamp();
+        while (true)
+        {
+            var session = await local.GetAsync(cancellationToken);
+            if ((await ServerFacts.TakeAsync(session, primary, context.Receiver, cancellationToken)).IsStreaming)
+                return true;
+            if (context.Time.GetElapsedTime(asked) >= AskInterval)
+            {
+                // The process that replays is also the one that starts a receiver.
+                await holds.EndAsync(session, cancellationToken);
+                _ = await ReplicaPromotion.FreeReplayAsync(session, cancellationToken);
+                var position = WalText.Position(await session.OneAsync(Position, cancellationToken));
+                if (position is not null && await IsGoneAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)) return false;
+                asked = context.Time.GetTimestamp();
+            }
+            await Task.Delay(PollInterval, context.Time, cancellationToken);
+        }
+    }
+
+    /// <summary>A standby that somebody promotes would put its timeline into the archive, and restores follow the newest one.</summary>
+    /// <exception cref="DatabaseException">The local server does not answer.</exception>
+    public async Task KeepFromArchiveAsync(PrimaryAddress primary, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (await session.OneAsync(Archiver, cancellationToken) is not { } setting) return;
+        settings.Follow(primary, context.Memory.Stored.Name, Slot, setting);
+        await DatabaseSettings.ReloadAsync(session, cancellationToken);
+    }
+
+    private void Write(PrimaryAddress primary)
+    {
+        context.Memory.TakePlainName();
+        if (context.LacksSlot) context.Memory.TakeSlot();
+        settings.Follow(primary, context.Memory.Stored.Name, Slot);
+    }
+
+    private async Task AskForSlotAsync(
+        PrimaryAddress primary, Func<ISqlSession, string, CancellationToken, Task> ask,
+        CancellationToken cancellationToken)
+    {
+        if (Slot.Length == 0) return;
+        try
+        {
+            await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
+            await ask(session, Slot, cancellationToken);
+        }
+        catch (Exception e) when (e is DatabaseException or OperationCanceledException)
+        {
+            // It is repeated until the standby receives, and says why it does not. The next step notices a cancellation.
+        }
+    }
+
+    /// <param name="needed">Gives the position at which the standby waits; null: it does not.</param>
+    /// <returns>Whether the primary has removed the WAL at that position.</returns>
+    private async Task<bool> IsGoneAsync(
+        PrimaryAddress primary, Func<ISqlSession, Task<long?>> needed, Action<string> tell,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
+            if (await needed(session) is not { } position) return false;
+            if (Slot.Length > 0) await ReplicaSlots.PrepareAsync(session, Slot, cancellationToken);
+            if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position)) is not null) return true;
+            tell($"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; see {ServerLog.PathOf(context.Files)}");
+        }
+        catch (DatabaseException e)
+        {
+            tell($"the primary cannot be reached: {e.Message}");
+        }
+        return false;
+    }
+}

@@ -1,0 +1,193 @@
+using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Looks after a copy that has carried out its order: others may change settings, roles, files and keys.</summary>
+internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
+{
+    /// <summary>Each comparison is a session on the primary.</summary>
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(30);
+
+    private readonly DatabaseSettings _settings = new(context.Files, context.Nodes, context.Settings, context.Tls);
+    private readonly ReplicaComparison _likeness = new(context);
+    private readonly ReplicaSlots _slots = new();
+    private readonly UnappliedCommits _unapplied = new(context);
+    private (long At, bool IsPrimary, ReplicaSettings Own, ReplicaSettings? OfPrimary, TlsDemand? Tls)? _compared;
+    private string? _closed;
+    private (int Reloads, LogIndex? Entry) _basis;
+    private bool _isMasked;
+
+    public WalArchive Archive { get; } = new(context);
+
+    public SettingsRollout Shared { get; } = new(context, hold);
+
+    /// <summary>See <see cref="ReplicaReport.Settings"/>.</summary>
+    public ReplicaSettings? Settings { get; private set; }
+
+    public DataRemoval Removal { get; } = new();
+
+    /// <summary>A standby: what clients of the primary would miss here, with the remedy; null: nothing is
+    /// known.</summary>
+    public string? Unlike { get; private set; }
+
+    /// <summary>A standby: the newest report of its primary; null: none is known.</summary>
+    public ReplicaReport? Primary { get; private set; }
+
+    /// <summary>The effects of all problems that the last check has found. They include a refusal of TLS whose text
+    /// another problem hides.</summary>
+    public ProblemEffects Effects { get; private set; }
+
+    public UserSlots Slots { get; } = new(context);
+
+    /// <summary>Follows changes of the nodes, and of the administrator's <c>pg_hba.conf</c>.</summary>
+    /// <returns>Why the former lines stay in force; null: they do not.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task<string?> KeepAccessAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var (hasChanged, why) = (false, default(string));
+        _ = BestEffort.Do(() => hasChanged = _settings.WriteIncluded(), reason => why = reason);
+        if (hasChanged) await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        return why is null ? null : $"changes of pg_hba.conf have no effect: {why.TrimEnd('.')}";
+    }
+
+    /// <exception cref="DatabaseException">The primary does not answer.</exception>
+    public async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (!context.Nodes().IsEmpty) await NodeRole.EnsureAsync(session, context.Addresses(context.Self).Password, cancellationToken);
+    }
+
+    /// <returns>What has to be corrected, each with its remedy.</returns>
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public async Task<ReplicaProblem[]> RunAsync(
+        ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (order is Serve serve)
+        {
+            await LetNodesInAsync(session, cancellationToken);
+            await Slots.ServeAsync(serve.List, session, cancellationToken);
+            await KeepSlotsAsync(serve.List, session, cancellationToken);
+            await Archive.ServeAsync(serve, session, cancellationToken);
+        }
+        Primary = order is Follow
+            ? (await context.ReplicaReports().WaitAsync(cancellationToken)).FirstOrDefault(c => c.Role == ReplicaRole.Primary && c.Used == order.Entry)
+            : null;
+        if (order is Follow follow)
+        {
+            await Archive.FollowAsync(order, cancellationToken);
+            await Slots.FollowAsync(context.Addresses(follow.Primary), session, cancellationToken);
+        }
+        if (order is Serve or Follow)
+        {
+            await CompareAsync(order, session, cancellationToken);
+            var differing = ReplicaSettings.ListOf(order is Follow ? _likeness.Differing : []);
+            var settings = Shared.Report with { Differing = differing };
+            Settings = settings == ReplicaSettings.None ? null : settings;
+            await MaskAsync(cancellationToken);
+        }
+        var problems = await FindProblemsAsync(order, session, cancellationToken);
+        var ofTls = _likeness.IsTlsRefused ? ProblemEffects.RefusesReplicas : ProblemEffects.None;
+        Effects = problems.AllEffects() | ofTls;
+        return problems;
+    }
+
+    private async Task<ReplicaProblem[]> FindProblemsAsync(
+        ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var nodes = context.Nodes();
+        var unwritable = order is Follow ? _settings.WhyNotWritable() : null;
+        var address = nodes.IsEmpty ? null : context.Addresses(context.Self).Host;
+        ReplicaProblem[] ofSettings =
+        [
+            .. await SettingFaults.FindAsync(session, address, nodes.Length, cancellationToken),
+            .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
+        ];
+        return
+        [
+            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.IgnoresReloads, unwritable),
+            .. AsProblems(ProblemCode.Settings, [Shared.Fault]),
+            .. AsProblems(ProblemCode.ReplicationSlots, [Slots.Problem]),
+            .. AsProblems(ProblemCode.Files, [new ServerFolders(context.Files).WhyNoLog()]),
+            .. AsProblems(ProblemCode.Tls, [await TlsFiles.FindAsync(session, cancellationToken)]),
+            .. ofSettings,
+            .. AsProblems(ProblemCode.ReplicationSlots, [.. await UnusedSlots.FindAsync(session, cancellationToken)]),
+            .. AsProblems(ProblemCode.Logins, [_closed]),
+            .. order is Serve ? await FindProblemsOfPrimaryAsync(session, cancellationToken) : [],
+        ];
+    }
+
+    private static IEnumerable<ReplicaProblem> AsProblems(ProblemCode code, string?[] texts) =>
+        texts.SelectMany(text => ReplicaProblem.IfAny(code, ProblemEffects.None, text));
+
+    /// <summary>Sets restored data aside that nobody has asked for.</summary>
+    public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
+        ? Removal.RunAsync(() => KeptData.SetAsideOverdue(context, context.Time.GetUtcNow()), cancellationToken)
+        : Task.CompletedTask;
+
+    /// <summary>While the list is closed, waiting commits may take all sessions. A standby could not make its slot
+    /// then, so the primary does.</summary>
+    private async Task KeepSlotsAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (list == SyncList.Closed)
+        {
+            var heard = await context.ReplicaReports().WaitAsync(cancellationToken);
+            var replicas = heard.Where(c => c.Role != ReplicaRole.Primary).Select(c => c.Copy).Where(ReplicaName.HasSlot);
+            list = SyncList.Of(replicas, 1);
+            foreach (var copy in list.Copies) await ReplicaSlots.KeepAsync(session, ReplicaSlots.Of(copy), cancellationToken);
+        }
+        await _slots.RemoveUnusedAsync(session, list, cancellationToken);
+    }
+
+    private async Task<ReplicaProblem[]> FindProblemsOfPrimaryAsync(
+        DatabaseSession session, CancellationToken cancellationToken) =>
+    [
+        .. AsProblems(ProblemCode.Files, [.. UnreadableFiles.Find(context.Files)]),
+        .. AsProblems(
+            ProblemCode.Settings,
+            [await SettingFaults.OfPortAsync(session, context.Database, context.Files.Port, cancellationToken)]),
+        .. AsProblems(ProblemCode.ReplayStalled, [await _unapplied.FindAsync(session, cancellationToken)]),
+    ];
+
+    /// <summary>A server that was stopped when the database began has not told its unit.</summary>
+    private async Task MaskAsync(CancellationToken cancellationToken)
+    {
+        if (_isMasked || hold.IsOn || context.Unit is not { } unit) return;
+        await DistributionUnit.MaskAsync(context, unit, cancellationToken);
+        _isMasked = true;
+    }
+
+    private async Task CompareAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, null, null);
+        // A reload may have brought another certificate, and a promotion another primary.
+        var basis = (Shared.Reloads, (order as Follow)?.Entry);
+        if (_basis != basis && _compared is { } former) _compared = former with { At = 0 };
+        _basis = basis;
+        var (own, ofPrimary) = (Shared.Report, Primary?.Settings);
+        // The two get new lines of cm.cfg one after the other.
+        var other = ofPrimary ?? ReplicaSettings.None;
+        if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", "")) return;
+        var isFresh = _compared is { } last && (last.Own, last.OfPrimary, last.Tls) == (own, ofPrimary, context.Tls())
+            && context.Time.GetElapsedTime(last.At) < CompareInterval;
+        if (isFresh || Postmaster.Of(context.Files) is not { } server) return;
+        _compared = (context.Time.GetTimestamp(), order is Serve, own, ofPrimary, context.Tls());
+        using var timeout = new CancellationTokenSource(context.LostAfter, context.Time);
+        using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        try
+        {
+            if (order is Follow follow) Unlike = await _likeness.WhyNotAlikeAsync(server, session, context.Addresses(follow.Primary), timeLimit.Token);
+            else _closed = await _likeness.WhyClosedAsync(server, session, timeLimit.Token);
+        }
+        catch (Exception e) when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            // The primary is busy, or runs an earlier release. The last result stays.
+        }
+    }
+}

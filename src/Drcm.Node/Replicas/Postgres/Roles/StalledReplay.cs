@@ -1,0 +1,32 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Replicas.Postgres.Settings;
+
+namespace Drcm.Node.Replicas.Postgres.Roles;
+
+/// <summary>Notices a standby that receives WAL and replays none. It still answers and confirms commits.</summary>
+internal sealed class StalledReplay(ReplicaContext context)
+{
+    /// <summary>A takeover ends the queries for which the replay waits. A pause is the matter of <see cref="ReplayHolds"/>.</summary>
+    private const string Question = $"""
+        select pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() from pg_stat_activity
+        where backend_type = 'startup' and pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn() and ({ReplicaPromotion.WaitsForQuery}) is not true
+        """;
+
+    private (string? Replayed, string? Received, long Since) _first;
+
+    /// <summary>As a clause; null: it replays.</summary>
+    public string? Problem { get; private set; }
+
+    /// <exception cref="DatabaseException">The server does not answer.</exception>
+    public async Task CheckAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var (replayed, received) = await session.AskAsync(Question, cancellationToken) is [[var first, var second]] ? (first, second) : (null, null);
+        if (replayed != _first.Replayed) _first = (replayed, received, context.Time.GetTimestamp());
+        // Without more WAL, the replay may only wait for the rest of a record.
+        Problem = received != _first.Received && context.Time.GetElapsedTime(_first.Since) >= context.HungAfter()
+            ? $"its replay stands still, which delays a takeover; see {ServerLog.PathOf(context.Files)}"
+            : null;
+    }
+}

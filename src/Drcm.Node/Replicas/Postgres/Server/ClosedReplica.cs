@@ -1,0 +1,67 @@
+using Drcm.Node.Host.Native;
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>A standby that has replayed all its WAL, and accepts no session before it gets more. That happens after a rewind, and while the WAL since
+/// its last checkpoint has an open transaction with over 64 subtransactions. drcm then has to do without sessions.</summary>
+internal sealed class ClosedReplica(DatabaseFiles files)
+{
+    /// <summary>Replay sleeps only when it waits for WAL. If the guess is wrong, the work is only slower.</summary>
+    private const int SleepsMin = 20;
+
+    private const string BackupStart = "START WAL LOCATION: ";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Waits for a start, unless the server turns out to be closed.</summary>
+    /// <param name="start">Waits for a session. The server outlasts its cancellation.</param>
+    public async Task StartAsync(Func<CancellationToken, Task> start, CancellationToken cancellationToken)
+    {
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var (started, closed) = (start(waiting.Token), IsClosedAsync(() => true, waiting.Token));
+        var first = await Task.WhenAny(started, closed);
+        await waiting.CancelAsync();
+        await Task.WhenAll(started, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first;
+    }
+
+    /// <summary>Waits until the server accepts sessions, has ended, or turns out to be closed.</summary>
+    public Task<bool> IsClosedAsync(CancellationToken cancellationToken) => IsClosedAsync(() => Postmaster.Of(files) is { IsReady: false }, cancellationToken);
+
+    /// <summary>The end of its WAL.</summary>
+    /// <exception cref="IOException">The WAL cannot be read.</exception>
+    public Task<WalEnd> EndAsync(CancellationToken cancellationToken) => Task.Run(() => WalReader.EndOf(files, cancellationToken), cancellationToken);
+
+    /// <summary>From where on it needs WAL. The label of a rewind stays until the server has read its first record.</summary>
+    /// <exception cref="IOException">The WAL cannot be read.</exception>
+    public async Task<long> NeededAsync(CancellationToken cancellationToken) =>
+        files.Owner.TextOf(files.BackupLabel) is var label && label.StartsWith(BackupStart, StringComparison.Ordinal)
+            && WalText.Position(label[BackupStart.Length..].Split(' ')[0]) is { } start
+            ? start
+            : (await EndAsync(cancellationToken)).Position;
+
+    /// <summary>Returns when the server accepts sessions, or has ended.</summary>
+    /// <exception cref="DatabaseException">It does not run.</exception>
+    public async Task PromoteAsync(CancellationToken cancellationToken)
+    {
+        _ = await new DatabasePrograms(files).RunAsync("pg_ctl", ["promote", "--no-wait", "-D", files.Data], Timeout, cancellationToken);
+        while (Postmaster.Of(files) is { IsReady: false }) await Task.Delay(PollInterval, files.Time, cancellationToken);
+    }
+
+    private async Task<bool> IsClosedAsync(Func<bool> isStarting, CancellationToken cancellationToken)
+    {
+        int[] replay = [];
+        for (var sleeps = 0; sleeps < SleepsMin;)
+        {
+            if (!isStarting()) return false;
+            await Task.Delay(PollInterval, files.Time, cancellationToken);
+            if (replay is []) replay = [.. Postmaster.Named(files, "startup")];
+            if (replay.Any(id => ProcessStat.Of(id) is { State: 'S' })) sleeps++;
+        }
+        return true;
+    }
+}

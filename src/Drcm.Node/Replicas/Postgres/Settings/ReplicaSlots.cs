@@ -1,0 +1,80 @@
+using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.Node.Replicas.Postgres.Settings;
+
+/// <summary>Replication slots on a primary. A slot has one connection at a time, so that its copy counts once (rule 7). Nobody needs the
+/// WAL that it keeps.</summary>
+internal sealed class ReplicaSlots
+{
+    private const string Prefix = "drcm_";
+
+    /// <summary>Of the part of a copy's name that no other copy has. Names of slots allow fewer characters than those of nodes.</summary>
+    private const int IdChars = 8;
+
+    /// <summary>PostgreSQL notices the end of a host after a minute, and until then refuses the next connection.</summary>
+    private const string Free = "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = $1 and active";
+
+    private const string RemoveLost = "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and wal_status = 'lost'";
+
+    private const string Create = """
+        select pg_create_physical_replication_slot($1) where not exists (select from pg_replication_slots where slot_name = $1)
+        """;
+
+    private const string Unused = $$"""
+        select slot_name from pg_replication_slots
+        where slot_name ~ '^{{Prefix}}[0-9a-f]{8}$' and not active and slot_name <> all(string_to_array($1, ','))
+        """;
+
+    private const string Remove = "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and not active";
+
+    private string[] _unused = [];
+
+    /// <returns>Empty: the copy needs none.</returns>
+    public static string Of(string copy) =>
+        ReplicaName.HasSlot(copy) ? Prefix + copy[..^ReplicaName.WithSlot.Length][^IdChars..] : "";
+
+    /// <summary>Before a standby connects: ends its former connection, and makes its slot.</summary>
+    /// <param name="session">On the primary, as the role of the nodes.</param>
+    /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
+    public static async Task PrepareAsync(ISqlSession session, string slot, CancellationToken cancellationToken)
+    {
+        _ = await session.AskAsync(Free, cancellationToken, slot);
+        await KeepAsync(session, slot, cancellationToken);
+    }
+
+    /// <summary>Makes the slot again if it is gone, and leaves its connection alone.</summary>
+    /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
+    public static async Task KeepAsync(ISqlSession session, string slot, CancellationToken cancellationToken)
+    {
+        foreach (var statement in (string[])[RemoveLost, Create]) _ = await session.AskAsync(statement, cancellationToken, slot);
+    }
+
+    /// <summary>Removes the slots of copies that have left the list. A standby makes its slot just before it connects, so only one that
+    /// was unused the last time, too, is removed.</summary>
+    /// <param name="session">On this primary.</param>
+    /// <exception cref="DatabaseException">The server refuses; it may be repeated.</exception>
+    public async Task RemoveUnusedAsync(DatabaseSession session, SyncList list, CancellationToken cancellationToken)
+    {
+        var rows = await session.AskAsync(Unused, cancellationToken, string.Join(',', list.Copies.Select(Of)));
+        string[] unused = [.. rows.Select(row => row[0]!)];
+        foreach (var slot in unused.Intersect(_unused)) _ = await session.AskAsync(Remove, cancellationToken, slot);
+        _unused = unused;
+    }
+
+    /// <summary>Removes all of them while the server is stopped, as <c>pg_rewind</c> and <c>pg_basebackup</c> do.</summary>
+    /// <exception cref="IOException">Not all are removed.</exception>
+    public static void RemoveAll(DatabaseFiles files)
+    {
+        var all = new DirectoryInfo(Path.Combine(files.Data, "pg_replslot"));
+        if (!all.Exists) return;
+        files.Owner.Do(() =>
+        {
+            foreach (var slot in all.GetDirectories($"{Prefix}*").Where(s => s.Name.Length == Prefix.Length + IdChars && s.Name[Prefix.Length..].All(char.IsAsciiHexDigit)))
+            {
+                foreach (var state in slot.GetFiles("state*")) state.Delete();
+                slot.Delete();
+            }
+        });
+    }
+}

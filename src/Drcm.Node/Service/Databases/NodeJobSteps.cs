@@ -1,0 +1,149 @@
+using System.Diagnostics;
+using System.Text.Json.Serialization;
+using Drcm.Consensus.Transport;
+using Drcm.Node.Peers.Requests;
+using Drcm.Node.Replicas.Databases;
+using Drcm.StateMachine;
+
+namespace Drcm.Node.Service.Databases;
+
+/// <summary>The part of one node in a job on a database. A node serves one job at a time, and a job needs all nodes
+/// that it can reach, so two jobs do not overlap. Thread-safe.</summary>
+internal sealed class NodeJobSteps
+{
+    /// <summary>A job whose daemon has died no longer counts after this time.</summary>
+    public static readonly TimeSpan HoldTime = TimeSpan.FromSeconds(10);
+
+    private static readonly PeerCall<JobStepRequest, JobStepAnswer> Call =
+        new(PeerKind.DatabaseJob, JobJson.Default.JobStepRequest, JobJson.Default.JobStepAnswer);
+
+    /// <summary>An answer waits so long for the end of a step.</summary>
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
+
+    private static readonly JobStepAnswer Done = new(true, null);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<ResourceId, Held> _held = [];
+    private readonly NodeId _self;
+    private readonly IPeerRequests _peers;
+    private readonly LocalReplicas _copies;
+
+    public NodeJobSteps(NodeId self, IPeerRequests peers, LocalReplicas copies)
+    {
+        (_self, _peers, _copies) = (self, peers, copies);
+        Call.Serve(peers, (_, question, stop) => AnswerAsync(question, stop), why => new JobStepAnswer(true, why));
+    }
+
+    /// <returns>Null: this node has no copy.</returns>
+    public LocalReplica? LocalReplicaOf(ResourceId database) => _copies.Of(database);
+
+    /// <summary>The same question again does not repeat the step.</summary>
+    /// <exception cref="PeerUnreachableException">There was no answer.</exception>
+    public Task<JobStepAnswer> AskAsync(string node, JobStepRequest question, CancellationToken cancellationToken) =>
+        node == _self.Value
+            ? AnswerAsync(question, cancellationToken)
+            : Call.AskAsync(_peers, node, question, cancellationToken);
+
+    private async Task<JobStepAnswer> AnswerAsync(JobStepRequest question, CancellationToken cancellationToken)
+    {
+        if (!ResourceId.TryParse(question.Database, out var id) || _copies.Of(id) is not { } copy)
+            return new JobStepAnswer(true, $"it has restarted, or has no copy of {question.Database}; repeat the command");
+        var work = WorkAsync(id, copy, question);
+        await ((Task)work.WaitAsync(AnswerTime, cancellationToken))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return work.IsCompleted ? await work with { HasLowerLimit = copy.HasLowerLimit } : new JobStepAnswer(false, null);
+    }
+
+    private Task<JobStepAnswer> WorkAsync(ResourceId id, LocalReplica copy, JobStepRequest question)
+    {
+        lock (_lock)
+        {
+            var held = _held.GetValueOrDefault(id);
+            if (held is not null && held.Newest.Job != question.Job)
+            {
+                var other = $"{held.Newest.Title} is under way, or its node has died in the last seconds";
+                if (held.IsInForce) return Task.FromResult(new JobStepAnswer(true, other));
+                held = null;
+            }
+            held ??= new Held(question, Task.FromResult(Done));
+            if (question.Step is not (NodeJobStep.Hold or NodeJobStep.Release) && question != held.Newest)
+                held = new Held(question, Task.Run(() => RunAsync(copy, question.Step, question.Goal)));
+            _held[id] = held with { SeenAt = question.Step == NodeJobStep.Release ? null : Stopwatch.GetTimestamp() };
+            return question.Step is NodeJobStep.Hold or NodeJobStep.Release ? Task.FromResult(Done) : held.Work;
+        }
+    }
+
+    private static async Task<JobStepAnswer> RunAsync(LocalReplica copy, NodeJobStep step, UpgradeGoal? goal)
+    {
+        if (copy.IsPrimary && step is NodeJobStep.Restart or NodeJobStep.Replace)
+            return new JobStepAnswer(true, "it has become the primary");
+        try
+        {
+            if (goal is not null) return Done with { Upgrade = await UpgradeAsync(copy.Upgrader, step, goal) };
+            if (step == NodeJobStep.CheckSettings) copy.CheckSettings();
+            await (step switch
+            {
+                NodeJobStep.Reload => copy.ReloadAsync(CancellationToken.None),
+                NodeJobStep.Restart => copy.RestartAsync(CancellationToken.None),
+                NodeJobStep.Replace => copy.ReplaceAsync(CancellationToken.None),
+                NodeJobStep.Flush => copy.FlushAsync(CancellationToken.None),
+                NodeJobStep.Archive => copy.Restorer.ArchiveAsync(CancellationToken.None),
+                NodeJobStep.DiscardUpgrade => copy.Upgrader.DiscardAsync(),
+                _ => Task.CompletedTask,
+            });
+            return Done;
+        }
+        catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
+        {
+            return new JobStepAnswer(true, e.Message);
+        }
+    }
+
+    private static Task<UpgradeFacts> UpgradeAsync(IUpgrader upgrader, NodeJobStep step, UpgradeGoal goal) =>
+        step == NodeJobStep.Upgrade ? upgrader.RunAsync(goal)
+        : step == NodeJobStep.PrepareUpgrade ? upgrader.PrepareAsync(goal)
+        : upgrader.InspectAsync(goal);
+
+    /// <param name="Newest">The newest step, whose result <paramref name="Work"/> has.</param>
+    private sealed record Held(JobStepRequest Newest, Task<JobStepAnswer> Work)
+    {
+        /// <summary>When the job has asked last; null: it has ended.</summary>
+        public long? SeenAt { get; init; }
+
+        public bool IsInForce => SeenAt is { } at && Stopwatch.GetElapsedTime(at) < HoldTime;
+    }
+}
+
+/// <summary>Sent as numbers, so new ones go to the end.</summary>
+internal enum NodeJobStep
+{
+    /// <summary>The node serves no other job, for <see cref="NodeJobSteps.HoldTime"/>.</summary>
+    Hold,
+    Release,
+    Reload,
+    Restart,
+    Replace,
+    Flush,
+    CheckSettings,
+    Archive,
+    InspectUpgrade,
+    PrepareUpgrade,
+    Upgrade,
+    DiscardUpgrade,
+}
+
+/// <param name="Title">Names the job for people.</param>
+/// <param name="Database"><c>kind:nickname</c>.</param>
+/// <param name="Number">Tells two equal steps of a job apart.</param>
+/// <param name="Goal">For the steps of an upgrade.</param>
+internal sealed record JobStepRequest(
+    Guid Job, string Title, string Database, NodeJobStep Step, int Number, UpgradeGoal? Goal = null);
+
+/// <param name="Problem">Why the step has failed; null: it has not.</param>
+/// <param name="HasLowerLimit">See <see cref="IReplicaDriver.HasLowerLimit"/>; newer than the status.</param>
+internal sealed record JobStepAnswer(bool IsDone, string? Problem, [property: JsonPropertyName("lowers")] bool HasLowerLimit = false, UpgradeFacts? Upgrade = null);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(JobStepRequest))]
+[JsonSerializable(typeof(JobStepAnswer))]
+internal sealed partial class JobJson : JsonSerializerContext;

@@ -1,0 +1,48 @@
+using Drcm.StateMachine.Replicas.Databases;
+
+namespace Drcm.StateMachine.Events.Databases;
+
+/// <summary>What a node has to do with its copy, according to the newest log entry that it has applied (<see cref="ReplicaOrders"/>).
+/// An order replaces the one before it.</summary>
+/// <param name="Entry">Log index of what the order follows from. Reports name it (<see cref="ReplicaReport.Entry"/>).</param>
+public abstract record ReplicaOrder(LogIndex Entry)
+{
+    /// <summary>See <see cref="DatabaseState.Loss"/>.</summary>
+    public Promotion? Loss { get; init; }
+
+    /// <summary>The promotions so far.</summary>
+    public ImmutableArray<Promotion> History { get; init; } = [];
+
+    /// <summary>See <see cref="DatabaseState.IsInDoubt"/>.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>The copy with which an operator lets the database continue, whatever its history is; null: there is none.</summary>
+    public string? Chosen { get; init; }
+}
+
+/// <summary>Run as a standby of a node. If the copy has WAL that the primary lacks (<see cref="Lineage"/>), it must not connect
+/// under its name, but has to be rewound or replaced first.</summary>
+/// <param name="Primary">The node to receive WAL from.</param>
+public sealed record Follow(LogIndex Entry, NodeId Primary) : ReplicaOrder(Entry);
+
+/// <summary>A primary stops at once (<c>immediate</c>). A standby ends its WAL receiver and keeps it off, also after a restart
+/// (rule 4). Then the node reports <see cref="ReplicaReport.IsSilent"/> with the end of its WAL.</summary>
+public sealed record DetachReplica(LogIndex Entry) : ReplicaOrder(Entry);
+
+/// <summary>Store that the promotion is used, write the list, then promote the copy, once (rule 1).</summary>
+/// <param name="Entry">The promotion, see <see cref="ReplicaReport.Used"/>.</param>
+public sealed record Promote(LogIndex Entry, SyncList List) : ReplicaOrder(Entry);
+
+/// <summary>Stay primary, with this list in place of the former one (rule 2).</summary>
+public sealed record Serve(LogIndex Entry, SyncList List) : ReplicaOrder(Entry);
+
+/// <summary>Let a standby take over. As soon as it has nearly all WAL: end all sessions, wait until it has flushed the rest, and stop
+/// at once. If it does not get the rest in time, stay primary.</summary>
+/// <param name="To">Name of its copy.</param>
+public sealed record SwitchOver(LogIndex Entry, string To) : ReplicaOrder(Entry);
+
+/// <summary>Stop PostgreSQL in order, and keep it stopped. The copy keeps its name and its settings.</summary>
+public sealed record StayStopped(LogIndex Entry) : ReplicaOrder(Entry);
+
+/// <summary>The database is not configured, or not for this node: stop PostgreSQL.</summary>
+public sealed record StopReplica(LogIndex Entry) : ReplicaOrder(Entry);

@@ -1,0 +1,25 @@
+namespace Drcm.StateMachine.Events.Databases;
+
+/// <summary>What a node reports about the settings of its server. No decision of the leader depends on it. The texts
+/// are sent, so an empty one stands for nothing.</summary>
+/// <param name="Used">Digest of the lines of cm.cfg that the server has accepted.</param>
+/// <param name="Refused">Digest of the lines that have failed there.</param>
+/// <param name="Pending">The settings that wait for a restart, as a list for people.</param>
+/// <param name="Differing">A standby: the settings whose values differ from the primary's, in the same form.</param>
+/// <param name="HasLowerLimit">One of the pending settings is a limit that only a stop of the primary lowers.</param>
+public sealed record ReplicaSettings(string Used, string Refused, string Pending, string Differing, bool HasLowerLimit)
+{
+    /// <summary>The reports of all databases have to fit into a datagram.</summary>
+    private const int ListCharsMax = 80;
+
+    public static ReplicaSettings None { get; } = new("", "", "", "", HasLowerLimit: false);
+
+    /// <summary>As many as a report takes, and how many more there are.</summary>
+    public static string ListOf(IReadOnlyList<string> items)
+    {
+        var count = items.Count;
+        while (count > 1 && string.Join(", ", items.Take(count)).Length > ListCharsMax) count--;
+        var shown = Words.Clip(string.Join(", ", items.Take(count)), ListCharsMax);
+        return count == items.Count ? shown : $"{shown} and {items.Count - count} more";
+    }
+}

@@ -1,0 +1,46 @@
+using Drcm.StateMachine.Events.Databases;
+
+namespace Drcm.StateMachine.Replicas.Databases;
+
+/// <summary>A copy for forecasts: it does at once what the log demands, and a standby has all rows, unless it is still being copied.</summary>
+public static class PredictedReplica
+{
+    /// <summary>Beyond every real position.</summary>
+    private const long AllWal = long.MaxValue / 2;
+
+    /// <summary><see cref="After"/> for a report of a running cluster. A primary hands over only when its target has all WAL,
+    /// however far behind the target's last report was. Its own last report may be older than those of its standbys.
+    /// </summary>
+    public static ReplicaReport AfterCatchingUp(ReplicaReport own, DatabaseState? database, NodeId node)
+    {
+        var after = After(own, database, node);
+        var hasAll = database?.Move?.Node == node || (!own.IsSilent && database?.Last.Copy == own.Copy);
+        if (!after.IsSilent || !hasAll) return after;
+        var end = Newest(after.End, database!.Last.From);
+        return after with { End = end with { Position = Math.Max(after.End.Position, AllWal) } };
+    }
+
+    /// <summary>What the copy reports after it has obeyed.</summary>
+    /// <param name="own">Its last report.</param>
+    public static ReplicaReport After(ReplicaReport own, DatabaseState? database, NodeId node)
+    {
+        var order = ReplicaOrders.Of(database, node, own);
+        if (order is Promote) return After(own with { Used = order.Entry, Role = ReplicaRole.Primary }, database, node);
+        if (order is SwitchOver) return After(own with { Role = ReplicaRole.Standby }, database, node);
+        own = own with
+        {
+            Entry = order.Entry,
+            Role = order switch { Serve => ReplicaRole.Primary, StayStopped => ReplicaRole.Down, _ => ReplicaRole.Standby },
+            IsSilent = order is DetachReplica && own.Copied is null,
+            Receipt = own.Copied is not null ? StreamState.Lost : order is Follow ? StreamState.Streaming : StreamState.Waiting,
+            IsInForce = order is Serve,
+            IsArchiveBehind = own.IsArchiveBehind && order is Serve,
+            Flushed = order is Serve serve ? [.. serve.List.Members] : [],
+        };
+        return order is Serve or Follow ? own with { End = Newest(own.End, database!.Last.From) } : own;
+    }
+
+    /// <summary>The end of the WAL after a promotion, which begins a new timeline.</summary>
+    private static WalEnd Newest(WalEnd own, WalEnd fork) =>
+        own.Timeline > fork.Timeline ? own : fork with { Timeline = fork.Timeline + 1 };
+}
