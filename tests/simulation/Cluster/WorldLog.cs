@@ -171,7 +171,7 @@ internal sealed class WorldLog
     /// <summary>A host is a member only with the spool with which it was added: a wiped spool has lost its vote.</summary>
     public bool IsMember(WorldHost host) => Has(host) && _members.TryGetValue(host.Id, out var identity) && identity == host.Identity;
 
-    private bool CanLead(WorldHost host) => IsMember(host) && IsConnected(host);
+    private bool CanLead(WorldHost host) => IsMember(host) && !host.Disk.IsFull(_world.Now) && IsConnected(host);
 
     /// <summary>A change of members is committed by those who are members after it.</summary>
     private bool HasMajorityAfter(LogStep step)

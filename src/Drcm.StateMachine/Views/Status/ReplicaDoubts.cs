@@ -9,13 +9,14 @@ internal static class ReplicaDoubts
     {
         var silent = SilentAmong(status, line.Copies.Select(copy => copy.Node));
         var primary = silent.Find(node => node.Name == seen.State?.Last.Node.Value);
+        NodeLine[] unable = [.. silent, .. TroubledAmong(status, line.Successors)];
         var heard = seen with
         {
-            View = seen.View with { Up = seen.View.Up.Except(silent.Select(node => new NodeId(node.Name))) },
+            View = seen.View with { Up = seen.View.Up.Except(unable.Select(node => new NodeId(node.Name))) },
         };
         var why = primary?.Doubt ?? VoterMargin.DoubtWithout(status, line.Primary);
         ImmutableArray<string> successors = why is null ? [.. heard.Successors.Select(node => node.Value)] : [];
-        why ??= silent.FirstOrDefault()?.Doubt;
+        why ??= unable.FirstOrDefault()?.Doubt;
         if (why is null) return line;
         // "If the primary fails now" would claim that a silent one still works.
         var isUncertain = line.Primary is not null && successors.IsEmpty
@@ -51,10 +52,16 @@ internal static class ReplicaDoubts
 
         DiskCopyLine Aged(DiskCopyLine copy) => silent.Find(node => node.Name == copy.Node) is { } own
             ? new DiskCopyLine(copy.Node, null, null, false, null, null, own.Doubt) { IsUncertain = true }
-            : why is null || copy.Node == line.Owner || copy.WhyNot is not null ? copy
-            : copy with { WhyNot = why, IsUncertain = true };
+            : copy.Node != line.Owner && copy.WhyNot is null
+                && (why ?? TroubledAmong(status, [copy.Node]).FirstOrDefault()?.Doubt) is { } doubt
+                ? copy with { WhyNot = doubt, IsUncertain = true }
+                : copy;
     }
 
     private static List<NodeLine> SilentAmong(ClusterStatus status, IEnumerable<string> names) =>
         [.. status.Nodes.Where(node => node.SilentMs is not null && names.Contains(node.Name, StringComparer.Ordinal))];
+
+    /// <summary>The nodes that cannot write their disk, and so take nothing over.</summary>
+    private static IEnumerable<NodeLine> TroubledAmong(ClusterStatus status, IEnumerable<string> names) =>
+        status.Nodes.Where(node => node.HasTrouble && names.Contains(node.Name, StringComparer.Ordinal));
 }

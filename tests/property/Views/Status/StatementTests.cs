@@ -39,6 +39,7 @@ public sealed class StatementTests
     [InlineData(53, true, true)]
     [InlineData(80, true, true)]
     [InlineData(93, true, true)]
+    [InlineData(268, true, true)]
     [InlineData(16, false, false)]
     public void Run_SeedThatShowedAFalseStatement_Holds(int seed, bool isLasting, bool hasData) => Holds(
         new ClusterOptions { IsLasting = isLasting, HasDatabase = hasData, HasDisk = hasData }.StoryOf((ulong)seed));

@@ -30,7 +30,7 @@ internal static class LossTrial
             CompareMargin(world, checks, status, lost);
             if (lost is [var only]) CompareSuccessors(checks, status, only.Value);
         }
-        foreach (var (status, forecast) in forecasts) CompareForecast(checks, status, forecast);
+        foreach (var (status, forecast) in forecasts) CompareForecast(world, status, forecast);
     }
 
     /// <summary>As <c>drcm simulate</c> makes it.</summary>
@@ -72,13 +72,16 @@ internal static class LossTrial
 
     /// <summary>Which replica has the newest rows is chance, so a database may run on another one. Without a quorum,
     /// a primary runs as long as its replicas confirm.</summary>
-    private static void CompareForecast(StatusChecks checks, ClusterStatus status, ForecastResult forecast)
+    private static void CompareForecast(World world, ClusterStatus status, ForecastResult forecast)
     {
+        var checks = world.Statements!;
         foreach (var (slot, _, after) in forecast.Owners)
         {
             var id = slot.Resource;
             var isDown = after is null || forecast.Outages.Any(outage => outage.Slot == slot && outage.Ends is null);
             if (isDown && (forecast.Owners.Count(o => o.Slot.Resource == id) > 1 || id.Kind.IsDatabase())) continue;
+            // A disk whose writes are frozen cannot be unmounted, but it serves nobody.
+            if (isDown && slot == DiskCluster.Slot && world.Drbd?.Copies.Any(c => c.Kernel.IsFrozen) == true) continue;
             var isTrue = isDown || !status.Databases.IsEmpty
                 ? checks.Facts.IsServed(id) != isDown
                 : checks.Facts.Serves(after!.Value, id);
