@@ -285,7 +285,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: web, database: shop, severity: warning }
             exp_annotations: 
-              summary: "No standby can take over the database shop of web"
+              summary: "No replica can take over the database shop of web"
               description: "If its primary fails now, the database is down until that host is back."
               runbook: ops/prometheus/runbook.md#drcmnostandby
   - name: DrcmStandbyLate

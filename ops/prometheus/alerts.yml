@@ -142,7 +142,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "No standby can take over the database {{ $labels.database }} of {{ $labels.cluster }}"
+          summary: "No replica can take over the database {{ $labels.database }} of {{ $labels.cluster }}"
           description: "If its primary fails now, the database is down until that host is back."
           runbook: ops/prometheus/runbook.md#drcmnostandby
       - alert: DrcmStandbyLate

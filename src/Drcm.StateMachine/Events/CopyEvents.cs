@@ -2,7 +2,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Events;
 
-/// <summary>The primary of a database that works is to hand over to a standby.</summary>
+/// <summary>The primary of a database that works is to hand over to a replica.</summary>
 /// <param name="After">Index of the last promotion.</param>
 /// <param name="Node">The next primary.</param>
 /// <param name="Copy">Name of its copy.</param>

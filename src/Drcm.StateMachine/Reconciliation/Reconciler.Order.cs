@@ -38,7 +38,7 @@ public partial class Reconciler
         return null;
     }
 
-    /// <summary>The address of a database starts while its standby is promoted, so that clients wait only for the
+    /// <summary>The address of a database starts while its replica is promoted, so that clients wait only for the
     /// slower of the two.</summary>
     private bool StartsBeside(LocalResource resource, ResourceId member) => resource.Id.Kind == ResourceKind.Ip
         && _resources.GetValueOrDefault(member) is { IsPromoted: true, Action.Kind: ActionKind.Start, FailuresInRow: 0 };

@@ -103,7 +103,7 @@ public static class Invariants
         Check(!promotions.IsEmpty, "has never had a primary");
         Check(promotions.Zip(promotions.Skip(1)).All(p => p.First.At <= p.Second.At), "has promotions out of order");
         Check(database.ListAt <= state.Version, "has a list from the future");
-        Check(IsSound(database.List), "waits for more standbys than its list has");
+        Check(IsSound(database.List), "waits for more replicas than its list has");
         Check(IsSound(database.Successors), "needs more successors than it has");
 
         static bool IsSound(SyncList list) => list.Needed >= 0 && list.Needed <= list.Copies.Count;

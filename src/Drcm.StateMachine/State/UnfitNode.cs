@@ -70,7 +70,7 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
             .Select(check => PrimaryOf(state, CheckDefinition.NameOf(check))).FirstOrDefault(node => node is not null);
     }
 
-    /// <summary>A primary is never a standby. There, such a check only keeps an address away.</summary>
+    /// <summary>A primary is never a replica. There, such a check only keeps an address away.</summary>
     private static bool IsOfPrimary(ClusterState state, UnfitNode unfit) => PrimaryOf(state, unfit.What) == unfit.Node;
 
     private static NodeId? PrimaryOf(ClusterState state, string what) =>

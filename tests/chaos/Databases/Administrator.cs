@@ -13,7 +13,7 @@ internal static class Administrator
 
     /// <summary>On a busy machine, the primary may have changed since the server was chosen.</summary>
     private const string OnlyOnStandby = """
-        [ "$(sql 'select pg_is_in_recovery()')" = t ] || { echo 'it is no standby'; exit 1; }
+        [ "$(sql 'select pg_is_in_recovery()')" = t ] || { echo 'it is no replica'; exit 1; }
         """;
 
     /// <summary>By pg_basebackup, or as a snapshot of the disk has it.</summary>

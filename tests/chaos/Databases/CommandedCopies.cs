@@ -20,7 +20,7 @@ public static class CommandedCopies
         ("node activate node3", ""),
     ];
 
-    /// <exception cref="TimeoutException">No standby can take over. The message has the logs.</exception>
+    /// <exception cref="TimeoutException">No replica can take over. The message has the logs.</exception>
     public static async Task<ImmutableArray<CommandedMove>> RunAsync(CancellationToken cancellationToken)
     {
         await using var cluster = await CopiesRun.StartAsync(cancellationToken);
@@ -68,9 +68,9 @@ public static class CommandedCopies
         return new CommandedMove("stop", "database.move_ordered", "database.move_ordered", way, exit, $"{after.Databases[0].Primary} serves");
     }
 
-    /// <summary>Waits until each standby may take over.</summary>
+    /// <summary>Waits until each replica may take over.</summary>
     private static Task<ClusterStatus> ReadyAsync(ClusterOfHosts cluster, CancellationToken cancellationToken) => cluster.UntilAllAsync(
-        "each standby may take over", s => s.Databases is [{ Primary: not null } line] && line.Successors.Length == cluster.Daemons.Length - 1
+        "each replica may take over", s => s.Databases is [{ Primary: not null } line] && line.Successors.Length == cluster.Daemons.Length - 1
             && s.Slots.All(slot => slot is { IsRunning: true }), cancellationToken);
 
     private static async Task<string> OwnersAsync(ClusterOfHosts cluster, string words, CancellationToken cancellationToken)

@@ -15,7 +15,7 @@ public sealed class CopiesRun : IAsyncDisposable
 {
     internal const string Database = "shop";
 
-    /// <summary>What a node with a standby has in its section.</summary>
+    /// <summary>What a node with a replica has in its section.</summary>
     private const string Backup = "node_backup_groups = node1:shop";
 
     private const int HttpPort = 53898;
@@ -75,7 +75,7 @@ public sealed class CopiesRun : IAsyncDisposable
     {
         var (lost, next) = (_cluster.DaemonOf("node1"), _cluster.DaemonOf("node2"));
         await UntilAsync("the first row", () => Task.FromResult(_writer.Newest is not null), cancellationToken);
-        await UntilAsync("a standby may take over", MayBeReplacedAsync, cancellationToken);
+        await UntilAsync("a replica may take over", MayBeReplacedAsync, cancellationToken);
         var before = _writer.Written.ToArray();
         await next.PowerOffAsync(cancellationToken);
         await UntilAsync("the primary is alone", async () => (await LineOfAsync(lost, cancellationToken))?.Needed == 0, cancellationToken);
@@ -114,7 +114,7 @@ public sealed class CopiesRun : IAsyncDisposable
         for (var move = 0; move < moves; move++) await MoveAsync($"node{2 - (move % 2)}", cancellationToken);
         for (var cut = 0; cut < cuts; cut++)
         {
-            await UntilAsync("a standby may take over", MayBeReplacedAsync, cancellationToken);
+            await UntilAsync("a replica may take over", MayBeReplacedAsync, cancellationToken);
             var owner = _cluster.DaemonOf(_writer.Newest!.Host);
             var since = _cluster.Network.Now;
             await owner.PowerOffAsync(cancellationToken);
@@ -122,10 +122,10 @@ public sealed class CopiesRun : IAsyncDisposable
             _takeovers.Add((_writer.Written.First(r => r.At > since && r.Host != owner.Name).At - since).TotalSeconds);
             await BootAsync(owner, cancellationToken);
         }
-        await UntilAsync("a standby may take over", MayBeReplacedAsync, cancellationToken);
+        await UntilAsync("a replica may take over", MayBeReplacedAsync, cancellationToken);
         var primary = _cluster.DaemonOf(_writer.Newest!.Host);
         await UntilAsync(
-            "each standby knows how old its data are",
+            "each replica knows how old its data are",
             async () => (await LineOfAsync(primary, cancellationToken))?.Copies.All(c => c.Node == primary.Name || c.DelayMs is not null) == true, cancellationToken);
         var metrics = await ScrapeAsync(primary.Host, cancellationToken);
         await _writer.EndAsync();
@@ -163,7 +163,7 @@ public sealed class CopiesRun : IAsyncDisposable
         _pauses.Add((written[last + 1].At - written[last].At).TotalSeconds);
     }
 
-    /// <summary>Every acknowledged row is on a standby, under the newest promotion.</summary>
+    /// <summary>Every acknowledged row is on a replica, under the newest promotion.</summary>
     private async Task<bool> MayBeReplacedAsync()
     {
         var primary = _cluster.DaemonOf(_writer.Newest!.Host);

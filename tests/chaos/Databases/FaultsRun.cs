@@ -160,7 +160,7 @@ internal sealed class FaultsRun : IAsyncDisposable
         return _cluster.DaemonOf(primary!);
     }
 
-    /// <summary>Meanwhile, daemons that have ended are started again: with <c>sync=always</c>, commits may wait for their standbys.</summary>
+    /// <summary>Meanwhile, daemons that have ended are started again: with <c>sync=always</c>, commits may wait for their replicas.</summary>
     private Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken) => Wait.UntilAsync(
         what,
         async _ =>

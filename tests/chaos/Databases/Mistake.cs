@@ -5,7 +5,7 @@ namespace Drcm.Chaos.Databases;
 /// <param name="Ways">One of them is <c>$1</c>.</param>
 internal sealed record Mistake(string Name, string Script, params ImmutableArray<string> Ways)
 {
-    /// <summary>A plain start does not read drcm's settings, so that server does not wait for standbys. It listens only on localhost, where no client writes.</summary>
+    /// <summary>A plain start does not read drcm's settings, so that server does not wait for replicas. It listens only on localhost, where no client writes.</summary>
     private const string Restart = """
         if [ "$1" = restart ]; then end restart; else end stop; start; fi
         """;

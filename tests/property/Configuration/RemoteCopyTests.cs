@@ -21,8 +21,8 @@ public sealed class RemoteCopyTests
     }
 
     [Theory]
-    [InlineData("remote=n3", "while the standby is down")]
-    [InlineData("remote=n2 n3", "no standby takes over; remote on n2, n3")]
+    [InlineData("remote=n3", "while the replica is down")]
+    [InlineData("remote=n2 n3", "no replica takes over; remote on n2, n3")]
     public void Summary_RemoteCopy_CountsAsNoStandby(string options, string promise)
     {
         var summary = ConfigSummary.Of(SyncCopiesTests.Read(options).Definition!);

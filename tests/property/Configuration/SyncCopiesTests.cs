@@ -9,8 +9,8 @@ namespace Drcm.Property.Tests.Configuration;
 public sealed class SyncCopiesTests
 {
     [Theory]
-    [InlineData("sync_copies=2", "sync = available: each acknowledged row is on 3 hosts; while fewer than 2 standbys are up, commits continue, and their rows are on fewer hosts")]
-    [InlineData("sync_copies=2, sync=always", "sync = always: each acknowledged row is on 3 hosts; while fewer than 2 standbys are up, commits wait")]
+    [InlineData("sync_copies=2", "sync = available: each acknowledged row is on 3 hosts; while fewer than 2 replicas are up, commits continue, and their rows are on fewer hosts")]
+    [InlineData("sync_copies=2, sync=always", "sync = always: each acknowledged row is on 3 hosts; while fewer than 2 replicas are up, commits wait")]
     public void Summary_TwoCopies_SaysWhatCanBeLost(string options, string promise)
     {
         var file = Read(options);

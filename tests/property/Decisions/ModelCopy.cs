@@ -16,7 +16,7 @@ internal sealed class ModelCopy(string database, NodeId node)
     /// <summary>It does not get to its next order.</summary>
     public bool IsSlow { get; set; }
 
-    /// <summary>PostgreSQL crashes, and starts as a standby.</summary>
+    /// <summary>PostgreSQL crashes, and starts as a replica.</summary>
     public void Crash() => _last = _last with { Role = ReplicaRole.Standby };
 
     /// <summary>PostgreSQL has not answered its daemon for D. That ends with <see cref="IsSlow"/>.</summary>

@@ -63,7 +63,7 @@ public sealed class InvariantTests
         var refused = watch.Checked(_sound, Promotion(needed: 2));
 
         Assert.Empty(refused.Events);
-        Assert.Contains("waits for more standbys", Assert.Single(refused.Refusals).Sentence, StringComparison.Ordinal);
+        Assert.Contains("waits for more replicas", Assert.Single(refused.Refusals).Sentence, StringComparison.Ordinal);
         Assert.Single(watch.Checked(_sound, Promotion(needed: 1)).Events);
     }
 

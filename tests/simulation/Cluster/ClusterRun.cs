@@ -16,7 +16,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Further time for a database: its standbys copy it at the start. After the faults, an operator may have to accept a loss.</summary>
+    /// <summary>Further time for a database: its replicas copy it at the start. After the faults, an operator may have to accept a loss.</summary>
     private static readonly TimeSpan DatabaseStartTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan DatabaseMax = TimeSpan.FromSeconds(20);
 

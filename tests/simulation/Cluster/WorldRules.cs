@@ -45,7 +45,7 @@ internal sealed record WorldRules
     /// <summary>Rule 10 of databases. Off: the guard does.</summary>
     public bool GuardEndsPrimary { get; init; } = true;
 
-    /// <summary>Rule 10 of databases. Off: only a lease backs a primary, whatever its standbys confirm.</summary>
+    /// <summary>Rule 10 of databases. Off: only a lease backs a primary, whatever its replicas confirm.</summary>
     public bool ProbesStandbys { get; init; } = true;
 
     /// <summary>Rule 8 of databases. Off: an accepted loss begins no generation.</summary>

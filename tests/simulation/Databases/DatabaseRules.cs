@@ -82,7 +82,7 @@ internal sealed record DatabaseRules
     /// <summary>Rule 8: … and otherwise, nobody is promoted before both have answered, whichever history counts when they meet.</summary>
     public bool Doubt { get; init; } = true;
 
-    /// <summary>A standby whose WAL has left the history does not connect under its name, and no promotion names it.</summary>
+    /// <summary>A replica whose WAL has left the history does not connect under its name, and no promotion names it.</summary>
     public bool Lineage { get; init; } = true;
 
     /// <summary>Rule 2: with <c>sync=always</c>, a database begins with a list that lets no commit end.</summary>
@@ -91,16 +91,16 @@ internal sealed record DatabaseRules
     /// <summary>Rule 2: … and a new configuration closes a list that is too short.</summary>
     public bool Closes { get; init; } = true;
 
-    /// <summary>Rule 5: no loss is accepted while a standby streams from the last primary.</summary>
+    /// <summary>Rule 5: no loss is accepted while a replica streams from the last primary.</summary>
     public bool Streams { get; init; } = true;
 
     /// <summary>Rule 11: a primary remembers how much WAL it has flushed.</summary>
     public bool Remembers { get; init; } = true;
 
-    /// <summary>Rule 11: the answer of the last primary does not count if a standby has more.</summary>
+    /// <summary>Rule 11: the answer of the last primary does not count if a replica has more.</summary>
     public bool SetBack { get; init; } = true;
 
-    /// <summary>Rule 11: … and the standbys that are up get time to answer.</summary>
+    /// <summary>Rule 11: … and the replicas that are up get time to answer.</summary>
     public bool Waits { get; init; } = true;
 
     /// <summary>Rule 11: … and one with more that answers too late keeps its data.</summary>

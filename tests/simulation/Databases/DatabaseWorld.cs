@@ -84,7 +84,7 @@ internal sealed class DatabaseWorld
         {
             if (primary.Server.Acknowledged is not { } rows || Acknowledged.StartsWith(rows, StringComparison.Ordinal)) continue;
             if (Leader.IsAlways && primary.ConfirmationsSince(Leader.ConfiguredAt, rows.Length) < Leader.Needed)
-                Fail($"{primary.Node} acknowledges {rows} without {Leader.Needed} standbys, but sync is always");
+                Fail($"{primary.Node} acknowledges {rows} without {Leader.Needed} replicas, but sync is always");
             if (rows.StartsWith(Acknowledged, StringComparison.Ordinal)) Acknowledged = rows;
             else Fail($"{primary.Node} acknowledges {rows}, but {Acknowledged} was acknowledged");
         }

@@ -5,7 +5,7 @@ using Drcm.StateMachine.Replicas.Databases.Takeovers;
 namespace Drcm.Simulation.Databases;
 
 /// <summary>Judges rule 11. A primary that was set back may cost acknowledged rows only if nothing could show that in
-/// time. A standby that has these rows then keeps them. No other crash may look like a set-back.</summary>
+/// time. A replica that has these rows then keeps them. No other crash may look like a set-back.</summary>
 internal sealed class SetBackJudge(DatabaseWorld world)
 {
     /// <summary>For each promotion whose primary was set back: whether its spool shows that.</summary>

@@ -94,7 +94,7 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         Rename(isNew: true);
     }
 
-    /// <summary>How many standbys have confirmed so many records to this primary.</summary>
+    /// <summary>How many replicas have confirmed so many records to this primary.</summary>
     /// <returns>Null: it does not enforce a list of that entry or a later one yet.</returns>
     public int? ConfirmationsSince(int entry, int records) =>
         _applied >= entry && Order() is Serve { List: var list } && Server.Enforces(list)

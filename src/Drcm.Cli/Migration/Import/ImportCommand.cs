@@ -105,7 +105,7 @@ internal static class ImportCommand
     private static Command Replicas(string name, ReplicaManager manager, string description)
     {
         var files = new Argument<string[]>("FILE") { Description = description, Arity = ArgumentArity.OneOrMore };
-        var what = $"from the files of {manager.Name}: the nodes of a PostgreSQL with its standbys, and the steps that keep their data";
+        var what = $"from the files of {manager.Name}: the nodes of a PostgreSQL with its replicas, and the steps that keep their data";
         return new Command(name, what) { files }.Importing((parsed, hosts) =>
         {
             try

@@ -10,8 +10,8 @@ internal static class PostgresAcceptLossCommand
     private const string Word = "lost";
 
     private const string Explanation =
-        "let a standby take over although only the last primary has the newest rows, because that host is lost for good and switched off. "
-        + "The rows that the standby lacks are lost, and all other nodes copy its data";
+        "let a replica take over although only the last primary has the newest rows, because that host is lost for good and switched off. "
+        + "The rows that the replica lacks are lost, and all other nodes copy its data";
 
     public static Command Create()
     {

@@ -16,7 +16,7 @@ internal static class PostgresJobCommands
             "restart PostgreSQL, for settings that need it or after an update: this node's standby, or all servers");
         command.Options.Add(new Option<bool>(All)
         {
-            Description = "the standbys one after the other, then the primary by a planned move",
+            Description = "the replicas one after the other, then the primary by a planned move",
         });
         return command.Asking(async (parsed, client, cancellationToken) =>
         {
@@ -35,14 +35,14 @@ internal static class PostgresJobCommands
 
     public static Command Reload() => Create(
         DatabaseJobs.Reload,
-        "check the settings on each node, the standbys first, and have PostgreSQL read them. Ends at the first fault")
+        "check the settings on each node, the replicas first, and have PostgreSQL read them. Ends at the first fault")
         .Asking((parsed, client, stop) =>
             RunAsync(parsed, client, new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reload), stop));
 
     public static Command Reinit()
     {
-        var command = Create(DatabaseJobs.Reinit, "have a standby copy all data again. What it has is set aside");
-        var node = new Argument<string>(Node) { Description = "the node of the standby" };
+        var command = Create(DatabaseJobs.Reinit, "have a replica copy all data again. What it has is set aside");
+        var node = new Argument<string>(Node) { Description = "the node of the replica" };
         var yes = new Option<bool>("--yes") { Description = "do not ask before another database there is replaced" };
         command.Arguments.Add(node);
         command.Options.Add(yes);

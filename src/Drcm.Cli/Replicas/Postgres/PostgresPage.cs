@@ -60,7 +60,7 @@ internal static class PostgresPage
     {
         if (line.Primary is null) return "";
         var awaited = line.Copies.Where(c => c.IsAwaited).Select(c => c.Node).ToArray();
-        var whom = line.Needed == 0 ? "no standby" : awaited.Length == 0 ? "a standby that is missing"
+        var whom = line.Needed == 0 ? "no replica" : awaited.Length == 0 ? "a replica that is missing"
             : line.Needed == awaited.Length ? string.Join(" and ", awaited) : $"{line.Needed} of {string.Join(", ", awaited)}";
         return $"Commits wait for {whom}{(line.IsListInForce ? "" : ", as soon as PostgreSQL has that setting")} ({Choice(line)}).\n"
             + $"{DatabaseFindings.Takeover(line)}\n";

@@ -25,8 +25,8 @@ internal static class PostgresPlanText
     {
         { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data. "
             + "If it has other data, the status says what to do. "
-            + "If it has had the primary since this node, start it first: it has NEWER ROWS, and its standbys would lose them too.",
-        { IsReplica: true } => $"{host.Node} is a standby of this database already, and copies nothing.",
+            + "If it has had the primary since this node, start it first: it has NEWER ROWS, and its replicas would lose them too.",
+        { IsReplica: true } => $"{host.Node} is a replica of this database already, and copies nothing.",
         { WasPrimary: true } => $"{host.Node} HAD A PRIMARY of this database, so it may have NEWER ROWS "
             + $"in {host.Directory}. They are replaced, and set aside until you remove them. "
             + $"To continue with them, run this command on {host.Node} instead.",

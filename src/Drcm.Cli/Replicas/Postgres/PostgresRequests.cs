@@ -18,7 +18,7 @@ internal static class PostgresRequests
         this ControlClient client, string name, CancellationToken cancellationToken) =>
         client.CommandAsync(new PostgresInitRequest(name), cancellationToken);
 
-    /// <summary>Restarts the standby of the node.</summary>
+    /// <summary>Restarts the replica of the node.</summary>
     public static Task<CommandAnswer> RestartPostgresAsync(
         this ControlClient client, string name, CancellationToken cancellationToken) =>
         client.CommandAsync(new PostgresRestartRequest(name), cancellationToken);

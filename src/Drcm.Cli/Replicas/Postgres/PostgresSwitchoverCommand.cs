@@ -11,7 +11,7 @@ internal static class PostgresSwitchoverCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var command = PostgresJobCommands.Create(
-            DatabaseJobs.Switchover, "move the primary to a standby. No row is lost, and no request stays behind");
+            DatabaseJobs.Switchover, "move the primary to a replica. No row is lost, and no request stays behind");
         command.Arguments.Add(target);
         return command.Asking((parsed, client, stop) =>
         {

@@ -15,7 +15,7 @@ internal static class PostgresUpgradeCommand
         var yes = new Option<bool>("--yes") { Description = "upgrade without a question, if all checks pass" };
         var command = PostgresJobCommands.Create(
             DatabaseJobs.Upgrade,
-            "upgrade to another major version: check all nodes, ask, upgrade the primary, and copy the standbys again");
+            "upgrade to another major version: check all nodes, ask, upgrade the primary, and copy the replicas again");
         command.Arguments.Add(version);
         foreach (var option in (Option[])[check, yes]) command.Options.Add(option);
         return command.Asking(async (parsed, client, stop) =>

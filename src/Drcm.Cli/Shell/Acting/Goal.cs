@@ -39,7 +39,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         }
         if (request is not (ClusterStartRequest or ResourceStartRequest))
             return [.. goals.Values];
-        // A start names no node, and that of a database is chosen only when its standbys have reported.
+        // A start names no node, and that of a database is chosen only when its replicas have reported.
         var stopped = before.Slots.Where(s => !s.IsRunning && !s.IsUnconfirmed).Select(s => s.Slot)
             .ToHashSet(StringComparer.Ordinal);
         return

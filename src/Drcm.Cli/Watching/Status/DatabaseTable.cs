@@ -25,15 +25,15 @@ internal static class DatabaseTable
         { Role: ReplicaRole.Primary } => new Cell("former primary", Tone.Bad),
         { Role: ReplicaRole.Promoting } => new Cell("becomes primary", Tone.Warn),
         { Role: ReplicaRole.Standby, IsRemote: true } =>
-            new Cell("remote standby", copy.DelayMs <= line.RemoteDelayMs ? Tone.Good : Tone.Warn),
-        { Role: ReplicaRole.Standby } => new Cell("standby", copy.Note.Length == 0 ? Tone.Good : Tone.Warn),
+            new Cell("remote replica", copy.DelayMs <= line.RemoteDelayMs ? Tone.Good : Tone.Warn),
+        { Role: ReplicaRole.Standby } => new Cell("replica", copy.Note.Length == 0 ? Tone.Good : Tone.Warn),
         { Role: ReplicaRole.Down } => new Cell("stopped", Tone.Bad),
         { Role: var role } => new Cell($"{role}", Tone.Warn),
     };
 
     public static Cell Behind(CopyLine copy) => copy.Behind is { } bytes ? DatabaseFindings.Size(bytes) : "-";
 
-    /// <summary>How old the data are that queries on a standby see.</summary>
+    /// <summary>How old the data are that queries on a replica see.</summary>
     public static Cell Age(CopyLine copy) => copy.DelayMs switch
     {
         null => "-",

@@ -51,7 +51,7 @@ internal interface IReplicaDriver : IAsyncDisposable
     /// <exception cref="ReplicaException">The server cannot be asked.</exception>
     Task FlushAsync(CancellationToken cancellationToken);
 
-    /// <summary>At the next <see cref="Take"/>, a standby copies all data again, and keeps those that it has.</summary>
+    /// <summary>At the next <see cref="Take"/>, a replica copies all data again, and keeps those that it has.</summary>
     /// <returns>Why that has failed; null: it has the new data.</returns>
     Task<string?> ReplaceAsync();
 

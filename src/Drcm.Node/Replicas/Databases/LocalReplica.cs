@@ -113,7 +113,7 @@ internal sealed class LocalReplica : IAsyncDisposable
         set => _isStopWanted = value;
     }
 
-    /// <summary>The primary stops with its role: after what needs it, and before what it needs. The standbys receive its last WAL.</summary>
+    /// <summary>The primary stops with its role: after what needs it, and before what it needs. The replicas receive its last WAL.</summary>
     private bool StopsFirst => IsStopWanted && !HasRole && !_isMaintained && _database?.Last.Node == _self;
 
     /// <param name="database">Its record in the log; null: it has not begun, and its server is left as it is.</param>
@@ -144,7 +144,7 @@ internal sealed class LocalReplica : IAsyncDisposable
         while (StopsFirst && _driver?.Server is not null) await NextLook.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Restarts the server of a standby. Returns when it receives WAL again.</summary>
+    /// <summary>Restarts the server of a replica. Returns when it receives WAL again.</summary>
     /// <exception cref="ReplicaException">The log has no order for the copy, or a problem lasts.</exception>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
@@ -192,7 +192,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <summary>See <see cref="IReplicaDriver.FlushAsync"/>.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) => Ordered().FlushAsync(cancellationToken);
 
-    /// <summary>Copies all data of a standby again. Returns when it receives WAL.</summary>
+    /// <summary>Copies all data of a replica again. Returns when it receives WAL.</summary>
     /// <exception cref="ReplicaException">The log has no order for the copy, or a problem lasts.</exception>
     /// <exception cref="IOException">The spool refuses.</exception>
     public async Task ReplaceAsync(CancellationToken cancellationToken)

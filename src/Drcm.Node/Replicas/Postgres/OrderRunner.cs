@@ -34,7 +34,7 @@ internal sealed class OrderRunner
         _lost = new LostFiles(context, hold, _own);
     }
 
-    /// <summary>Why a standby replays nothing, as a clause; null: it does.</summary>
+    /// <summary>Why a replica replays nothing, as a clause; null: it does.</summary>
     public string? ReplayProblem => _own.Holds.Left ?? _replay.Problem;
 
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>

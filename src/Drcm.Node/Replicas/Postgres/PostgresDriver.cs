@@ -58,7 +58,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// </summary>
     private long _unconnectedAt;
 
-    /// <summary>A standby: the last known report of a primary. It stays while that one's daemon restarts.</summary>
+    /// <summary>A replica: the last known report of a primary. It stays while that one's daemon restarts.</summary>
     private ReplicaReport? _primary;
 
     private bool _hasSampledReplica;
@@ -132,7 +132,7 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public void Take(ReplicaOrder order)
     {
-        // A standby would otherwise keep trying with a demand that cm.cfg has taken back.
+        // A replica would otherwise keep trying with a demand that cm.cfg has taken back.
         var tls = _context.Tls();
         var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType()
             && !Interlocked.Exchange(ref _isToRepeat, false) && (tls == _tls || order is not Follow);
@@ -191,7 +191,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         if (look is not null) _context.Memory.Know(copy, look.Known);
         var memory = _context.Memory.Stored;
         if (look is { IsStreaming: true }) _unconnectedAt = 0;
-        // A query that waits for a lock says nothing about the stream. The primary reports a standby that hangs.
+        // A query that waits for a lock says nothing about the stream. The primary reports a replica that hangs.
         else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = _context.Time.GetTimestamp();
         var isPrimary = look is { IsPrimary: true };
         var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
@@ -248,7 +248,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// <summary>The end of the WAL for the report. Data from before an accepted loss report none.</summary>
     private WalEnd EndOf(OrderProgress progress, ServerFacts? look, StoredReplica memory)
     {
-        // Without a primary, a standby shows only what it has replayed.
+        // Without a primary, a replica shows only what it has replayed.
         var end = progress.Silent ?? look switch
         {
             { End.Timeline: > 0 } => look.End,
@@ -312,7 +312,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         : _primary?.End is { } heard && heard.Timeline == replica.End.Timeline ? Math.Max(seen, heard.Position)
         : seen;
 
-    /// <summary>At the first look, it is not known yet which primary the standby follows.</summary>
+    /// <summary>At the first look, it is not known yet which primary the replica follows.</summary>
     private async Task HearPrimaryAsync(CancellationToken cancellationToken)
     {
         var heard = _hasSampledReplica ? [] : await _context.ReplicaReports().WaitAsync(cancellationToken);
@@ -320,7 +320,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _hasSampledReplica = true;
     }
 
-    /// <summary>A standby has ended by itself, somebody has promoted it, or somebody has started a stopped server.</summary>
+    /// <summary>A replica has ended by itself, somebody has promoted it, or somebody has started a stopped server.</summary>
     private bool IsUndone(ReplicaOrder order) => order is StayStopped ? !_hold.IsOn && _server.Running is not null
         : order is Follow or DetachReplica && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
 

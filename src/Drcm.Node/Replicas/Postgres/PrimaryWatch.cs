@@ -8,7 +8,7 @@ using Drcm.StateMachine.Leases.Guarding;
 namespace Drcm.Node.Replicas.Postgres;
 
 /// <summary>The daemon's part of <see cref="PrimaryDeadline"/>: lists the primaries for the guard, probes them while
-/// the node has no lease, and stops those whose standbys confirm nothing. It also watches those that an earlier daemon
+/// the node has no lease, and stops those whose replicas confirm nothing. It also watches those that an earlier daemon
 /// has listed, because a daemon without a quorum gets no order from the log. Thread-safe.</summary>
 internal sealed class PrimaryWatch : IPrimaryWatch
 {

@@ -11,7 +11,7 @@ namespace Drcm.Node.Service.Databases;
 /// <summary>A database that has a primary, as a job finds it before its first step.</summary>
 internal sealed class RunningDatabase
 {
-    /// <summary>A standby that streams may take over within a second, unless it has much to replay.</summary>
+    /// <summary>A replica that streams may take over within a second, unless it has much to replay.</summary>
     private static readonly TimeSpan FollowTimeout = TimeSpan.FromMinutes(5);
 
     private readonly Job _job;
@@ -55,7 +55,7 @@ internal sealed class RunningDatabase
     }
 
     /// <summary>The step that waits until a node follows the primary.</summary>
-    public JobStep Follows(string node) => new($"{node} follows as a standby.", () => UntilFollowsAsync(node));
+    public JobStep Follows(string node) => new($"{node} follows as a replica.", () => UntilFollowsAsync(node));
 
     /// <summary>Waits until commits wait for the node again, if they did before the job.</summary>
     public Task UntilFollowsAsync(string node) => _job.UntilAsync(FollowTimeout, status =>

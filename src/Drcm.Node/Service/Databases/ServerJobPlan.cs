@@ -81,7 +81,7 @@ internal sealed class ServerJobPlan : IJobPlan
         });
     }
 
-    /// <summary>The standbys come first: they show whether the settings start, and need higher limits before the
+    /// <summary>The replicas come first: they show whether the settings start, and need higher limits before the
     /// primary has them.</summary>
     private async Task<ImmutableArray<JobStep>> RestartAsync()
     {
@@ -102,7 +102,7 @@ internal sealed class ServerJobPlan : IJobPlan
     {
         var isNeeded = _line.Copies.Count(c => c.IsAwaited) <= _line.Needed
             && _line.Copies.Any(c => c.Node == node && c.IsAwaited);
-        return new JobStep($"The standby on {node} restarts{(isNeeded ? ": commits wait for it" : "")}.", async () =>
+        return new JobStep($"The replica on {node} restarts{(isNeeded ? ": commits wait for it" : "")}.", async () =>
         {
             await _job.OnAsync(node, NodeJobStep.Restart);
             await _database.UntilFollowsAsync(node);

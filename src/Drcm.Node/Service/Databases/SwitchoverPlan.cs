@@ -55,7 +55,7 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
         }
         throw new JobException(
             RefusalCode.CannotRun,
-            refusals.Count > 0 ? string.Join("; ", refusals.Distinct()) : $"{Line.Database} has no standby");
+            refusals.Count > 0 ? string.Join("; ", refusals.Distinct()) : $"{Line.Database} has no replica");
     }
 
     /// <summary>Requests the move, waits until the node serves, and withdraws the request.</summary>

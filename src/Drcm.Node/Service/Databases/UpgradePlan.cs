@@ -71,7 +71,7 @@ internal sealed class UpgradePlan : IJobPlan
                 + $"After a failure, {Undecided}.",
         $"The point of no return: cm.cfg gets {Cluster} for {_row.Cluster}, and {_primary} starts the new version.",
         Replicas.Length == 0
-            ? $"warning: {_row.Id} has no standby, so only a backup is the way back."
+            ? $"warning: {_row.Id} has no replica, so only a backup is the way back."
             : $"{string.Join(", ", Replicas)}: all data are copied again, and {_row.Cluster} stays as the way back. "
                 + (_row.Sync == SyncMode.Always
                     ? "Commits wait for the copies."
@@ -107,7 +107,7 @@ internal sealed class UpgradePlan : IJobPlan
 
     private static JobException NotYet(string why) => new(RefusalCode.NotYet, why);
 
-    /// <summary>A standby that has just connected, or that answers late, knows no delay.</summary>
+    /// <summary>A replica that has just connected, or that answers late, knows no delay.</summary>
     private static bool Follows(CopyLine copy) =>
         copy is { Role: ReplicaRole.Standby, Copied: null } && (copy.IsAwaited || copy.DelayMs is not null);
 

@@ -35,7 +35,7 @@ internal sealed record RoleRoute(string Database, bool IsOfPrimary)
         }
         return copy switch
         {
-            { Role: not ReplicaRole.Standby } => $"It has no standby of {Database} that runs.",
+            { Role: not ReplicaRole.Standby } => $"It has no replica of {Database} that runs.",
             { DelayMs: null } => "It is not known how old its data are.",
             _ when copy.DelayMs > delay * 1000 => $"Its data are more than {delay} s old.",
             _ => null,

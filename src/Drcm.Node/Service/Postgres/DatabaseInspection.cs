@@ -51,7 +51,7 @@ internal sealed record DatabaseInspection(
             problems.Add(OwnTls.Off);
         var timeline = int.Parse(facts[2]!, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         problems.AddRange(facts[0] == "t"
-            ? [$"PostgreSQL on {self} is a standby; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it"]
+            ? [$"PostgreSQL on {self} is a replica; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it"]
             : LeftOvers(files, timeline));
         if (await NodeRole.WhyNotFreeAsync(session, cancellationToken) is { } taken) problems.Add(taken);
         if (server.Manager() is { } manager)
@@ -72,7 +72,7 @@ internal sealed record DatabaseInspection(
         };
     }
 
-    /// <summary>Files with which the data would not become a primary again after their start as a standby.</summary>
+    /// <summary>Files with which the data would not become a primary again after their start as a replica.</summary>
     private static IEnumerable<string> LeftOvers(DatabaseFiles files, int timeline)
     {
         if (File.Exists(files.OwnSettings))

@@ -60,7 +60,7 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
         return host.IsReplica ? null : BaseBackup.WhyNotExchangeable(files) ?? BaseBackup.WhyNoRoom(files, needs.Bytes);
     }
 
-    /// <summary>PostgreSQL would refuse to start as a standby, after everything has been copied.</summary>
+    /// <summary>PostgreSQL would refuse to start as a replica, after everything has been copied.</summary>
     private async Task<string?> LowProblemAsync(DatabaseFiles files, CancellationToken cancellationToken)
     {
         var low = new List<string>();
@@ -69,7 +69,7 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
             var own = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, minimum[0], cancellationToken, files.Owner);
             if (int.Parse(own, CultureInfo.InvariantCulture) < int.Parse(minimum[1], CultureInfo.InvariantCulture)) low.Add($"{minimum[0]} = {minimum[1]}");
         }
-        return low.Count == 0 ? null : $"a standby needs at least the values of {needs.Node}; set {string.Join(", ", low)} in {files.Settings}";
+        return low.Count == 0 ? null : $"a replica needs at least the values of {needs.Node}; set {string.Join(", ", low)} in {files.Settings}";
     }
 
     /// <summary>The first copy brings the other settings, but it needs the port before.</summary>

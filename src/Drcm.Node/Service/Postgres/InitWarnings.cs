@@ -21,7 +21,7 @@ internal static class InitWarnings
 
     private const string Slots = """
         select 'The replication slot ' || slot_name || ' stays on this node: after a move or a takeover, its consumer finds none'
-          || case when slot_type = 'physical' then '. A standby on a node no longer uses it: then drop it, or it keeps all WAL' else '' end
+          || case when slot_type = 'physical' then '. A replica on a node no longer uses it: then drop it, or it keeps all WAL' else '' end
         from pg_replication_slots where not temporary order by 1
         """;
 

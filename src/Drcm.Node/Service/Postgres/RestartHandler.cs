@@ -6,12 +6,12 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Postgres;
 
-/// <summary><c>drcm postgres restart</c>: restarts PostgreSQL on this node, for new settings or a new release. Only a standby restarts, because that
+/// <summary><c>drcm postgres restart</c>: restarts PostgreSQL on this node, for new settings or a new release. Only a replica restarts, because that
 /// interrupts nobody who writes.</summary>
 internal sealed class RestartHandler(NodeId self, LocalReplicas copies)
 {
     /// <param name="name">Nickname of the database.</param>
-    /// <returns>When the standby receives all changes again.</returns>
+    /// <returns>When the replica receives all changes again.</returns>
     public async Task<CommandAnswer> RunAsync(string name, CancellationToken cancellationToken)
     {
         var id = new ResourceId(ResourceKind.Postgres, name);

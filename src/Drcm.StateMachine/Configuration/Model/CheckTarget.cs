@@ -23,7 +23,7 @@ public enum CheckKind
     /// <summary>A network interface is up and has a carrier.</summary>
     Interface,
 
-    /// <summary>The copy of a replicated database is a standby, and not too far behind.</summary>
+    /// <summary>The copy of a replicated database is a replica, and not too far behind.</summary>
     Standby,
 
     /// <summary>The monitor of an OCF agent finds its resource running.</summary>

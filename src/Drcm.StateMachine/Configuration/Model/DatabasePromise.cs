@@ -25,8 +25,8 @@ internal static class DatabasePromise
 
     private static string Of(ClusterDefinition definition, DatabaseDefinition database, NodeId[] nodes) =>
         nodes.Length < 2
-        ? database.RemoteNodes.IsEmpty ? "one copy: if its disk breaks, all rows are lost" : "no standby takes over"
-        : $"{(database.SyncCopies == 1 ? OfOne(database.Sync, nodes.Length == 2 ? "the standby is" : "all standbys are") : OfMany(database))}{Takeover(definition)}";
+        ? database.RemoteNodes.IsEmpty ? "one copy: if its disk breaks, all rows are lost" : "no replica takes over"
+        : $"{(database.SyncCopies == 1 ? OfOne(database.Sync, nodes.Length == 2 ? "the replica is" : "all replicas are") : OfMany(database))}{Takeover(definition)}";
 
     private static string OfOne(SyncMode sync, string others) => sync == SyncMode.Always
         ? $"sync = always: each acknowledged row is on two hosts; while {others} down, commits wait"
@@ -35,7 +35,7 @@ internal static class DatabasePromise
 
     private static string OfMany(DatabaseDefinition database) =>
         $"sync = {(database.Sync == SyncMode.Always ? "always" : "available")}: each acknowledged row is on {database.SyncCopies + 1} hosts; "
-        + $"while fewer than {database.SyncCopies} standbys are up, commits {(database.Sync == SyncMode.Always ? "wait" : "continue, and their rows are on fewer hosts")}";
+        + $"while fewer than {database.SyncCopies} replicas are up, commits {(database.Sync == SyncMode.Always ? "wait" : "continue, and their rows are on fewer hosts")}";
 
     /// <summary>Two nodes alone cannot know which of them has the newest rows after a gap (rule 8).</summary>
     private static string Takeover(ClusterDefinition definition) => definition.IsPair

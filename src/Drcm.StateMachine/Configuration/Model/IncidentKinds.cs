@@ -70,7 +70,7 @@ public enum IncidentKind
     /// <summary>A resource runs where its checks are bad, because no other node is better.</summary>
     ChecksBad,
 
-    /// <summary>Warning in advance: if the primary of a database fails, no standby takes over.</summary>
+    /// <summary>Warning in advance: if the primary of a database fails, no replica takes over.</summary>
     NoStandby,
 
     /// <summary>Both copies of a DRBD resource were written while they were apart.</summary>

@@ -23,7 +23,7 @@ internal static class DatabaseCheck
             }
             if (nodes is [var only] && database.RemoteNodes.IsEmpty)
             {
-                bag.Warn(row.At, $"{id} is listed on {only} only, so it has no standby that could take over",
+                bag.Warn(row.At, $"{id} is listed on {only} only, so it has no replica that could take over",
                     "list it, or its group, as a backup of other nodes");
             }
             if (slot.Unit.Members.Any(m => m.Resource.Id.Kind == ResourceKind.Ip)) continue;
@@ -46,7 +46,7 @@ internal static class DatabaseCheck
         if (database.RemoteNodes.Contains(slot.Id.Home))
             return ($"remote names {slot.Id.Home}, the home node of {id}", "make another node its home");
         return database.Sync == SyncMode.Always && near.Length <= database.SyncCopies
-            ? ($"every commit of {id} would wait: sync is always, and too few of its standbys are not remote",
+            ? ($"every commit of {id} would wait: sync is always, and too few of its replicas are not remote",
                 "add a node at the site of the primary, or write sync=available")
             : null;
     }

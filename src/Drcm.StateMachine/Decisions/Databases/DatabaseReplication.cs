@@ -68,7 +68,7 @@ internal sealed class DatabaseReplication : Replication
         if (!state.Databases.ContainsKey(id.Nickname))
             return $"{id} has not begun, so drcm leaves {id.Kind.Server()} as it is";
         return Stops.EndsServers(state, id)
-            ? $"the primary of {id} stops, then its standbys; that empties unlogged tables"
+            ? $"the primary of {id} stops, then its replicas; that empties unlogged tables"
             : $"the servers of {id} keep running, and accept writes at the address of their node, until all nodes run "
                 + "this release; to stop them now: drcm maintenance on, then pg_ctl stop";
     }

@@ -9,7 +9,7 @@ using Drcm.StateMachine.State.Rules;
 namespace Drcm.StateMachine.Decisions.Databases;
 
 /// <summary>Ties what runs together with a replicated database to its primary. Of several databases, the first one
-/// decides, and the others follow it. A running slot may also go to a node whose standbys can take over:
+/// decides, and the others follow it. A running slot may also go to a node whose replicas can take over:
 /// <see cref="Switchovers"/> come first then.</summary>
 internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRules
 {
@@ -143,7 +143,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
     public ReplicaReport? ReportOf(NodeId node, string database) => state.Nodes.TryGetValue(node, out var known)
         ? CurrentReports.Of(view, known)?.Report.Databases.FirstOrDefault(d => d.Database == database) : null;
 
-    /// <summary>A clause: why the standby of a node cannot take over; null: it can. Without any reports, the log alone
+    /// <summary>A clause: why the replica of a node cannot take over; null: it can. Without any reports, the log alone
     /// decides.</summary>
     public string? WhyNot(DatabaseState database, NodeId node) =>
         state.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up ? $"{node} is down"

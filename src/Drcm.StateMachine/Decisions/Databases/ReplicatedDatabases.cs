@@ -7,7 +7,7 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Databases;
 
-/// <summary>Decides about replicated databases: who is primary, and which standbys have to confirm commits
+/// <summary>Decides about replicated databases: who is primary, and which replicas have to confirm commits
 /// (docs/internals/postgres.md).</summary>
 internal static class ReplicatedDatabases
 {

@@ -21,7 +21,7 @@ internal static class StopDatabase
             return true;
         }
         if (!isWanted) return false;
-        // What starts after the primary may need commits to stop, so the list still follows the standbys.
+        // What starts after the primary may need commits to stop, so the list still follows the replicas.
         if (plan.State.Slots[slot].Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked) return view.Serving(database) is null;
         plan.Emit(
             new DatabaseStopped(database.Name), $"an operator wants {name} stopped: its nodes stop {database.Server}");

@@ -8,7 +8,7 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Databases;
 
-/// <summary>Planned moves of replicated databases. Slots that run together with one follow it: a standby takes over first.</summary>
+/// <summary>Planned moves of replicated databases. Slots that run together with one follow it: a replica takes over first.</summary>
 internal static class Switchovers
 {
     /// <summary>Lets the databases of a unit go to another node, if they are not there.</summary>
@@ -50,7 +50,7 @@ internal static class Switchovers
     }
 
     /// <summary>A node that has to stop its slots for good, for example because cm.cfg no longer lists it, hands its databases over first. Only a
-    /// node that shuts down does not wait for a standby that can take over.</summary>
+    /// node that shuts down does not wait for a replica that can take over.</summary>
     /// <returns>True: the slot has to wait.</returns>
     public static bool ComesFirst(
         Plan plan, Primaries primaries, Placement placement, SlotTopology topology, SlotState slot, Cause cause)
@@ -103,7 +103,7 @@ internal static class Switchovers
         plan.KeepMoving(database.Name);
         if (target is null || database.AwaitsPrimary) return;
         if (database.Successors != database.List)
-            plan.Refuse($"{names} waits: the standbys of {name} are changing at this moment");
+            plan.Refuse($"{names} waits: the replicas of {name} are changing at this moment");
         else if (database.Move?.Copy == target.Copy)
             plan.Refuse($"{names} waits until {database.Last.Node} has handed {name} over to {node}");
         else

@@ -42,7 +42,7 @@ public static class WaitingCommits
 
     private static string Warning(ResourceId database, int needed, string until) =>
         $"COMMITS WILL WAIT: {database} has sync=always, so its commits wait until "
-        + $"{(needed == 1 ? "a standby" : $"{needed} standbys")} {until}";
+        + $"{(needed == 1 ? "a replica" : $"{needed} replicas")} {until}";
 
     private static bool LacksReplicas(ClusterState state, ClusterDefinition definition, DatabaseState database) =>
         Topology.Of(definition).Databases.Any(slot => slot.Id.Resource == database.Id

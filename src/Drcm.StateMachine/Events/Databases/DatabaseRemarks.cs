@@ -15,7 +15,7 @@ public static class DatabaseRemarks
     /// <summary>The WAL archive has a gap, or may get one.</summary>
     public static string Archive(string database) => $"{OfArchive}:{database}";
 
-    /// <summary>Clients would find another server on this standby than on its primary.</summary>
+    /// <summary>Clients would find another server on this replica than on its primary.</summary>
     public static string Settings(string database) => $"{OfSettings}:{database}";
 
     /// <summary>A promotion of this copy has failed lately.</summary>

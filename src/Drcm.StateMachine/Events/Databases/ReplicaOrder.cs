@@ -20,7 +20,7 @@ public abstract record ReplicaOrder(LogIndex Entry)
     public string? Chosen { get; init; }
 }
 
-/// <summary>Run as a standby of a node. If the copy has WAL that the primary lacks (<see cref="Lineage"/>), it must not connect
+/// <summary>Run as a replica of a node. If the copy has WAL that the primary lacks (<see cref="Lineage"/>), it must not connect
 /// under its name, but has to be rewound or replaced first.</summary>
 /// <param name="Primary">The node to receive WAL from.</param>
 public sealed record Follow(LogIndex Entry, NodeId Primary) : ReplicaOrder(Entry);
@@ -36,7 +36,7 @@ public sealed record Promote(LogIndex Entry, SyncList List) : ReplicaOrder(Entry
 /// <summary>Stay primary, with this list in place of the former one (rule 2).</summary>
 public sealed record Serve(LogIndex Entry, SyncList List) : ReplicaOrder(Entry);
 
-/// <summary>Let a standby take over. As soon as it has nearly all WAL: end all sessions, wait until it has flushed the rest, and stop
+/// <summary>Let a replica take over. As soon as it has nearly all WAL: end all sessions, wait until it has flushed the rest, and stop
 /// at once. If it does not get the rest in time, stay primary.</summary>
 /// <param name="To">Name of its copy.</param>
 public sealed record SwitchOver(LogIndex Entry, string To) : ReplicaOrder(Entry);

@@ -44,10 +44,10 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>The copy has a history of its own. It answers in no takeover, unless an operator chooses it (rule 9).</summary>
     public bool IsStray { get; init; }
 
-    /// <summary>A standby: whether it receives WAL from the node that <see cref="Follow"/> names.</summary>
+    /// <summary>A replica: whether it receives WAL from the node that <see cref="Follow"/> names.</summary>
     public StreamState Receipt { get; init; }
 
-    /// <summary>A standby: it streams from a primary whose node is down, and that server has just answered it. A
+    /// <summary>A replica: it streams from a primary whose node is down, and that server has just answered it. A
     /// stream alone outlasts a lost host by up to <c>wal_receiver_timeout</c>.</summary>
     public bool ReachesLostPrimary { get; init; }
 
@@ -66,10 +66,10 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>A primary: copies that have just left its WAL unconfirmed for an unusual time. Only the status uses that.</summary>
     public ImmutableArray<string> Late { get; init; } = [];
 
-    /// <summary>A primary: a setting lets commits of some clients end before a standby has them.</summary>
+    /// <summary>A primary: a setting lets commits of some clients end before a replica has them.</summary>
     public bool HasAsyncCommits { get; init; }
 
-    /// <summary>The server reads none of its settings, because a file has an error, or it would refuse drcm a new session. A standby could not fall silent.</summary>
+    /// <summary>The server reads none of its settings, because a file has an error, or it would refuse drcm a new session. A replica could not fall silent.</summary>
     public bool IgnoresSettings { get; init; }
 
     /// <summary>The newest start of the server has failed.</summary>
@@ -78,7 +78,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>No replica could connect to this server, because of its TLS or its listen addresses.</summary>
     public bool RefusesReplicas { get; init; }
 
-    /// <summary>A takeover would get no answer of this standby.</summary>
+    /// <summary>A takeover would get no answer of this replica.</summary>
     internal bool CannotAnswer => IgnoresSettings || LacksTablespace;
 
     /// <summary>The copy with which the database began does not become a primary, and the node has stopped trying.</summary>
@@ -87,7 +87,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>The newest one that the node knows; null: none.</summary>
     public ArchiveMark? Archive { get; init; }
 
-    /// <summary>A primary: so much WAL waits for the archive that standbys may no longer have all of it.</summary>
+    /// <summary>A primary: so much WAL waits for the archive that replicas may no longer have all of it.</summary>
     public bool IsArchiveBehind { get; init; }
 
     /// <summary>A primary: the site's slots that other nodes lack, as a list for people; empty: it has none.</summary>
@@ -102,7 +102,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Bytes of WAL that a promotion would replay first.</summary>
     public long Unreplayed => Replayed == 0 ? 0 : Math.Max(0, End.Position - Replayed);
 
-    /// <summary>A standby: how old the data are that queries see (<see cref="ReplayDelay"/>), in milliseconds; null: unknown.</summary>
+    /// <summary>A replica: how old the data are that queries see (<see cref="ReplayDelay"/>), in milliseconds; null: unknown.</summary>
     public long? DelayMs { get; init; }
 
     /// <summary>Per cent of the data that a first copy, or one that replaces a lost one, has received; null: none is being made.</summary>

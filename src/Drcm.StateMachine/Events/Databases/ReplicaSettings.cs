@@ -5,7 +5,7 @@ namespace Drcm.StateMachine.Events.Databases;
 /// <param name="Used">Digest of the lines of cm.cfg that the server has accepted.</param>
 /// <param name="Refused">Digest of the lines that have failed there.</param>
 /// <param name="Pending">The settings that wait for a restart, as a list for people.</param>
-/// <param name="Differing">A standby: the settings whose values differ from the primary's, in the same form.</param>
+/// <param name="Differing">A replica: the settings whose values differ from the primary's, in the same form.</param>
 /// <param name="HasLowerLimit">One of the pending settings is a limit that only a stop of the primary lowers.</param>
 public sealed record ReplicaSettings(string Used, string Refused, string Pending, string Differing, bool HasLowerLimit)
 {

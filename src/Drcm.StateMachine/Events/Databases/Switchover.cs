@@ -1,6 +1,6 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>The log has ordered that a standby takes over from a primary that works.</summary>
+/// <summary>The log has ordered that a replica takes over from a primary that works.</summary>
 /// <param name="At">Log index of the order.</param>
 /// <param name="Node">The next primary.</param>
 /// <param name="Copy">Its copy.</param>

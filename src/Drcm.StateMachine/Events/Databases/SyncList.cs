@@ -16,7 +16,7 @@ public sealed record SyncList(ImmutableSortedSet<string> Copies, int Needed)
     /// <summary>The copies that can confirm a commit. S may also have the name in <see cref="Closed"/>.</summary>
     public ImmutableSortedSet<string> Members => Copies.Except(Closed.Copies);
 
-    /// <summary>Whether a commit can end before so many standbys have it.</summary>
+    /// <summary>Whether a commit can end before so many replicas have it.</summary>
     public bool IsShorterThan(int needed) => Needed < needed && !Equals(Closed);
 
     /// <param name="needed">Wanted number; a shorter list needs all of its copies.</param>
@@ -38,8 +38,8 @@ public sealed record SyncList(ImmutableSortedSet<string> Copies, int Needed)
     /// <summary>For sentences: <c>n2.1</c>, <c>1 of n2.1 and n3.1</c>.</summary>
     public override string ToString()
     {
-        if (Equals(Closed)) return "further standbys";
+        if (Equals(Closed)) return "further replicas";
         var all = Words.List([.. Copies]);
-        return IsNobody ? "no standby" : Needed == Copies.Count ? all : $"{Needed} of {all}";
+        return IsNobody ? "no replica" : Needed == Copies.Count ? all : $"{Needed} of {all}";
     }
 }

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.StateMachine.Leases.Guarding;
 
 /// <summary>When a primary that may have been replaced is stopped (rule 10 of docs/internals/postgres.md). A primary
-/// is <em>backed</em> while its node has a lease, and at each moment in which its standbys confirm a commit. Daemon
+/// is <em>backed</em> while its node has a lease, and at each moment in which its replicas confirm a commit. Daemon
 /// and guard each have one of these for each primary. Allocates nothing.</summary>
 public sealed class PrimaryDeadline
 {

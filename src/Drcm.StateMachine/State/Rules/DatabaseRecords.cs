@@ -26,7 +26,7 @@ internal static class DatabaseRecords
     {
         if (Of(state, e.Database) is not { } database) return Unknown(e.Database);
         if (database.AwaitsPrimary || database.Last.At != e.After) return $"this is not about the last promotion of {e.Database}";
-        // Its standbys were never secured, so the last primary has not served.
+        // Its replicas were never secured, so the last primary has not served.
         var isVain = database.ListAt == database.Last.At && database.Successors != database.List;
         return Put(state, (isVain ? Failed(state, context, database, database.Last.Node) : database) with { TakeoverAt = context.Index });
     }

@@ -75,9 +75,9 @@ internal sealed record IncidentRow(AlertSeverity Severity, int Hold, Func<Incide
                 + "node itself.", ["drcm status", $"drcm why {n.Quoted}"]),
             e => new($"what runs on {e.Subject} has a backup again, or runs elsewhere")),
         IncidentKind.NoStandby => new(Warning, Takeover,
-            n => new("Bring the standbys that the reason names back before the primary fails as well. They catch up by "
+            n => new("Bring the replicas that the reason names back before the primary fails as well. They catch up by "
                 + "themselves.", [n.KindStatus, $"drcm events tail --resource {n.Resource} --since 1h"]),
-            e => e.Of("has a standby again that can take over")),
+            e => e.Of("has a replica again that can take over")),
         IncidentKind.RemoteBehind => new(Warning, 30,
             n => new("Check the link to that site, and the load of that host. If the first site is lost now, so are "
                 + "the rows of that time.", [n.KindStatus]),

@@ -19,9 +19,9 @@ internal static class DatabaseDoubts
         }
         foreach (var node in seen.Nodes.Where(n => !IsLogged(state, n, name) && !seen.IsRemote(n)))
         {
-            // That there is no successor is a finding of its own, with the reason of each standby.
+            // That there is no successor is a finding of its own, with the reason of each replica.
             if (seen.FaultOf(node) is { } fault && (node == primary || seen.WhyNoSuccessor is null))
-                yield return $"{node}, {(node == primary ? "the primary" : "a standby")} of {name}, {fault}";
+                yield return $"{node}, {(node == primary ? "the primary" : "a replica")} of {name}, {fault}";
         }
         var archive = DatabaseRemarks.Archive(nickname);
         if (!IsLogged(state, primary, archive) && OfArchive(seen.State!, seen.View.Of(primary)!) is { } why) yield return UnfitNode.ProblemOf(primary.Value, archive, why);

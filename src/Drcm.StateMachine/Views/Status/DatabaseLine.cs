@@ -9,7 +9,7 @@ namespace Drcm.StateMachine.Views.Status;
 /// <summary>A replicated database as the answering node sees it.</summary>
 /// <param name="Database"><c>postgres:nickname</c>.</param>
 /// <param name="Primary">The node that serves clients; null if there is none.</param>
-/// <param name="Sync">What commits do when too few standbys are left.</param>
+/// <param name="Sync">What commits do when too few replicas are left.</param>
 /// <param name="SyncCopies">How many copies have to store a commit, if so many are there.</param>
 /// <param name="Needed">How many of the copies with <see cref="CopyLine.IsAwaited"/> have to store a commit before it is acknowledged.</param>
 /// <param name="IsListInForce">True if the primary has proved that its commits wait for these copies.</param>
@@ -39,7 +39,7 @@ public sealed record DatabaseLine(
     /// <summary>Why no failover would begin now, whatever the data allow, as a clause; null if one would.</summary>
     public string? WhyHeld { get; init; }
 
-    /// <summary>True if a setting lets commits of some clients end before a standby has them.</summary>
+    /// <summary>True if a setting lets commits of some clients end before a replica has them.</summary>
     [JsonPropertyName("is_hasty")]
     public bool HasAsyncCommits { get; init; }
 
@@ -113,7 +113,7 @@ public sealed record CopyLine(
     /// <summary>The settings whose values differ from those of the primary; null if none is known.</summary>
     public string? Differing { get; init; }
 
-    /// <summary>True for a standby that takes over only if an operator chooses it.</summary>
+    /// <summary>True for a replica that takes over only if an operator chooses it.</summary>
     public bool IsRemote { get; init; }
 
     /// <summary>The age of role and position in milliseconds if the node is silent; otherwise null.</summary>

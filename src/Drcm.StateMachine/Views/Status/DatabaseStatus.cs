@@ -28,7 +28,7 @@ internal sealed class DatabaseStatus : ReplicaStatus
         "drcm_database_behind", "By", "WAL that the copy of a node lacks. Copies of another history are left out.");
 
     private static readonly ReplicaGauge Delay = new(
-        "drcm_database_delay", "s", "Age of the data that queries on a standby see.");
+        "drcm_database_delay", "s", "Age of the data that queries on a replica see.");
 
     private static readonly ReplicaGauge Archive = new(
         "drcm_database_archive_at_risk", "", "1: the WAL archive refuses a file, is far behind, or may have a gap.");

@@ -7,7 +7,7 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Integration.Tests.Node.History;
 
-/// <summary>Entries as a cluster of three nodes commits them over its life: deaths with takeovers and failbacks, standbys, failures. The same seed gives the same
+/// <summary>Entries as a cluster of three nodes commits them over its life: deaths with takeovers and failbacks, replicas, failures. The same seed gives the same
 /// entries. Each takes effect, and the reasons are as long as real ones.</summary>
 internal sealed class RealisticLog(int slotsPerNode, ulong seed)
 {

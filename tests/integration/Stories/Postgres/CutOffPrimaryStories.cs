@@ -13,7 +13,7 @@ public sealed class CutOffPrimaryStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>The primary still lists both standbys in <c>pg_stat_replication</c>.</summary>
+    /// <summary>The primary still lists both replicas in <c>pg_stat_replication</c>.</summary>
     [Fact]
     public async Task Primary_IsCutOff_EndsAndItsStatusSaysSo()
     {
@@ -27,7 +27,7 @@ public sealed class CutOffPrimaryStories
         await UntilServerAsync(shop, cut, "t");
         await shop.UntilRowAsync(notBy: cut);
         await UntilStatusAsync(shop, cut, "accepts no writes");
-        Assert.DoesNotMatch(@"standby .* yes", await ShopCluster.RunAsync(cut, "! drcm status"));
+        Assert.DoesNotMatch(@"replica .* yes", await ShopCluster.RunAsync(cut, "! drcm status"));
         await cut.Host.RestoreLinkAsync(Test);
         await shop.UntilWholeAsync();
         await shop.NoRowIsLostAsync();
@@ -50,7 +50,7 @@ public sealed class CutOffPrimaryStories
         await shop.NoRowIsLostAsync();
     }
 
-    /// <summary>The other daemons end, and their standbys go on confirming until their hosts are cut off.</summary>
+    /// <summary>The other daemons end, and their replicas go on confirming until their hosts are cut off.</summary>
     [Fact]
     public async Task Quorum_IsLost_ThePrimaryServesWhileStandbysConfirmAndReturnsByItself()
     {

@@ -29,7 +29,7 @@ public sealed class EncryptedPostgresStories
 
         await ApplyAsync(shop, "replication_tls=verify-full, replication_ca=/var/copied/other.crt");
         await shop.UntilNoteAsync(shop[2], "on node1 is not signed for a server by an authority in");
-        await shop.UntilAsync("no standby counts", s => s.Databases[0].Successors.IsEmpty);
+        await shop.UntilAsync("no replica counts", s => s.Databases[0].Successors.IsEmpty);
         var removal = await ShopCluster.RunAsync(shop[2], "! drcm node remove node1 --yes 2>&1");
         Assert.Contains("node1 may have data that no other node has", removal, StringComparison.Ordinal);
         await ApplyAsync(shop, $"replication_tls=verify-ca, {Known}");

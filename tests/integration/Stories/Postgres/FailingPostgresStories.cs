@@ -13,7 +13,7 @@ public sealed class FailingPostgresStories
 {
     private const string Takeover = "database.takeover_begun";
 
-    /// <summary>A standby goes on writing its present file of WAL, but a promotion begins a new one.</summary>
+    /// <summary>A replica goes on writing its present file of WAL, but a promotion begins a new one.</summary>
     private const string RefuseNewWal = """chmod a-w "$PGDATA/pg_wal" """;
 
     private const string AllowNewWal = """chmod u+w "$PGDATA/pg_wal" """;
@@ -128,11 +128,11 @@ public sealed class FailingPostgresStories
         await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story);
         await shop.BeginAsync();
         await shop.UntilRowAsync();
-        // Of two standbys with the same WAL, the first is chosen, and the second is complete. So nothing may write any more.
+        // Of two replicas with the same WAL, the first is chosen, and the second is complete. So nothing may write any more.
         await shop.Writer.EndAsync();
         await ShopCluster.RunAsync(shop[1], """kill -STOP $(sql "select pid from pg_stat_activity where backend_type in ('background writer', 'autovacuum launcher')")""");
         await shop.Hosts.UntilAsync(
-            "both standbys have all WAL",
+            "both replicas have all WAL",
             async _ => await ShopCluster.RunAsync(shop[1], "sql 'select count(*) from pg_stat_replication where flush_lsn = pg_current_wal_insert_lsn()'") == "2", Test);
         await ShopCluster.RunAsync(shop[2], RefuseNewWal);
 
@@ -142,7 +142,7 @@ public sealed class FailingPostgresStories
         await shop.NoRowIsLostAsync();
     }
 
-    /// <summary>node2 is promoted once, in vain. It becomes a standby again when its fault is corrected.</summary>
+    /// <summary>node2 is promoted once, in vain. It becomes a replica again when its fault is corrected.</summary>
     private static async Task AnotherContinuesAsync(ShopCluster shop)
     {
         await shop.Hosts.UntilAsync("another node is promoted after node2", async _ => (await shop.EventsAsync("database.promoted")).Length > 2, Test);
@@ -154,8 +154,8 @@ public sealed class FailingPostgresStories
         await shop.UntilAsync("commits wait for node2", s => s.Databases[0].Copies.Any(c => c is { Node: "node2", IsAwaited: true, Behind: 0 }));
     }
 
-    /// <summary>A standby that hangs from now on is the clock: when the status says so, <c>hang_timeout</c> has passed on the primary, too. The
-    /// other standby could take over all the time.</summary>
+    /// <summary>A replica that hangs from now on is the clock: when the status says so, <c>hang_timeout</c> has passed on the primary, too. The
+    /// other replica could take over all the time.</summary>
     private static async Task StaysLongerThanAHangAsync(ShopCluster shop)
     {
         await ShopCluster.RunAsync(shop[3], "signal STOP");

@@ -23,7 +23,7 @@ public sealed class LostPrimaryStories
         await UntilAdviceAsync(shop, Advice);
         Assert.Contains(Advice, await ShopCluster.RunAsync(shop[2], $"! {Accept} 2>&1"), StringComparison.Ordinal);
 
-        // The standbys would notice that only after wal_receiver_timeout.
+        // The replicas would notice that only after wal_receiver_timeout.
         await shop[1].Host.PowerOffAsync(Test);
 
         await UntilAdviceAsync(shop, "accept-loss");

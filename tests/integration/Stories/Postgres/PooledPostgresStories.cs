@@ -82,7 +82,7 @@ public sealed class PooledPostgresStories
         await client.UntilRowAsync(Test);
         await client.EndAsync(Test);
         var status = await shop.UntilAsync(
-            "a standby has taken over", s => s.Databases[0].Primary is "node2" or "node3");
+            "a replica has taken over", s => s.Databases[0].Primary is "node2" or "node3");
         Assert.Equal($"{client.Rows}", await CountAsync(shop.Hosts.DaemonOf(status.Databases[0].Primary!)));
     }
 

@@ -96,7 +96,7 @@ internal sealed class ShopCluster : IAsyncDisposable
         Assert.True(answer.Outcome == CommandOutcome.Committed, string.Join('\n', answer.Lines));
     }
 
-    /// <summary>Runs <c>init</c> on node1, and returns when both standbys may take over.</summary>
+    /// <summary>Runs <c>init</c> on node1, and returns when both replicas may take over.</summary>
     public async Task BeginAsync()
     {
         var plan = await this[1].Control.PostgresPlanAsync("shop", Test);
@@ -110,10 +110,10 @@ internal sealed class ShopCluster : IAsyncDisposable
     public Task MoveAsync(HostDaemon target) =>
         CommandAsync(target, new ResourceMoveRequest("ip:shop@node1", target.Name));
 
-    /// <summary>Waits until the group runs, and both standbys may take over.</summary>
+    /// <summary>Waits until the group runs, and both replicas may take over.</summary>
     /// <returns>The node of the primary.</returns>
     public async Task<HostDaemon> UntilWholeAsync() => Hosts.DaemonOf((await UntilAsync(
-        "both standbys may take over",
+        "both replicas may take over",
         s => s.Databases is [{ Primary: { } primary, Successors.Length: 2 }] && s.Slots.All(l => l.IsRunning && l.Owner == primary))).Databases[0].Primary!);
 
     /// <summary>Waits until the status of every running daemon fulfils the condition.</summary>

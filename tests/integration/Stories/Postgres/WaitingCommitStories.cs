@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
 
-/// <summary>With <c>sync=always</c>, no commit is acknowledged without <c>sync_copies</c> standbys.</summary>
+/// <summary>With <c>sync=always</c>, no commit is acknowledged without <c>sync_copies</c> replicas.</summary>
 [Timed]
 public sealed class WaitingCommitStories
 {
@@ -13,7 +13,7 @@ public sealed class WaitingCommitStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>The role and the slots that the standbys need are made while all commits wait.</summary>
+    /// <summary>The role and the slots that the replicas need are made while all commits wait.</summary>
     [Fact]
     public async Task Init_StandbyIsOff_CommitsWaitUntilItHasItsCopy()
     {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Replicas.Postgres;
 
-/// <summary>What "2 s behind" means for somebody who reads from a standby.</summary>
+/// <summary>What "2 s behind" means for somebody who reads from a replica.</summary>
 public sealed class ReplayDelayTests
 {
     private readonly ReplayDelay _delay = new();

@@ -103,8 +103,8 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
         if (outlook.Primary is not { } primary) return "a primary, and the status has no reason";
         if (world.Now - database.Rows.NewestAt > RowIntervalMax) return $"{primary} to acknowledge rows";
         if (database.Rows.Unnamed is { } node) return $"the log to name {node}, which has acknowledged rows after it was given up";
-        if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: StreamState.Streaming })) return "all standbys to receive";
-        if (outlook.State!.Successors.Copies.Count != outlook.Nodes.Length - 1) return "all standbys to be successors";
+        if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: StreamState.Streaming })) return "all replicas to receive";
+        if (outlook.State!.Successors.Copies.Count != outlook.Nodes.Length - 1) return "all replicas to be successors";
         return world.Truth.Slots.Values.Where(s => !DiskCluster.Has(s.Id)).All(s => s.Phase == SlotPhase.Started && s.Owner == primary) ? null : $"the group to run on {primary}";
     }
 

@@ -38,7 +38,7 @@ internal static class DatabaseStories
         return new ClusterStory(seed, size, random.Below(3) * 40, steps, isPair ? ClusterStory.DatabasePair : ClusterStory.Database);
     }
 
-    /// <summary>Faults are rarer than in other clusters, so that the standbys catch up between some of them.</summary>
+    /// <summary>Faults are rarer than in other clusters, so that the replicas catch up between some of them.</summary>
     private static FaultStep Next(SplitMix64 random, NodeId[] names, bool isPair)
     {
         var after = TimeSpan.FromMilliseconds(20 + random.Below(random.Chance(0.5) ? 500 : 3000));

@@ -8,7 +8,7 @@ namespace Drcm.Simulation.Cluster.Postgres;
 /// <summary>Clusters that follow an earlier version of one rule of docs/internals/postgres.md. Each of these has lost rows on real hosts.</summary>
 internal static class OldDatabaseRules
 {
-    /// <summary>Without rule 9, the timeline of a standby that somebody has promoted wins the next takeover.</summary>
+    /// <summary>Without rule 9, the timeline of a replica that somebody has promoted wins the next takeover.</summary>
     public static WorldRules AnyTimelineCounts { get; } = WorldRules.All with { ChecksOrigin = false };
 
     /// <summary>Without the doubt of rule 8, a node that continues alone keeps an S that the other node has given up.</summary>

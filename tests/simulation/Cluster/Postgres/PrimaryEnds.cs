@@ -4,12 +4,12 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Simulation.Cluster.Postgres;
 
 /// <summary>Checks rule 10 from outside: a primary without a lease and without enough standbys ends in time, and one
-/// whose standbys confirm does not.</summary>
+/// whose replicas confirm does not.</summary>
 internal sealed class PrimaryEnds(World world)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
-    /// <summary>Enough for a standby to catch up, and for several probes.</summary>
+    /// <summary>Enough for a replica to catch up, and for several probes.</summary>
     private static readonly TimeSpan Steady = TimeSpan.FromSeconds(2.5);
 
     private readonly Dictionary<NodeId, TimeSpan> _aloneSince = [];
@@ -51,7 +51,7 @@ internal sealed class PrimaryEnds(World world)
     {
         Count++;
         if (_confirmedSince.TryGetValue(data.Host.Id, out var since) && world.Now - since > Steady)
-            world.Fail($"the primary on {data.Host.Id} is stopped, although its standbys confirm");
+            world.Fail($"the primary on {data.Host.Id} is stopped, although its replicas confirm");
     }
 
     private TimeSpan Lasts(Dictionary<NodeId, TimeSpan> since, NodeId node, bool holds)

@@ -45,7 +45,7 @@ internal sealed class WorldData
     /// <summary>The data directory has standby.signal. Each promotion removes it, and only drcmd puts it back.</summary>
     public bool HasSignal { get; set; }
 
-    /// <summary>pg_control shows that the server last ran as a standby.</summary>
+    /// <summary>pg_control shows that the server last ran as a replica.</summary>
     public bool WasStandby { get; private set; }
 
     /// <summary>Until this time, drcmd and the WAL receiver are slow.</summary>
@@ -62,7 +62,7 @@ internal sealed class WorldData
     public bool Reaches(WorldData other) =>
         other.IsRunning && !other.Host.IsFrozen && !_world.Network.IsCut(Host.Id, other.Host.Id) && !_world.Network.IsCut(other.Host.Id, Host.Id);
 
-    /// <summary>This standby streams from that primary, and its commits may wait for it.</summary>
+    /// <summary>This replica streams from that primary, and its commits may wait for it.</summary>
     public bool Confirms(WorldData primary, SyncList list) => IsStreaming && !Host.IsFrozen
         && _connection is var (source, name) && source == primary && list.Copies.Contains(name);
 
@@ -123,7 +123,7 @@ internal sealed class WorldData
         _world.Say($"{Host.Id} PostgreSQL is promoted at {Server.End}{(_promotion is null ? ", by hand" : "")}");
         if (_promotion is { } order) _database.Rows.Show(Host.Id, Server.Wal, order.History);
         Server.BecomePrimary(_promotion?.List ?? SyncList.Closed);
-        // All processes of a standby have read its closed list long before (rule 1).
+        // All processes of a replica have read its closed list long before (rule 1).
         if (_promotion is null) Server.Use(SyncList.Closed);
         (HasSignal, WasStandby) = (false, false);
     }

@@ -54,7 +54,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
         _ => "",
     };
 
-    /// <summary>Is never done, because somebody may start the server. Unlike in the daemon, the standbys may stop before the primary.</summary>
+    /// <summary>Is never done, because somebody may start the server. Unlike in the daemon, the replicas may stop before the primary.</summary>
     private string KeepStopped()
     {
         if (!IsMaintained && data.IsRunning) data.Stop();
@@ -142,7 +142,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
         return "";
     }
 
-    /// <summary>A primary stops at once. Then the server runs as a standby that receives nothing.</summary>
+    /// <summary>A primary stops at once. Then the server runs as a replica that receives nothing.</summary>
     private string ReachSilence(ReplicaOrder order)
     {
         if (data.Server.Role == ReplicaRole.Promoting) return "PostgreSQL is being promoted";

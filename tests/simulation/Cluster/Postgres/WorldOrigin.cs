@@ -15,7 +15,7 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
 
     private int Parent => timelines.ForksOf(data.Server.Wal) is [.., var fork] ? fork.Timeline : 0;
 
-    /// <summary>Before the server starts as a standby, which hides that it was a primary.</summary>
+    /// <summary>Before the server starts as a replica, which hides that it was a primary.</summary>
     public void CheckStopped(ReplicaOrder order)
     {
         if (!data.HasSettings || (!HasRunByHand && (data.WasStandby || order.IsInDoubt))) return;

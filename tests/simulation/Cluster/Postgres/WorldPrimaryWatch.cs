@@ -15,7 +15,7 @@ internal sealed class WorldPrimaryWatch(World world, WorldData data)
     private TimeSpan _confirmedAt;
     private TimeSpan _probeAt;
 
-    /// <summary>End of the commit that waits for standbys, and the daemon that has made it; null: none does.</summary>
+    /// <summary>End of the commit that waits for replicas, and the daemon that has made it; null: none does.</summary>
     private (int End, long Life)? _probe;
 
     private TimeSpan Clock => data.Host.Clock;

@@ -83,7 +83,7 @@ internal static class PacemakerHints
             + "and drcm promotes it "
                 + "(docs/drbd.md)",
         _ when clone.All("primitive").Any(p => p["type"] is "pgsql" or "pgsqlms") =>
-            ": write a row into [CM_POSTGRES] instead, and run drcm postgres init on the primary: its standbys stay (docs/postgresql.md)",
+            ": write a row into [CM_POSTGRES] instead, and run drcm postgres init on the primary: its replicas stay (docs/postgresql.md)",
         _ when clone.All("primitive").Any(p => p["type"] == "galera") =>
             ": let systemd start it on every node, and a check move the address to one where it works (docs/checks.md)",
         { Name: "bundle" } => ": write the unit of systemd that runs the container into [CM_SERVICES]",

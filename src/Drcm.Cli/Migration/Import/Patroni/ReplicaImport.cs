@@ -3,7 +3,7 @@ using Drcm.Cli.Migration.Import.Common;
 
 namespace Drcm.Cli.Migration.Import.Patroni;
 
-/// <summary>Converts the files of a manager of PostgreSQL with streaming standbys. The standbys stay: drcm copies no data again.</summary>
+/// <summary>Converts the files of a manager of PostgreSQL with streaming replicas. The replicas stay: drcm copies no data again.</summary>
 internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts)
 {
     private const string Database = "db";
@@ -115,7 +115,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     {
         _cluster.Leave("step 1: copy cm.cfg and .auth to every node, and run systemctl enable --now drcm there. drcm does not touch PostgreSQL before step 3");
         _cluster.Leave($"step 2: take PostgreSQL out of the hands of {manager.Name}: {manager.LetGo.Replace("{start}", start, StringComparison.Ordinal)}");
-        _cluster.Leave($"step 3: on the primary, drcm postgres init {Database}. PostgreSQL restarts there once; the standbys follow without copying the data again");
+        _cluster.Leave($"step 3: on the primary, drcm postgres init {Database}. PostgreSQL restarts there once; the replicas follow without copying the data again");
         _cluster.Leave($"step 4: on each node, remove what {manager.Name} leaves: its replication slots keep WAL until the disk is full: "
             + $"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active AND slot_name {Slots()}");
     }

@@ -1,6 +1,6 @@
 namespace Drcm.Cli.Migration.Import.Patroni;
 
-/// <summary>A manager of PostgreSQL with streaming standbys: where its files have what drcm needs, and how it lets go of a running server.</summary>
+/// <summary>A manager of PostgreSQL with streaming replicas: where its files have what drcm needs, and how it lets go of a running server.</summary>
 /// <param name="Name">As in its documentation.</param>
 /// <param name="Read">Reads one file.</param>
 /// <param name="Node">Paths of the node's name, the first that is there counts.</param>
@@ -13,7 +13,7 @@ internal sealed record ReplicaManager(
 {
     public static ReplicaManager Patroni { get; } = new(
         "Patroni", YamlText.Read, ["name"], ["postgresql.connect_address", "restapi.connect_address"], "postgresql.data_dir",
-        "patronictl pause --wait; then on each node, standbys first: systemctl disable --now patroni (Debian: patroni@VERSION-NAME), "
+        "patronictl pause --wait; then on each node, replicas first: systemctl disable --now patroni (Debian: patroni@VERSION-NAME), "
             + "then stop PostgreSQL and start it again: {start}");
 
     public static ReplicaManager Repmgr { get; } = new(
@@ -22,6 +22,6 @@ internal sealed record ReplicaManager(
 
     public static ReplicaManager AutoFailover { get; } = new(
         "pg_auto_failover", ManagerSettings.OfLines, ["pg_autoctl.name", "pg_autoctl.hostname"], ["pg_autoctl.hostname"], "postgresql.pgdata",
-        "on each node, standbys first: systemctl disable --now pgautofailover. That also stops PostgreSQL, so start it again on the primary: {start}",
+        "on each node, replicas first: systemctl disable --now pgautofailover. That also stops PostgreSQL, so start it again on the primary: {start}",
         "pgautofailover_standby_%");
 }

@@ -14,10 +14,10 @@ internal static class ReplicaRest
     private static readonly (string[] Keys, string Hint)[] Hints =
     [
         (["callbacks", "pre_promote", "before_stop", "promote_command", "follow_command", "event_notification_command", "failover_validation_command", "child_nodes_disconnect_command"], Commands),
-        (["recovery_conf", "restore_command"], "drcm decides how a standby gets its WAL, and sets no restore_command (docs/postgresql.md)"),
+        (["recovery_conf", "restore_command"], "drcm decides how a replica gets its WAL, and sets no restore_command (docs/postgresql.md)"),
         (["parameters", "pg_hba", "pg_ident", "custom_conf"], "drcm does not write these settings of PostgreSQL; from now on, edit its own files on each node"),
         (["slots"], "name the physical ones in physical_slots of [CM_OPTIONS]; for logical ones, see logical_slots"),
-        (["replicatefrom"], "every standby now follows the primary"),
+        (["replicatefrom"], "every replica now follows the primary"),
         (["location"], "drcm knows no locations; name the nodes that must not be promoted in remote of [CM_OPTIONS]"),
         (["failover", "pause"], "drcm replaces a lost primary by itself, except after drcm maintenance on"),
         (["watchdog"], "self_fence = watchdog in [CM_SERVER] uses a watchdog (docs/fencing.md)"),

@@ -27,7 +27,7 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
             else if (DelayOf(nodes.First(n => n.Node == node)) is not null)
             {
                 cluster.Leave($"{node} has {never}, and drcm delays no replay, so {node} is no backup node. "
-                    + "Keep its standby by hand: let its primary_conninfo name the address of the database");
+                    + "Keep its replica by hand: let its primary_conninfo name the address of the database");
             }
             else
             {
@@ -49,18 +49,18 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
         if (manager == ReplicaManager.AutoFailover) return [];
         if (!IsOn("synchronous_mode"))
         {
-            cluster.Carry("commits: from now on they wait for one standby, so that a takeover loses no acknowledged row");
+            cluster.Carry("commits: from now on they wait for one replica, so that a takeover loses no acknowledged row");
             return [];
         }
         var wanted = nodes.Max(n => n.Number($"{Shared}.synchronous_node_count")) ?? 1;
         var copies = Math.Min(wanted, Math.Max(1, standbys));
-        if (copies < wanted) cluster.Leave($"synchronous_node_count is {wanted}, and the database has fewer standbys; add nodes, then write sync_copies={wanted} into [CM_OPTIONS]");
+        if (copies < wanted) cluster.Leave($"synchronous_node_count is {wanted}, and the database has fewer replicas; add nodes, then write sync_copies={wanted} into [CM_OPTIONS]");
         var options = ImmutableArray<string>.Empty;
         if (IsOn("synchronous_mode_strict")) options = options.Add("sync=always");
         if (standbys == 0 && !options.IsEmpty)
-            cluster.Leave("synchronous_mode_strict is on, and no standby may take over: every commit would wait; give the database a backup node, or remove sync=always");
+            cluster.Leave("synchronous_mode_strict is on, and no replica may take over: every commit would wait; give the database a backup node, or remove sync=always");
         if (copies > 1) options = options.Add($"sync_copies={copies}");
-        cluster.Carry($"commits: they wait for {(copies > 1 ? $"{copies} standbys" : "one standby")}{(options.Contains("sync=always") ? ", also if too few are left" : "")}");
+        cluster.Carry($"commits: they wait for {(copies > 1 ? $"{copies} replicas" : "one replica")}{(options.Contains("sync=always") ? ", also if too few are left" : "")}");
         return options;
     }
 

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>A floating address that runs together with a database, or on one of its standbys.</summary>
+/// <summary>A floating address that runs together with a database, or on one of its replicas.</summary>
 /// <param name="IsCertain">Clients use it for the database: no service or application runs with it.</param>
 internal sealed record ClientAddress(string Address, bool IsCertain)
 {

@@ -30,7 +30,7 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
     /// <summary>The last checkpoint of a stop is on the disk.</summary>
     public bool IsStopped => State is Stopped or StoppedInRecovery;
 
-    /// <summary>The server was a standby when it ran last.</summary>
+    /// <summary>The server was a replica when it ran last.</summary>
     public bool IsReplica => State is StoppedInRecovery or InRecovery;
 
     /// <returns>Default: there is no such file.</returns>

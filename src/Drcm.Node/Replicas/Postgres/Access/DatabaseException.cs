@@ -20,7 +20,7 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
     /// <summary>A file that the server needs is gone, such as its shared memory after <c>RemoveIPC</c> of systemd. Only a start makes it again.</summary>
     public bool IsOfLostFile => InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.UndefinedFile, InvariantSeverity: "FATAL" };
 
-    /// <summary>The role may not log in, or the database accepts no sessions. A standby cannot change that.</summary>
+    /// <summary>The role may not log in, or the database accepts no sessions. A replica cannot change that.</summary>
     public bool IsLockedOut => InnerException is Npgsql.PostgresException
     {
         SqlState: Npgsql.PostgresErrorCodes.InvalidAuthorizationSpecification or Npgsql.PostgresErrorCodes.ObjectNotInPrerequisiteState, InvariantSeverity: "FATAL",

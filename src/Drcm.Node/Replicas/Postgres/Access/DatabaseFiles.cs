@@ -33,10 +33,10 @@ internal sealed record DatabaseFiles(
     /// <summary>Read by PostgreSQL as its <c>hba_file</c>.</summary>
     public string OwnAccess => Path.Combine(Data, "drcm_hba.conf");
 
-    /// <summary>Has the password with which a standby logs in at the primary.</summary>
+    /// <summary>Has the password with which a replica logs in at the primary.</summary>
     public string OwnPassword => Path.Combine(Data, "drcm.pass");
 
-    /// <summary>With this file, PostgreSQL starts as a standby.</summary>
+    /// <summary>With this file, PostgreSQL starts as a replica.</summary>
     public string StandbySignal => Path.Combine(Data, "standby.signal");
 
     /// <summary>With this file, the data is complete only after WAL from the primary. The first start removes

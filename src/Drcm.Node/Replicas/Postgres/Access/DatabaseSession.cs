@@ -48,7 +48,7 @@ internal sealed class DatabaseSession : ISqlSession
     public static Task<DatabaseSession> OpenAsync(Postmaster server, Account owner, CancellationToken cancellationToken, string database = Database) =>
         OpenAsync(() => Local(server, owner), database, owner, tls: null, cancellationToken);
 
-    /// <summary>Asks the local server for the end of its flushed WAL (<c>IDENTIFY_SYSTEM</c>). On a standby, it may
+    /// <summary>Asks the local server for the end of its flushed WAL (<c>IDENTIFY_SYSTEM</c>). On a replica, it may
     /// leave out received WAL: see <see cref="ReplicaDetach"/>.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<WalEnd> ReadWalEndAsync(

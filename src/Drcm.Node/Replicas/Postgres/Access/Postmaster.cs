@@ -22,7 +22,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>It accepts sessions, and has not been told to stop.</summary>
     public bool IsReady { get; init; }
 
-    /// <summary>It is a standby with <c>hot_standby = off</c>: only a promotion lets sessions in.</summary>
+    /// <summary>It is a replica with <c>hot_standby = off</c>: only a promotion lets sessions in.</summary>
     public bool IsCold { get; init; }
 
     /// <summary>It has been told to stop. Its last checkpoint can take minutes.</summary>

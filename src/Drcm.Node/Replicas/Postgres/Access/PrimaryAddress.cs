@@ -17,7 +17,7 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
     /// <summary>Null: PostgreSQL's programs use TLS if the server offers it, and drcm's sessions do not.</summary>
     public TlsDemand? Tls { get; init; }
 
-    /// <summary>What a standby shows as its <c>sender_host</c>.</summary>
+    /// <summary>What a replica shows as its <c>sender_host</c>.</summary>
     public string ShownHost => Tls is { Mode: ReplicationTls.VerifyFull } tls ? tls.Name : Host;
 
     /// <summary>The password and the settings for PostgreSQL's own programs.</summary>

@@ -1,6 +1,6 @@
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>A session on a primary that has too many clients. Their commits may wait for the very standby that asks, so
+/// <summary>A session on a primary that has too many clients. Their commits may wait for the very replica that asks, so
 /// none would ever leave. A connection with <c>replication=database</c> runs SQL, and counts against
 /// <c>max_wal_senders</c> instead. It allows only the simple protocol, which Npgsql lacks, so each statement is a call
 /// of <c>psql</c>.</summary>

@@ -10,7 +10,7 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <summary>One database on this node, as the configuration has it.</summary>
 /// <param name="Database">Its nickname.</param>
 /// <param name="Addresses">Where each node offers its copy.</param>
-/// <param name="LostAfter">Time without WAL from the primary after which a standby counts as lost (D).</param>
+/// <param name="LostAfter">Time without WAL from the primary after which a replica counts as lost (D).</param>
 /// <param name="Notice">Receives what an administrator should know.</param>
 internal sealed record ReplicaContext(
     string Database, DatabaseFiles Files, ReplicaStateFile Memory, Func<NodeId, PrimaryAddress> Addresses, TimeSpan LostAfter,
@@ -90,7 +90,7 @@ internal sealed record ReplicaContext(
     /// <summary>How long PostgreSQL may do no work before its first promotion has ended.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Time without an answer after which the server counts as hung, and a standby as stalled.</summary>
+    /// <summary>Time without an answer after which the server counts as hung, and a replica as stalled.</summary>
     public Func<TimeSpan> HungAfter { get; init; } = () => TimeSpan.MaxValue;
 
     /// <summary>Addresses from which nodes copy the data; empty: they use the local socket, as the superuser.</summary>
@@ -98,7 +98,7 @@ internal sealed record ReplicaContext(
 
     public Func<ImmutableArray<ClientAddress>> Clients { get; init; } = () => [];
 
-    /// <summary>Each standby needs a slot (<see cref="ReplicaSlots"/>): commits wait for several, or they copy logical
+    /// <summary>Each replica needs a slot (<see cref="ReplicaSlots"/>): commits wait for several, or they copy logical
     /// slots.</summary>
     public Func<bool> HasSlots { get; init; } = () => false;
 

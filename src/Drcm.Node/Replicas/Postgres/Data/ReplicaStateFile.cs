@@ -65,7 +65,7 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void Use(LogIndex promotion) => Change(memory => memory with { Used = promotion, IsPromoting = true });
 
-    /// <summary>The server would start as a standby again.</summary>
+    /// <summary>The server would start as a replica again.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void EndPromotion() => Change(memory => memory with { IsPromoting = false });
 
@@ -101,7 +101,7 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void BeginAnew() => Change(memory => memory == new StoredReplica(memory.Name, LogIndex.None, default) && ReplicaName.IsPlain(memory.Name) ? memory : NewCopy());
 
-    /// <summary>PostgreSQL changes other characters in a name, and then commits wait for a standby that never connects.</summary>
+    /// <summary>PostgreSQL changes other characters in a name, and then commits wait for a replica that never connects.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void TakePlainName() => Change(memory => ReplicaName.IsPlain(memory.Name) ? memory : memory with { Name = NewCopy().Name });
 

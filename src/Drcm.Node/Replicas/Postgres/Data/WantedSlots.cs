@@ -6,7 +6,7 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <param name="Logical">Those of logical consumers that have the option <c>failover</c>.</param>
 internal sealed record WantedSlots(bool Logical, ImmutableArray<string> Physical)
 {
-    /// <summary>From this version on, a standby can copy logical slots.</summary>
+    /// <summary>From this version on, a replica can copy logical slots.</summary>
     public const int FirstWithLogical = 17;
 
     public static WantedSlots None { get; } = new(Logical: false, []);
@@ -16,7 +16,7 @@ internal sealed record WantedSlots(bool Logical, ImmutableArray<string> Physical
 
     public bool IsAny => Logical || !Physical.IsEmpty;
 
-    /// <summary>What standbys need for it, as lines of cm.cfg. A primary ignores them.</summary>
+    /// <summary>What replicas need for it, as lines of cm.cfg. A primary ignores them.</summary>
     public ImmutableArray<string> Settings =>
         Logical ? ["hot_standby_feedback = on", "sync_replication_slots = on"] : [];
 

@@ -34,7 +34,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     public static async Task<PgBackRest?> FindAsync(ReplicaContext context, CancellationToken cancellationToken)
     {
         var files = context.Files;
-        // On a standby, drcm's own file empties the command.
+        // On a replica, drcm's own file empties the command.
         var shared = context.WantedSettings().Settings.FirstOrDefault(line => PostgresSections.NameOf(line) == Setting);
         var command = shared?.Split('=', 2)[1].Trim().Trim('\'') ?? await DatabasePrograms.ReadSettingAsync(
             files.Programs, files.Settings, Setting, cancellationToken, files.Owner);

@@ -210,7 +210,7 @@ internal sealed class RestoredServer
         }
     }
 
-    /// <summary>Leaves data that start as a standby of nothing, on their own timeline.</summary>
+    /// <summary>Leaves data that start as a replica of nothing, on their own timeline.</summary>
     private async Task StopAsync(CancellationToken cancellationToken)
     {
         await _server.StopAsync(cancellationToken);

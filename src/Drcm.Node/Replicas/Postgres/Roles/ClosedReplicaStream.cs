@@ -6,7 +6,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Asks the primary what a <see cref="ClosedReplica"/> receives. It has to count as a standby: the commit that would open it may wait for one.</summary>
+/// <summary>Asks the primary what a <see cref="ClosedReplica"/> receives. It has to count as a replica: the commit that would open it may wait for one.</summary>
 internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own, WorkState state)
 {
     private const string Question = """
@@ -20,7 +20,7 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
     private WalEnd? _received;
 
     /// <param name="session">On the primary.</param>
-    /// <returns>The position at which the standby waits for WAL; null: it receives some.</returns>
+    /// <returns>The position at which the replica waits for WAL; null: it receives some.</returns>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     /// <exception cref="IOException">The own WAL cannot be read.</exception>
     public async Task<long?> NeededAsync(ISqlSession session, CancellationToken cancellationToken)

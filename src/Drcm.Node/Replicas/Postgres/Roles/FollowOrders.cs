@@ -6,7 +6,7 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Carries out the orders for a standby: to follow a primary, and to fall silent.</summary>
+/// <summary>Carries out the orders for a replica: to follow a primary, and to fall silent.</summary>
 internal sealed class FollowOrders(ReplicaContext context, LocalSession local, MaintenanceHold hold, OwnServer own, WorkState state, DataRemoval removal)
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
@@ -189,7 +189,7 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
         if (context.Memory.WhyMissing(context.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
     }
 
-    /// <summary>All replacements of a standby's data come here.</summary>
+    /// <summary>All replacements of a replica's data come here.</summary>
     private async Task ReplaceAsync(Follow order, FormerData former, CancellationToken cancellationToken)
     {
         var primary = context.Addresses(order.Primary);

@@ -26,7 +26,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
 
     private bool IsUnstarted => File.Exists(context.Files.BackupLabel) || new RewindMark(context.Files).IsSet;
 
-    /// <summary>Before the server starts as a standby, which hides that it was a primary.</summary>
+    /// <summary>Before the server starts as a replica, which hides that it was a primary.</summary>
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckStopped(ReplicaOrder order)
     {
@@ -39,7 +39,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
             SetAside(HasRunByHand ? $"has run as a primary without an order of the cluster{Archived(timeline)}" : "was a primary in a history that the cluster does not continue");
     }
 
-    /// <param name="end">End of the WAL of the silent standby.</param>
+    /// <param name="end">End of the WAL of the silent replica.</param>
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckSilent(ReplicaOrder order, WalEnd end)
     {
@@ -48,7 +48,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     }
 
     /// <summary>Rule 7: without WAL that it has had, the data are another copy, from a backup or a snapshot.</summary>
-    /// <param name="end">End of the WAL of the silent standby.</param>
+    /// <param name="end">End of the WAL of the silent replica.</param>
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckLength(WalEnd end)
     {
@@ -69,7 +69,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         }
         catch (DatabaseException e)
         {
-            // Clients may have taken all sessions because their commits wait for this standby. It needs none of these to receive WAL.
+            // Clients may have taken all sessions because their commits wait for this replica. It needs none of these to receive WAL.
             if (!e.IsFull || IsFromBefore(order, end)) return e.Message;
         }
         await CheckAheadAsync(order, end, cancellationToken);
@@ -80,7 +80,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     private async Task CheckAheadAsync(ReplicaOrder order, WalEnd end, CancellationToken cancellationToken)
     {
         if (Lineage.SetBackTo(order.History, end) is null) return;
-        // After an ordinary crash, a standby may have the first pages of a record that the primary has dropped. If the
+        // After an ordinary crash, a replica may have the first pages of a record that the primary has dropped. If the
         // WAL cannot be read, keeping the data is the safe side.
         var whole = Lineage.EndsRecord(end) ? end : await Task.Run(
             () => BestEffort.Read(() => WalReader.EndOf(context.Files, cancellationToken), end), cancellationToken);

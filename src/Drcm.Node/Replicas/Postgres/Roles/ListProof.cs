@@ -12,13 +12,13 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>With a living standby, the commit that has waited ends within this time.</summary>
+    /// <summary>With a living replica, the commit that has waited ends within this time.</summary>
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A reload takes some milliseconds.</summary>
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>A commit that waits for standbys, without any change to the data.</summary>
+    /// <summary>A commit that waits for replicas, without any change to the data.</summary>
     private const string Commit = "select pg_logical_emit_message(true, 'drcm', '')";
 
     private const string IsWaiting = "select 1 from pg_stat_activity where pid = $1::int and wait_event = 'SyncRep'";
@@ -101,7 +101,7 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
         return false;
     }
 
-    /// <summary>The commit has changed no data, so it does not matter whether a standby has it.</summary>
+    /// <summary>The commit has changed no data, so it does not matter whether a replica has it.</summary>
     private async Task EndAsync(int process, Task commit)
     {
         if (await Task.WhenAny(commit, Task.Delay(CommitTimeout, files.Time)) != commit) Postmaster.EndProcess(files, process);

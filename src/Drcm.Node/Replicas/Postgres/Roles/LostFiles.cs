@@ -8,7 +8,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm.</summary>
 internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold hold, OwnServer own)
 {
-    /// <summary>Stops a server that refuses new sessions. A standby then starts again, and a takeover follows the stop of a primary.</summary>
+    /// <summary>Stops a server that refuses new sessions. A replica then starts again, and a takeover follows the stop of a primary.</summary>
     /// <param name="mayLackSocket">The clients of a primary still come by TCP.</param>
     /// <returns>Whether the server was stopped.</returns>
     public async Task<bool> StopsServerAsync(bool mayLackSocket, CancellationToken cancellationToken)

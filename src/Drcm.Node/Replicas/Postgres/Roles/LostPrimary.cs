@@ -4,7 +4,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Finds out whether the primary of a standby still runs, although the log has its node as down (rule 5). The
+/// <summary>Finds out whether the primary of a replica still runs, although the log has its node as down (rule 5). The
 /// stream does not show that: a receiver notices a lost host only after <c>wal_receiver_timeout</c>.</summary>
 internal sealed class LostPrimary(ReplicaContext context)
 {

@@ -19,7 +19,7 @@ internal sealed record OrderProgress(LogIndex Entry)
     /// <summary>A primary has handed over, and is being stopped.</summary>
     public bool IsSwitchedOver { get; init; }
 
-    /// <summary>The server that a standby follows.</summary>
+    /// <summary>The server that a replica follows.</summary>
     public PrimaryAddress? Followed { get; init; }
 
     /// <summary>The copy is being rewound or replaced.</summary>

@@ -37,7 +37,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
             && (IsForeign || _refused == (data, order.Entry)) && !HasYes(data))
         {
             if (_refused == (data, order.Entry) || !ControlFile.Of(context.Files).IsReplica) throw Refuse(data, order);
-            // Only a primary can tell whose standby this is.
+            // Only a primary can tell whose replica this is.
             if (order is not Follow follow) throw new DatabaseException(OwnServer.Incomplete);
             if (await IsOtherAsync(context.Addresses(follow.Primary), cancellationToken)) throw Refuse(data, order);
         }

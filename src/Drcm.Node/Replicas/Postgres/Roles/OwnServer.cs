@@ -7,7 +7,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>The server of a copy between its roles: stops it, and makes it a standby that receives nothing.</summary>
+/// <summary>The server of a copy between its roles: stops it, and makes it a replica that receives nothing.</summary>
 internal sealed class OwnServer(ReplicaContext context, LocalSession local, MaintenanceHold hold, WalArchive archive)
 {
     public const string Incomplete = "the copy is not complete yet; it needs a primary";
@@ -47,7 +47,7 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         if (!hold.IsOn && OverridingSettings.Remove(context.Files, text => context.Notice($"{context.Database}: {text}"))) Server.Reload();
     }
 
-    /// <summary>A primary stops at once. Then the server runs as a standby that receives nothing, also after a
+    /// <summary>A primary stops at once. Then the server runs as a replica that receives nothing, also after a
     /// restart.</summary>
     public async Task<WalEnd> ReachSilenceAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
@@ -103,7 +103,7 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         return end;
     }
 
-    /// <summary>A standby that would not replay all its WAL, or that cannot be asked whether it still receives some.</summary>
+    /// <summary>A replica that would not replay all its WAL, or that cannot be asked whether it still receives some.</summary>
     private async Task<bool> NeedsRestartAsync(CancellationToken cancellationToken)
     {
         if (await Closed.IsClosedAsync(cancellationToken)) return true;

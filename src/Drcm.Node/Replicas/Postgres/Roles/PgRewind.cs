@@ -6,10 +6,10 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Takes back what a former primary has written alone, with <c>pg_rewind</c>. The server must be stopped, as a
-/// standby and not by a crash.</summary>
+/// replica and not by a crash.</summary>
 internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
 {
-    /// <summary>Clients whose commits lack a standby do not leave.</summary>
+    /// <summary>Clients whose commits lack a replica do not leave.</summary>
     private const string Stuck = """
         select 1 from pg_stat_activity where wait_event = 'SyncRep' and query_start < now() - interval '5 s' limit 1
         """;

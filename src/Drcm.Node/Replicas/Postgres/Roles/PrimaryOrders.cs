@@ -63,7 +63,7 @@ internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, 
     public async Task SwitchOverAsync(SwitchOver order, CancellationToken cancellationToken)
     {
         var session = await local.GetAsync(cancellationToken);
-        // The standbys report that only at their next look.
+        // The replicas report that only at their next look.
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why) throw new DatabaseException(why);
         var handover = new PrimarySwitchover(session, own.Running.Id, order.To)
         {
@@ -93,7 +93,7 @@ internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, 
         if (context.Slots().Logical) await upkeep.Slots.ServeAsync(order.List, session, cancellationToken);
         var proof = new ListProof(context.Files, own.Settings).EnforceAsync(own.Running, session, order.List, cancellationToken);
         await ((Task)proof.WaitAsync(ProofTimeout, context.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of standbys; see whether its checkpointer hangs on the disk");
+        if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of replicas; see whether its checkpointer hangs on the disk");
         var since = await proof;
         state.ClearOrderProblems();
         _former.Forget();
@@ -109,7 +109,7 @@ internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, 
         if (look.CheckpointTimeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
     }
 
-    /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a standby that is gone.</summary>
+    /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a replica that is gone.</summary>
     private async Task<DatabaseSession> SessionOrUnprovenListAsync(Serve order, CancellationToken cancellationToken)
     {
         try

@@ -5,16 +5,16 @@ using Drcm.Node.Replicas.Postgres.Server;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Prepares a primary to be stopped, so that a standby has all its WAL and writes pause only for a moment.</summary>
+/// <summary>Prepares a primary to be stopped, so that a replica has all its WAL and writes pause only for a moment.</summary>
 /// <param name="session">On the primary.</param>
 /// <param name="server">Main process of the primary, which starts the sessions of clients.</param>
-/// <param name="to">Name of the standby's copy.</param>
+/// <param name="to">Name of the replica's copy.</param>
 internal sealed class PrimarySwitchover(DatabaseSession session, int server, string to)
 {
-    /// <summary>A standby receives and replays this much within a few milliseconds.</summary>
+    /// <summary>A replica receives and replays this much within a few milliseconds.</summary>
     private const int NearBytes = 1 << 20;
 
-    /// <summary>Sessions of clients end only if the standby gets the rest within this time.</summary>
+    /// <summary>Sessions of clients end only if the replica gets the rest within this time.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The sessions of clients have ended in vain, so they get some time before the next try.</summary>
@@ -39,7 +39,7 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
         where application_name = $1 and state = 'streaming' and flush_lsn >= pg_current_wal_insert_lsn()
         """;
 
-    /// <summary>A commit that waits for standbys is left to them: ended, it would show a row that may be lost.</summary>
+    /// <summary>A commit that waits for replicas is left to them: ended, it would show a row that may be lost.</summary>
     private const string End = """
         select count(pg_terminate_backend(pid)) from pg_stat_activity
         where backend_type in ('client backend', 'autovacuum worker') and application_name <> $1 and wait_event is distinct from 'SyncRep'
@@ -53,12 +53,12 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
     /// <summary>Null: nothing runs around the end of the sessions.</summary>
     public MoveCommands? Commands { get; init; }
 
-    /// <summary>Returns when the standby has all WAL, and the sessions of clients were told to end.
+    /// <summary>Returns when the replica has all WAL, and the sessions of clients were told to end.
     /// The server lets no new client in until <see cref="DatabaseServer.LetClientsIn"/>.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        // The server will start as a standby soon, and then replays the WAL since its last checkpoint.
+        // The server will start as a replica soon, and then replays the WAL since its last checkpoint.
         _ = await session.AskAsync("checkpoint", cancellationToken);
         while (true)
         {
@@ -86,12 +86,12 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
         }
     }
 
-    /// <returns>False: the standby did not get the rest in time.</returns>
+    /// <returns>False: the replica did not get the rest in time.</returns>
     private async Task<bool> EndSessionsAsync(CancellationToken cancellationToken)
     {
         var begun = Time.GetTimestamp();
         var (isDone, hasAll) = (false, false);
-        // A client that comes back at once could write a row that only another standby has. Then that one would have to take over.
+        // A client that comes back at once could write a row that only another replica has. Then that one would have to take over.
         _ = Posix.Kill(server, DatabaseServer.Halt);
         try
         {

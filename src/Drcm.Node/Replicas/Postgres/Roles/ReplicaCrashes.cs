@@ -1,6 +1,6 @@
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Counts the ends of a standby that drcm has not caused. The server is back within a second, so no other
+/// <summary>Counts the ends of a replica that drcm has not caused. The server is back within a second, so no other
 /// problem lasts long enough to be shown.</summary>
 /// <param name="log">Path of the server's log.</param>
 internal sealed class ReplicaCrashes(TimeProvider time, string log)
@@ -14,7 +14,7 @@ internal sealed class ReplicaCrashes(TimeProvider time, string log)
     private int _count;
     private long _at;
 
-    /// <summary>Null: the standby does not crash again and again.</summary>
+    /// <summary>Null: the replica does not crash again and again.</summary>
     public string? Problem => Recent < CountMin ? null
         : $"PostgreSQL keeps ending unexpectedly, and drcm restarts it; see {log}";
 

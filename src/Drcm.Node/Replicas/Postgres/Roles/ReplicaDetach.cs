@@ -5,7 +5,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Ends the WAL receiver of a standby, and finds the end of its WAL (rule 4). The settings must name no
+/// <summary>Ends the WAL receiver of a replica, and finds the end of its WAL (rule 4). The settings must name no
 /// primary.</summary>
 internal sealed class ReplicaDetach(DatabaseFiles files)
 {
@@ -75,7 +75,7 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
     {
         var rows = await session.AskAsync(Question, cancellationToken);
         if (rows is not [[var receivers, var primary, var received, var startup]])
-            throw new DatabaseException("PostgreSQL is no standby any more; somebody has promoted it");
+            throw new DatabaseException("PostgreSQL is no replica any more; somebody has promoted it");
         int[] processes = [.. (receivers ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
         return new Receiver(processes, primary, WalText.Position(received), startup);
     }

@@ -5,7 +5,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Makes a standby the primary.</summary>
+/// <summary>Makes a replica the primary.</summary>
 internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings settings, ServerLimits limits)
 {
     /// <summary>A condition for the row of the startup process in <c>pg_stat_activity</c>.</summary>

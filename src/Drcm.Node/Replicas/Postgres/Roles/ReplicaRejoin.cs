@@ -19,13 +19,13 @@ internal sealed class ReplicaRejoin(ReplicaContext context, DatabaseServer serve
     /// <summary>An interrupted pg_rewind has left data that does not start.</summary>
     public bool IsDamaged => server.Running is null && new LocalSettings(context.Files, context.Folders).AreSaved;
 
-    /// <summary>The data is not from drcm: an empty cluster, another database, or a standby that somebody has set up.</summary>
+    /// <summary>The data is not from drcm: an empty cluster, another database, or a replica that somebody has set up.</summary>
     public bool IsForeign => !File.Exists(context.Files.OwnSettings);
 
     /// <summary>The data is new. It starts only with the primary.</summary>
     public bool IsNew => server.Running is null && File.Exists(context.Files.BackupLabel);
 
-    /// <summary>Whether the data is a standby of that server, so that it need not be copied. A clone of another host has the same
+    /// <summary>Whether the data is a replica of that server, so that it need not be copied. A clone of another host has the same
     /// identifier, but was a primary.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public async Task<bool> IsReplicaOfAsync(PrimaryAddress primary, CancellationToken cancellationToken) =>

@@ -6,7 +6,7 @@ using Drcm.Node.Replicas.Postgres.Wal;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Connects a standby to its primary, and finds out why it receives nothing.</summary>
+/// <summary>Connects a replica to its primary, and finds out why it receives nothing.</summary>
 internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings settings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -31,7 +31,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         from segment, pg_ls_dir('pg_wal', true, false) f where f ~ '^[0-9A-F]{24}$' limit 1
         """;
 
-    /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a standby archives on purpose.</summary>
+    /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a replica archives on purpose.</summary>
     private const string Archiver = """
         select name from pg_settings where name in ('archive_command', 'archive_library') and setting <> ''
           and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
@@ -39,7 +39,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
 
     private string Slot => ReplicaSlots.Of(context.Memory.Stored.Name);
 
-    /// <summary>Starts the server as a standby of that primary. A rewound copy accepts no session before it has received WAL, so
+    /// <summary>Starts the server as a replica of that primary. A rewound copy accepts no session before it has received WAL, so
     /// it needs its slot during the start.</summary>
     /// <exception cref="DatabaseException">It did not start.</exception>
     public async Task StartAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
@@ -61,7 +61,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         server.Reload();
     }
 
-    /// <summary>Waits until the standby accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary tells what it receives.</summary>
+    /// <summary>Waits until the replica accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary tells what it receives.</summary>
     /// <returns>False: the primary has removed WAL that the copy needs.</returns>
     /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
     public async Task<bool> OpenAsync(PrimaryAddress primary, OwnServer own, WorkState state, CancellationToken cancellationToken)
@@ -81,7 +81,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         return true;
     }
 
-    /// <summary>Waits until the standby receives WAL.</summary>
+    /// <summary>Waits until the replica receives WAL.</summary>
     /// <param name="tell">Receives why it does not, and what helps.</param>
     /// <returns>False: the primary has removed WAL that the copy needs.</returns>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
@@ -108,7 +108,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         }
     }
 
-    /// <summary>A standby that somebody promotes would put its timeline into the archive, and restores follow the newest one.</summary>
+    /// <summary>A replica that somebody promotes would put its timeline into the archive, and restores follow the newest one.</summary>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
     public async Task KeepFromArchiveAsync(PrimaryAddress primary, DatabaseSession session, CancellationToken cancellationToken)
     {
@@ -136,11 +136,11 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
-            // It is repeated until the standby receives, and says why it does not. The next step notices a cancellation.
+            // It is repeated until the replica receives, and says why it does not. The next step notices a cancellation.
         }
     }
 
-    /// <param name="needed">Gives the position at which the standby waits; null: it does not.</param>
+    /// <param name="needed">Gives the position at which the replica waits; null: it does not.</param>
     /// <returns>Whether the primary has removed the WAL at that position.</returns>
     private async Task<bool> IsGoneAsync(
         PrimaryAddress primary, Func<ISqlSession, Task<long?>> needed, Action<string> tell,

@@ -8,11 +8,11 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>What a running server shows about its WAL.</summary>
-/// <param name="End">End of the WAL on its disk; default: a standby that does not stream does not show it.</param>
+/// <param name="End">End of the WAL on its disk; default: a replica that does not stream does not show it.</param>
 /// <param name="Known">End of a record on its disk, see <see cref="StoredReplica"/>.</param>
 /// <param name="IsStreaming">It receives WAL from that server.</param>
 /// <param name="Replayed">End of the WAL that queries see.</param>
-/// <param name="PrimaryEnd">End of the WAL of the server that a standby receives from; null: it receives none.</param>
+/// <param name="PrimaryEnd">End of the WAL of the server that a replica receives from; null: it receives none.</param>
 internal sealed record ServerFacts(
     bool IsPrimary, WalEnd End, WalEnd Known, bool IsStreaming, long Replayed, long? PrimaryEnd)
 {
@@ -45,7 +45,7 @@ internal sealed record ServerFacts(
     public static ServerFacts OfClosed(WalEnd end) =>
         new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
 
-    /// <param name="followed">The server that a standby has to follow; null: none.</param>
+    /// <param name="followed">The server that a replica has to follow; null: none.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<ServerFacts> TakeAsync(
         DatabaseSession session, PrimaryAddress? followed, IdleReceiver receiver, CancellationToken cancellationToken)
@@ -68,7 +68,7 @@ internal sealed record ServerFacts(
         };
     }
 
-    /// <returns>For each connection of a standby: its name, the end of the WAL on its disk, and whether it has caught up.</returns>
+    /// <returns>For each connection of a replica: its name, the end of the WAL on its disk, and whether it has caught up.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<(string Copy, long Flushed, bool IsStreaming, bool IsAwaited)[]> ReplicasAsync(
         DatabaseSession session, CancellationToken cancellationToken) =>

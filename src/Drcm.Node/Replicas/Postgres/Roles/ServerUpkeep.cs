@@ -33,11 +33,11 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 
     public DataRemoval Removal { get; } = new();
 
-    /// <summary>A standby: what clients of the primary would miss here, with the remedy; null: nothing is
+    /// <summary>A replica: what clients of the primary would miss here, with the remedy; null: nothing is
     /// known.</summary>
     public string? Unlike { get; private set; }
 
-    /// <summary>A standby: the newest report of its primary; null: none is known.</summary>
+    /// <summary>A replica: the newest report of its primary; null: none is known.</summary>
     public ReplicaReport? Primary { get; private set; }
 
     /// <summary>The effects of all problems that the last check has found. They include a refusal of TLS whose text
@@ -131,7 +131,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         ? Removal.RunAsync(() => KeptData.SetAsideOverdue(context, context.Time.GetUtcNow()), cancellationToken)
         : Task.CompletedTask;
 
-    /// <summary>While the list is closed, waiting commits may take all sessions. A standby could not make its slot
+    /// <summary>While the list is closed, waiting commits may take all sessions. A replica could not make its slot
     /// then, so the primary does.</summary>
     private async Task KeepSlotsAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken)
     {

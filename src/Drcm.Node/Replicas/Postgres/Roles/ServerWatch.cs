@@ -119,7 +119,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             if (_replicas.IsNew)
             {
                 _replicas.Doubt(flushed.ExceptBy(replicas.Where(s => s.IsAwaited).Select(s => s.Copy), s => s.Key));
-                // The server drops the connection of a hung standby before that one notices.
+                // The server drops the connection of a hung replica before that one notices.
                 var streaming = heard.Where(copy => copy.Receipt == StreamState.Streaming).Select(copy => copy.Copy);
                 _replicas.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
             }

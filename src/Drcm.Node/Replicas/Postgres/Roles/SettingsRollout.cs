@@ -6,11 +6,11 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Decides when the server of this node gets new lines of cm.cfg: one standby first, and the others when it
+/// <summary>Decides when the server of this node gets new lines of cm.cfg: one replica first, and the others when it
 /// reports that they work. Each server tries them itself, so two that begin at once do no harm.</summary>
 internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold hold)
 {
-    /// <summary>A standby waits so long for each one before it, which may hang or be in maintenance.</summary>
+    /// <summary>A replica waits so long for each one before it, which may hang or be in maintenance.</summary>
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(10);
 
     /// <summary>A limit that drcm has raised on the command line is not marked as pending. A setting that was
@@ -80,7 +80,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
         Fault = memory.Refused is { } lasting
             ? $"it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: {lasting.Why}"
             : wanted != memory.Accepted && order is Serve && !others.Any(IsReplica) && !hold.IsOn
-                ? "no standby can try the settings of cm.cfg; drcm postgres reload tries them on the primary"
+                ? "no replica can try the settings of cm.cfg; drcm postgres reload tries them on the primary"
                 : null;
         if (asked is null) return;
         _reload = null;

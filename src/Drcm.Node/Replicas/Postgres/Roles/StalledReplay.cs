@@ -5,7 +5,7 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Notices a standby that receives WAL and replays none. It still answers and confirms commits.</summary>
+/// <summary>Notices a replica that receives WAL and replays none. It still answers and confirms commits.</summary>
 internal sealed class StalledReplay(ReplicaContext context)
 {
     /// <summary>A takeover ends the queries for which the replay waits. A pause is the matter of <see cref="ReplayHolds"/>.</summary>

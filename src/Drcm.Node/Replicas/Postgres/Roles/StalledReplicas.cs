@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Finds the standbys that leave WAL of the primary unconfirmed. One whose receiver or disk hangs takes itself for streaming.</summary>
+/// <summary>Finds the replicas that leave WAL of the primary unconfirmed. One whose receiver or disk hangs takes itself for streaming.</summary>
 internal sealed class StalledReplicas
 {
     /// <summary>By then, a receiver that has lost its connection no longer takes itself for streaming.</summary>
@@ -56,7 +56,7 @@ internal sealed class StalledReplicas
             if (left > passed) _late[copy] = left - passed;
             else _late.Remove(copy);
         }
-        // A standby without a connection reports that itself.
+        // A replica without a connection reports that itself.
         foreach (var (copy, _) in _copies.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))) _late[copy] = ServerWatch.LateFor;
         var stalled = _copies.Where(c => c.Value.Still >= limit).Select(c => c.Key).Union(_doubted);
         return [.. stalled.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];

@@ -3,7 +3,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Notices commits on a primary that wait for a replay (<c>remote_apply</c>). The standbys confirm their WAL,
+/// <summary>Notices commits on a primary that wait for a replay (<c>remote_apply</c>). The replicas confirm their WAL,
 /// so none of them leaves the list.</summary>
 internal sealed class UnappliedCommits(ReplicaContext context)
 {
@@ -24,7 +24,7 @@ internal sealed class UnappliedCommits(ReplicaContext context)
         var commit = await session.OneAsync(Oldest, cancellationToken);
         if (commit != _oldest.Commit) _oldest = (commit, context.Time.GetTimestamp());
         return commit is not null && context.Time.GetElapsedTime(_oldest.Since) >= context.HungAfter()
-            ? "commits with remote_apply wait, because no standby replays them; end the query that holds it up "
+            ? "commits with remote_apply wait, because no replica replays them; end the query that holds it up "
                 + "there, or lower max_standby_streaming_delay"
             : null;
     }

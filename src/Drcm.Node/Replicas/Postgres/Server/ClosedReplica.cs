@@ -5,7 +5,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>A standby that has replayed all its WAL, and accepts no session before it gets more. That happens after a rewind, and while the WAL since
+/// <summary>A replica that has replayed all its WAL, and accepts no session before it gets more. That happens after a rewind, and while the WAL since
 /// its last checkpoint has an open transaction with over 64 subtransactions. drcm then has to do without sessions.</summary>
 internal sealed class ClosedReplica(DatabaseFiles files)
 {

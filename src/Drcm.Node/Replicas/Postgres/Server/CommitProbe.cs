@@ -3,8 +3,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Finds out whether enough standbys confirm the commits of a primary, with a commit that changes no data.
-/// <c>pg_stat_replication</c> cannot tell: it lists a standby that is cut off until <c>wal_sender_timeout</c>. The
+/// <summary>Finds out whether enough replicas confirm the commits of a primary, with a commit that changes no data.
+/// <c>pg_stat_replication</c> cannot tell: it lists a replica that is cut off until <c>wal_sender_timeout</c>. The
 /// probe needs neither the log nor cm.cfg. One call at a time.</summary>
 /// <param name="server">The main process.</param>
 internal sealed class CommitProbe(int server) : IAsyncDisposable

@@ -4,7 +4,7 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Starts and stops the server of one cluster. It always starts as a standby (rule 1).</summary>
+/// <summary>Starts and stops the server of one cluster. It always starts as a replica (rule 1).</summary>
 internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice = null)
 {
     /// <summary>Each start may find a higher limit in the WAL.</summary>
@@ -42,7 +42,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     public Postmaster? Running => Postmaster.Of(files);
 
-    /// <summary>Starts the server as a standby, and waits until it accepts sessions or is a <see cref="ClosedReplica"/>.
+    /// <summary>Starts the server as a replica, and waits until it accepts sessions or is a <see cref="ClosedReplica"/>.
     /// <see cref="DatabaseSettings.Write"/> comes first.</summary>
     /// <exception cref="DatabaseException">It did not start. The message has the reason from its log.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => StartAsync([], cancellationToken);
@@ -85,7 +85,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             }
             throw new DatabaseException(why) { IsOfStart = true };
         }
-        if (raised.Length > 0) notice?.Invoke($"PostgreSQL runs with {string.Join(", ", raised)}, because a standby needs the values that its primary had");
+        if (raised.Length > 0) notice?.Invoke($"PostgreSQL runs with {string.Join(", ", raised)}, because a replica needs the values that its primary had");
     }
 
     /// <summary>Starts the server with the administrator's files alone.</summary>
@@ -95,7 +95,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         if (await WhyNotStartedAsync([], cancellationToken, files.Settings) is { } why) throw new DatabaseException(why);
     }
 
-    /// <summary>The next start is that of a standby, whoever starts the server. PostgreSQL removes the file when it
+    /// <summary>The next start is that of a replica, whoever starts the server. PostgreSQL removes the file when it
     /// becomes a primary, and reads it only at the start.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public void StartsAsReplica() => files.Owner.Store(files.StandbySignal, "");
@@ -134,7 +134,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <param name="server">The main process.</param>
     internal static void LetClientsIn(int server) => _ = Posix.Kill(server, Continue);
 
-    /// <summary>Stops without a checkpoint and without waiting for standbys. Returns when no process is left that could
+    /// <summary>Stops without a checkpoint and without waiting for replicas. Returns when no process is left that could
     /// acknowledge a commit.</summary>
     public async Task StopAtOnceAsync()
     {
@@ -174,7 +174,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         {
             Task LaunchAsync(CancellationToken token) => _programs.RunAsync("pg_ctl", words, StartTimeout, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: context.Variables);
             await (settings is null ? new ClosedReplica(files).StartAsync(LaunchAsync, cancellationToken) : LaunchAsync(cancellationToken));
-            // pg_ctl 18 reports success if a standby that was stopped cleanly dies in its start.
+            // pg_ctl 18 reports success if a replica that was stopped cleanly dies in its start.
             return Running is null ? throw new DatabaseException("PostgreSQL has ended in its start") : null;
         }
         catch (DatabaseException e)

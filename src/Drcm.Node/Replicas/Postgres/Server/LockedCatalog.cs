@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>A standby that has replayed a lock on a system catalog, as that of <c>VACUUM FULL</c>, but not its end.
+/// <summary>A replica that has replayed a lock on a system catalog, as that of <c>VACUUM FULL</c>, but not its end.
 /// Sessions wait until it gets more WAL or is promoted, also after a restart.</summary>
 internal static class LockedCatalog
 {

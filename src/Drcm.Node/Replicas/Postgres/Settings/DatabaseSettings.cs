@@ -18,14 +18,14 @@ internal sealed class DatabaseSettings(
     /// <summary>Not on any server: a member of <see cref="MarkedList"/>.</summary>
     private const string Mark = "drcm_mark";
 
-    /// <summary>From this version on, no file promotes a standby.</summary>
+    /// <summary>From this version on, no file promotes a replica.</summary>
     private const int FirstWithoutTrigger = 16;
 
     public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
 
     /// <summary>Stores the settings. PostgreSQL uses them after its next start or <see cref="ReloadAsync"/>.</summary>
     /// <param name="primary">Connection to the server to follow; empty: no WAL is received.</param>
-    /// <param name="list">Copies that commits wait for. That of a standby is <see cref="SyncList.Closed"/>: if somebody promotes it by hand, it
+    /// <param name="list">Copies that commits wait for. That of a replica is <see cref="SyncList.Closed"/>: if somebody promotes it by hand, it
     /// acknowledges nothing (rule 1).</param>
     /// <param name="slot">Slot to receive through; empty: none.</param>
     /// <exception cref="IOException">Not stored, or not flushed.</exception>
@@ -37,7 +37,7 @@ internal sealed class DatabaseSettings(
     public void WriteDetached(SyncList list) =>
         Write(TextOf(list, NamesFor(list)) + (Slots().Logical ? "sync_replication_slots = off\n" : ""));
 
-    /// <summary>Stores the settings of a standby of that primary, and its password.</summary>
+    /// <summary>Stores the settings of a replica of that primary, and its password.</summary>
     /// <param name="emptied">A setting of the site that has no effect until the next write; null: none.</param>
     /// <exception cref="IOException">Not stored.</exception>
     public void Follow(PrimaryAddress primary, string copy, string slot = "", string? emptied = null)
@@ -80,7 +80,7 @@ internal sealed class DatabaseSettings(
         return access.Write(nodes?.Invoke() ?? [], lines.Access) || isOther;
     }
 
-    /// <summary>A standby streams on with a disk that has no room or inode left, but could not take over.</summary>
+    /// <summary>A replica streams on with a disk that has no room or inode left, but could not take over.</summary>
     /// <returns>A clause with the remedy; null: a file can be made.</returns>
     public string? WhyNotWritable()
     {
@@ -110,7 +110,7 @@ internal sealed class DatabaseSettings(
         }
         catch (IOException)
         {
-            // A takeover, and commits that wait for a lost standby, must not wait for room on this disk.
+            // A takeover, and commits that wait for a lost replica, must not wait for room on this disk.
             if (!BestEffort.Do(() => files.Owner.Do(() => Overwrite(text)))) throw;
         }
     }

@@ -24,7 +24,7 @@ internal sealed record ListenAddresses(ImmutableArray<string> Names, string Plac
     public string? WhyNoReplicas(string address) =>
         HasAll(address) || Has(address) || Names.Any(n => n is not ("" or "localhost") && !IsAddress(n))
             ? null
-            : $"add {address} to listen_addresses in {Place} and restart PostgreSQL, or no standby connects";
+            : $"add {address} to listen_addresses in {Place} and restart PostgreSQL, or no replica connects";
 
     /// <summary>PostgreSQL binds its addresses only at its start. A floating address comes later, so it does not help
     /// to list it, unless the kernel lets programs bind foreign addresses.</summary>

@@ -3,11 +3,11 @@ using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>A server that refuses drcm a new session. Open sessions go on, and the change reaches all standbys.
+/// <summary>A server that refuses drcm a new session. Open sessions go on, and the change reaches all replicas.
 /// Once the primary is gone, nobody can undo it.</summary>
 internal static class LockedLogin
 {
-    private const string Where = "on the primary: until then, no standby can take over";
+    private const string Where = "on the primary: until then, no replica can take over";
     private const string ForDatabase = $"run ALTER DATABASE postgres ALLOW_CONNECTIONS true {Where}";
 
     private const string Locks = """

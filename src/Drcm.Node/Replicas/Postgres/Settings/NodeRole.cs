@@ -18,7 +18,7 @@ internal static class NodeRole
           and has_table_privilege(oid, 'pg_hba_file_rules', 'select') and has_function_privilege(oid, 'pg_hba_file_rules()', 'execute')
         """;
 
-    /// <summary>Does not wait for standbys, because they may need the new password to connect.</summary>
+    /// <summary>Does not wait for replicas, because they may need the new password to connect.</summary>
     private const string Correct = """
         do $drcm$ begin
           perform set_config('synchronous_commit', 'local', true);

@@ -7,7 +7,7 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <summary>Whether the other nodes would accept this server as their primary, if cm.cfg demands TLS.</summary>
 internal static class OwnTls
 {
-    public const string Off = "set ssl = on, with a key and a certificate: replication_tls lets no standby connect";
+    public const string Off = "set ssl = on, with a key and a certificate: replication_tls lets no replica connect";
 
     /// <returns>A clause with the remedy; null: they would, as far as is known.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -25,6 +25,7 @@ internal static class OwnTls
         catch (DatabaseException e) when (!e.IsTimeout)
         {
             // An error of the server comes after the handshake.
+            // A switchover on a node of a082b0a6 looks for exactly these words.
             return e.InnerException is PostgresException ? null : $"no standby can connect to it: {e.Message}";
         }
     }

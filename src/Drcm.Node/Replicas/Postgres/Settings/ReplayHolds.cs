@@ -3,7 +3,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Ends a pause and a delay of the replay. Such a standby still confirms commits. But a takeover would first
+/// <summary>Ends a pause and a delay of the replay. Such a replica still confirms commits. But a takeover would first
 /// have to replay them all, and it connects to no new primary.</summary>
 internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold hold)
 {

@@ -3,7 +3,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Finds what clients of the primary would miss on a standby after a takeover. None of it is in the WAL.</summary>
+/// <summary>Finds what clients of the primary would miss on a replica after a takeover. None of it is in the WAL.</summary>
 internal sealed class ReplicaComparison(ReplicaContext context)
 {
     /// <summary>Each needs a session.</summary>

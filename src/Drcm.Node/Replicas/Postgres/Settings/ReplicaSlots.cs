@@ -34,7 +34,7 @@ internal sealed class ReplicaSlots
     public static string Of(string copy) =>
         ReplicaName.HasSlot(copy) ? Prefix + copy[..^ReplicaName.WithSlot.Length][^IdChars..] : "";
 
-    /// <summary>Before a standby connects: ends its former connection, and makes its slot.</summary>
+    /// <summary>Before a replica connects: ends its former connection, and makes its slot.</summary>
     /// <param name="session">On the primary, as the role of the nodes.</param>
     /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
     public static async Task PrepareAsync(ISqlSession session, string slot, CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ internal sealed class ReplicaSlots
         foreach (var statement in (string[])[RemoveLost, Create]) _ = await session.AskAsync(statement, cancellationToken, slot);
     }
 
-    /// <summary>Removes the slots of copies that have left the list. A standby makes its slot just before it connects, so only one that
+    /// <summary>Removes the slots of copies that have left the list. A replica makes its slot just before it connects, so only one that
     /// was unused the last time, too, is removed.</summary>
     /// <param name="session">On this primary.</param>
     /// <exception cref="DatabaseException">The server refuses; it may be repeated.</exception>

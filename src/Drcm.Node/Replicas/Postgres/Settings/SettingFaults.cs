@@ -30,7 +30,7 @@ internal static class SettingFaults
           when {OverridingSettings.Condition} then 'run ALTER SYSTEM RESET ' || name || ': postgresql.auto.conf:' || sourceline || ' overrides drcm'
             || case name when 'synchronous_standby_names' then ', so {LosesRows}' else '' end
           when name in ('fsync', 'full_page_writes') then 'set ' || name || ' = on' || place || ', or a power cut destroys the data'
-          else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no standby connects' end,
+          else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no replica connects' end,
           name = 'synchronous_standby_names'
         from (select name, setting, case name when 'wal_level' then 'replica' else $1 end as needed, sourcefile, sourceline,
             case when sourcefile like '%/drcm_cluster.conf' then ' in cm.cfg'
@@ -65,7 +65,7 @@ internal static class SettingFaults
         where subenabled and lower(subsynccommit) in {DoesNotWait} and not pg_is_in_recovery() order by 1
         """;
 
-    /// <summary>A standby needs at least the values of its WAL, and drcm starts each server as a standby.</summary>
+    /// <summary>A replica needs at least the values of its WAL, and drcm starts each server as a replica.</summary>
     private static readonly string Lowered = $"""
         select 'set ' || f.name || ' to at least ' || s.setting || ' in ' || f.sourcefile || ':' || f.sourceline
           || ', or lower it on all nodes with drcm postgres restart --all'
@@ -123,11 +123,11 @@ internal static class SettingFaults
     public static async Task<string?> OfPortAsync(
         DatabaseSession session, string database, int port, CancellationToken cancellationToken) =>
         await session.AskAsync(Port, cancellationToken) is [[var wanted, var place]] && wanted != $"{port}"
-            ? $"{place} changes the port, which a move would leave without standbys; run drcm resource stop "
+            ? $"{place} changes the port, which a move would leave without replicas; run drcm resource stop "
                 + $"postgres:{database}, restart drcm on each node, then drcm resource start"
             : null;
 
-    /// <summary>Files, roles, databases and subscriptions whose commits do not wait for a standby. A site may want
+    /// <summary>Files, roles, databases and subscriptions whose commits do not wait for a replica. A site may want
     /// that, so <c>init</c> does not refuse them.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static Task<List<ReplicaProblem>> OfCommitsAsync(

@@ -38,7 +38,7 @@ internal sealed class UserSlots(ReplicaContext context)
     /// <summary>A primary: see <see cref="ReplicaReport.UserSlots"/>.</summary>
     public string Left { get; private set; } = "";
 
-    /// <summary>A standby: a clause about slots of the primary that it lacks; null: none is known.</summary>
+    /// <summary>A replica: a clause about slots of the primary that it lacks; null: none is known.</summary>
     public string? Lacking { get; private set; }
 
     /// <summary>With the remedy; null: there is none.</summary>

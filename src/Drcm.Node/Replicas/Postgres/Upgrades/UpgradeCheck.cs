@@ -28,7 +28,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
         order by 1 limit 1
         """;
 
-    /// <summary>Bytes of all databases, whether it is a standby, whether it archives, and the site's slots.
+    /// <summary>Bytes of all databases, whether it is a replica, whether it archives, and the site's slots.
     /// </summary>
     private const string Question = """
         select sum(pg_database_size(oid))::bigint, pg_is_in_recovery(), current_setting('archive_mode') <> 'off',

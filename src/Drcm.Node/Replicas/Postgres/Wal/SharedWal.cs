@@ -4,7 +4,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Compares the newest WAL of a copy with that of the primary. Timeline and position do not tell whether it is the same: a standby that somebody
+/// <summary>Compares the newest WAL of a copy with that of the primary. Timeline and position do not tell whether it is the same: a replica that somebody
 /// starts as a primary writes other records at the same positions.</summary>
 internal static class SharedWal
 {

@@ -27,7 +27,7 @@ internal static class TimelineFile
         .Select(f => int.TryParse(Path.GetFileNameWithoutExtension(f), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var timeline) ? timeline : 1)
         .Append(1).Max();
 
-    /// <summary>A standby shows the timeline of its last restartpoint, also when it replays a later one.</summary>
+    /// <summary>A replica shows the timeline of its last restartpoint, also when it replays a later one.</summary>
     /// <returns>The position on the newest timeline that has begun before it, and of which the copy has WAL.</returns>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     public static WalEnd Corrected(DatabaseFiles files, WalEnd shown) => files.Owner

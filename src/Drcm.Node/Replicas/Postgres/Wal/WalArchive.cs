@@ -4,7 +4,7 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Has each primary archive the WAL that the one before it has left. PostgreSQL takes all that a standby receives for archived, and a former
+/// <summary>Has each primary archive the WAL that the one before it has left. PostgreSQL takes all that a replica receives for archived, and a former
 /// primary archives nothing more (docs/internals/postgres.md).</summary>
 internal sealed class WalArchive(ReplicaContext context)
 {
@@ -48,7 +48,7 @@ internal sealed class WalArchive(ReplicaContext context)
     public async Task CheckBacklogAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         IsBehind = await session.AskAsync(Question, cancellationToken) is [[_, { } kept]] && BestEffort.Read(() => IsTooLong(kept), false);
 
-    /// <summary>A standby remembers how far the archive is.</summary>
+    /// <summary>A replica remembers how far the archive is.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public async Task FollowAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
@@ -107,7 +107,7 @@ internal sealed class WalArchive(ReplicaContext context)
         Problem = ProblemOf(Mark!, refused);
     }
 
-    /// <summary>After a primary has stopped, and before it starts as a standby: its last mark. Only the file in its hands then is unsure.</summary>
+    /// <summary>After a primary has stopped, and before it starts as a replica: its last mark. Only the file in its hands then is unsure.</summary>
     public void NoteStop()
     {
         if (Mark is not { } mark || mark.At != context.Memory.Stored.Used || ControlFile.Of(context.Files) is not { System: not 0, IsReplica: false }) return;

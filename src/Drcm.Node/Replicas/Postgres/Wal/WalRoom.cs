@@ -30,7 +30,7 @@ internal static partial class WalRoom
         Tables(files).Prepend(files.Wal).Concat(Tablespaces(files)).Select(folder => WhyFull(folder, free(folder)))
             .FirstOrDefault(why => why is not null);
 
-    /// <summary>A full tablespace ends a standby. On a primary, only the writes to it fail.</summary>
+    /// <summary>A full tablespace ends a replica. On a primary, only the writes to it fail.</summary>
     public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) =>
         IsTooSmall(Free(files.Wal), Tables(files).Concat(isPrimary ? [] : Tablespaces(files)).Min(Free), isPrimary);
 

@@ -11,13 +11,13 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>Where the data are on each node, in the words of the kind.</summary>
     public required string Cluster { get; init; }
 
-    /// <summary>What commits do when too few standbys are left.</summary>
+    /// <summary>What commits do when too few replicas are left.</summary>
     public SyncMode Sync { get; init; }
 
-    /// <summary>How many standbys have to flush a commit before it is acknowledged.</summary>
+    /// <summary>How many replicas have to flush a commit before it is acknowledged.</summary>
     public int SyncCopies { get; init; } = 1;
 
-    /// <summary>Time without an answer after which a server counts as hung, and a standby as stalled.</summary>
+    /// <summary>Time without an answer after which a server counts as hung, and a replica as stalled.</summary>
     public TimeSpan HangTimeout { get; init; } = HangDefault;
 
     /// <summary>The <see cref="Names"/> of <see cref="RemoteNodes"/>.</summary>
@@ -29,7 +29,7 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>The age of the data on such a node that raises an alert.</summary>
     public TimeSpan RemoteDelay { get; init; } = RemoteDelayDefault;
 
-    /// <summary>The standbys copy the slots of logical consumers that ask for it.</summary>
+    /// <summary>The replicas copy the slots of logical consumers that ask for it.</summary>
     public bool KeepsLogicalSlots { get; init; }
 
     /// <summary>The <see cref="Names"/> of slots that exist on each node.</summary>
@@ -74,10 +74,10 @@ public abstract record DatabaseDefinition : ResourceDefinition
 /// <summary><c>sync</c> of a database.</summary>
 public enum SyncMode
 {
-    /// <summary>The primary continues with the standbys that are left, or alone.</summary>
+    /// <summary>The primary continues with the replicas that are left, or alone.</summary>
     Available,
 
-    /// <summary>Commits wait until enough standbys have them.</summary>
+    /// <summary>Commits wait until enough replicas have them.</summary>
     Always,
 }
 

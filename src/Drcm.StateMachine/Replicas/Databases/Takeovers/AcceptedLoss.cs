@@ -85,7 +85,7 @@ internal static class AcceptedLoss
         string Command(NodeId on) => database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {on}");
     }
 
-    /// <summary>A sentence with the remedy; null: no standby shows that the server of a lost node runs.</summary>
+    /// <summary>A sentence with the remedy; null: no replica shows that the server of a lost node runs.</summary>
     public static string? WhyStillServing(DatabaseState database, DatabaseView view) =>
         view.StillFed(database) is [_, ..] fed && database.Last.Node is var last
             ? $"{database.Server} still runs on {last} without drcm, sends WAL to {Words.List(fed)}, and may "

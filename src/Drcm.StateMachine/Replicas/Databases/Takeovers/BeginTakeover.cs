@@ -13,7 +13,7 @@ internal static class BeginTakeover
         if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp))) return null;
         return new ReasonedEvent(
             new DatabaseTakeoverBegun(database.Name, database.Last.At),
-            $"{why}: its standbys report how much they have{DatabaseView.SlotsLeft(view.Of(database.Last.Node))}");
+            $"{why}: its replicas report how much they have{DatabaseView.SlotsLeft(view.Of(database.Last.Node))}");
     }
 
     /// <summary>A clause; null: the last primary serves, or is about to.</summary>
@@ -35,7 +35,7 @@ internal static class BeginTakeover
     }
 
     /// <summary>A primary that is short of room still serves, and has more WAL than it has reported. So it is stopped
-    /// only if its standbys are enough without it.</summary>
+    /// only if its replicas are enough without it.</summary>
     private static bool HasSuccessor(DatabaseState database, DatabaseView view, ReplicaReport primary)
     {
         var counted = primary.IsHung ? view.Copies : view.Copies.RemoveAll(c => c.Node == database.Last.Node);

@@ -3,14 +3,14 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rule 2: commits wait for the standbys that receive and confirm the WAL of the primary, and for no others.</summary>
+/// <summary>Rule 2: commits wait for the replicas that receive and confirm the WAL of the primary, and for no others.</summary>
 internal static class ChooseList
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
         if (view.Serving(database) is not { } primary) return null;
         string[] all = [.. view.Copies.Where(c => IsReady(database, view, primary, c)).Select(c => c.Report.Copy).Union(Awaited(database, view)).Except(primary.Stalled)];
-        // A takeover would wait for a standby that cannot fall silent. It still protects the rows if no other one does.
+        // A takeover would wait for a replica that cannot fall silent. It still protects the rows if no other one does.
         string[] able = [.. all.Except(view.Copies.Where(c => c.Report.CannotAnswer).Select(c => c.Report.Copy))];
         var list = view.ListOf(able.Length >= view.Needed ? able : all);
         if (list == database.List || (view.IsAlways && list.Needed < view.Needed)) return null;
@@ -18,7 +18,7 @@ internal static class ChooseList
             new DatabaseListChanged(database.Name, database.ListAt, list), $"commits of {database.FullName} on {database.Last.Node} wait for {list}");
     }
 
-    /// <summary>The list with which a database begins. No standby has the data yet.</summary>
+    /// <summary>The list with which a database begins. No replica has the data yet.</summary>
     public static SyncList First(bool isAlways) => isAlways ? SyncList.Closed : SyncList.Nobody;
 
     /// <summary>Closes a list that is too short for a new configuration. <see cref="Next"/> never does, because an
@@ -31,7 +31,7 @@ internal static class ChooseList
                 $"commits of {database.FullName} on {database.Last.Node} wait for {SyncList.Closed}: sync is always")
             : null;
 
-    /// <summary>The standby receives, and has read of the promotion. An older timeline could be ahead of the primary, and would
+    /// <summary>The replica receives, and has read of the promotion. An older timeline could be ahead of the primary, and would
     /// confirm what it does not have.</summary>
     private static bool IsReady(DatabaseState database, DatabaseView view, ReplicaReport primary, ReportedReplica copy) =>
         view.IsLasting(copy) && copy.Node != database.Last.Node && copy.Report.Receipt == StreamState.Streaming
@@ -43,7 +43,7 @@ internal static class ChooseList
     {
         // A new leader does not know yet which node has which copy.
         if (!view.Up.Except(view.Remote).All(n => view.Of(n) is not null)) return database.List.Members;
-        // Standbys may notice the death of the primary before the log does. They have to stay its successors.
+        // Replicas may notice the death of the primary before the log does. They have to stay its successors.
         var mayBeDead = view.Copies.Any(c => c.Node == database.Last.Node && c.IsOverdue);
         return view.Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != StreamState.Lost))
             .Select(c => c.Report.Copy).Intersect(database.List.Copies);

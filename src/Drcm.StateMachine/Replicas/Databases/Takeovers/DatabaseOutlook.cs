@@ -35,7 +35,7 @@ public sealed record DatabaseOutlook(
         }
     }
 
-    /// <summary>Why the primary acknowledges no commit, until a standby returns; null: it does, or is about to.</summary>
+    /// <summary>Why the primary acknowledges no commit, until a replica returns; null: it does, or is about to.</summary>
     public string? WhyCommitsWait
     {
         get
@@ -53,11 +53,11 @@ public sealed record DatabaseOutlook(
         }
     }
 
-    /// <summary>Commits wait for fewer standbys than <c>sync=always</c> demands, because an earlier release has left
+    /// <summary>Commits wait for fewer replicas than <c>sync=always</c> demands, because an earlier release has left
     /// that list.</summary>
     public bool IsListTooShort => Primary is not null && View.IsAlways && State!.List.IsShorterThan(View.Needed);
 
-    /// <summary>A setting lets commits of some clients end before a standby has them.</summary>
+    /// <summary>A setting lets commits of some clients end before a replica has them.</summary>
     public bool HasAsyncCommits => Primary is { } primary && View.Of(primary)!.HasAsyncCommits;
 
     /// <summary>WAL that the newest other copy lacks; null: there is none, or no primary. It is as old as the reports.</summary>
@@ -88,7 +88,7 @@ public sealed record DatabaseOutlook(
         return report.Receipt == StreamState.Lost ? WhyLost : "may lack the newest rows";
     }
 
-    /// <summary>The node has a standby that only an operator lets take over.</summary>
+    /// <summary>The node has a replica that only an operator lets take over.</summary>
     public bool IsRemote(NodeId node) => View.Remote.Contains(node) && node != State?.Last.Node;
 
     /// <summary>What the newest reports show against a copy, as in "n2 answers late", even if it could take over; null: nothing.</summary>

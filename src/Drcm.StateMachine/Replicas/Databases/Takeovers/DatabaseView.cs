@@ -21,10 +21,10 @@ public sealed record DatabaseView
     /// <summary>Nodes that run, and have said for a while that they do not find their copy.</summary>
     public ImmutableSortedSet<NodeId> WithoutCopy { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
-    /// <summary>How many standbys have to flush a commit.</summary>
+    /// <summary>How many replicas have to flush a commit.</summary>
     public int Needed { get; init; } = 1;
 
-    /// <summary>Commits wait if there are fewer standbys (<c>sync=always</c>). Otherwise the primary continues with those that are
+    /// <summary>Commits wait if there are fewer replicas (<c>sync=always</c>). Otherwise the primary continues with those that are
     /// left.</summary>
     public bool IsAlways { get; init; }
 

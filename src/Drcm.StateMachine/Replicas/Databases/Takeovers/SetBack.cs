@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Rule 11: finds a last primary that has lost flushed WAL, for example to a snapshot or a disk's cache. A
-/// primary sends only what it has flushed, so no standby can have a whole record that it lacks.</summary>
+/// primary sends only what it has flushed, so no replica can have a whole record that it lacks.</summary>
 internal static class SetBack
 {
     /// <summary>The view in which the last primary <see cref="ReportedReplica.IsSetBack"/>, if the answers show that.
@@ -42,7 +42,7 @@ internal static class SetBack
             : isAnyUnheard && !view.Remote.Contains(node);
     }
 
-    /// <summary>Rule 8: otherwise, a standby may have been a primary in a history that this log lacks.</summary>
+    /// <summary>Rule 8: otherwise, a replica may have been a primary in a history that this log lacks.</summary>
     private static bool Applies(DatabaseState database) =>
         database is { AwaitsPrimary: true, IsInDoubt: false, IsLaterPrimaryGivenUp: false };
 

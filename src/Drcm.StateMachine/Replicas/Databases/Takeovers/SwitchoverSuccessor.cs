@@ -2,10 +2,10 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Which standby can take over from a primary that works, without losing a row and almost without a pause.</summary>
+/// <summary>Which replica can take over from a primary that works, without losing a row and almost without a pause.</summary>
 internal static class SwitchoverSuccessor
 {
-    /// <summary>A standby that has more to replay is not about to catch up, and a promotion would first do that. The primary waits until
+    /// <summary>A replica that has more to replay is not about to catch up, and a promotion would first do that. The primary waits until
     /// much less is left.</summary>
     public const long UnreplayedMax = 64 << 20;
 
@@ -25,10 +25,10 @@ internal static class SwitchoverSuccessor
         return report.Unreplayed > UnreplayedMax ? $"{node} still has to replay {Megabytes(report.Unreplayed)} of {name}" : null;
     }
 
-    /// <summary>A clause; null: there are standbys that can take over.</summary>
+    /// <summary>A clause; null: there are replicas that can take over.</summary>
     public static string? WhyNobody(DatabaseState database) =>
         database.AwaitsPrimary ? $"{database.FullName} has no primary at this moment"
-        : database.Successors.IsNobody ? $"no standby of {database.FullName} has all rows of {database.Last.Node}"
+        : database.Successors.IsNobody ? $"no replica of {database.FullName} has all rows of {database.Last.Node}"
         : null;
 
     private static string Megabytes(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes >> 20} MB");

@@ -18,13 +18,13 @@ internal static class SwitchoverTarget
     public static TimeSpan Timeout(DatabaseState database) =>
         database.Move?.Node == database.Last.Node ? StartTimeout : AnswerTime;
 
-    /// <summary>Nodes whose answers may still let the target take over: the target, or the standbys that rule 5 needs besides it.</summary>
+    /// <summary>Nodes whose answers may still let the target take over: the target, or the replicas that rule 5 needs besides it.</summary>
     /// <param name="answers">Reports of this takeover, which do not allow its promotion.</param>
     public static NodeId[] Awaited(DatabaseState database, DatabaseView view, ReportedReplica[] answers, Switchover move)
     {
         if (WhyUnfit(view, move) is not null) return [];
         if (answers.FirstOrDefault(a => a.Node == move.Node) is not { } target) return [move.Node];
-        // The former primary is of no help: it has at least as much WAL as any standby that is ahead of the target.
+        // The former primary is of no help: it has at least as much WAL as any replica that is ahead of the target.
         ReportedReplica[] open = [.. view.Copies.Where(c => database.Successors.Copies.Contains(c.Report.Copy) && view.IsUp(c)
             && c.Report is { Role: ReplicaRole.Standby, Copied: null } && !answers.Any(a => a.Node == c.Node))];
         return Succession.IsEnough(database, answers.Where(a => a.Report.End <= target.Report.End).Concat(open)) ? [.. open.Select(c => c.Node)] : [];

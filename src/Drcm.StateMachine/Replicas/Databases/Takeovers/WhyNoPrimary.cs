@@ -23,7 +23,7 @@ internal static class WhyNoPrimary
         if (why is null)
         {
             return view.Serving(database) is { IsHung: true }
-                ? $"{database.Server} on {last}, the primary of {name}, hangs, and no standby can take over"
+                ? $"{database.Server} on {last}, the primary of {name}, hangs, and no replica can take over"
                 : null;
         }
         if (view.IsMaintained && !database.AwaitsPrimary) return $"{name} has no primary and is in maintenance: {why}";

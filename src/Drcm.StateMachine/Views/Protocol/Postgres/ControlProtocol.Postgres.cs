@@ -16,7 +16,7 @@ public static partial class ControlProtocol
     /// <summary>A person agrees that a node replaces the other database that it has named.</summary>
     public const string PostgresAgree = "postgres_agree";
 
-    /// <summary>Restarts the PostgreSQL of the node that is asked, which has a standby.</summary>
+    /// <summary>Restarts the PostgreSQL of the node that is asked, which has a replica.</summary>
     public const string PostgresRestart = "postgres_restart";
 
     /// <summary>Between nodes only: a node that has the data of a PostgreSQL asks the leader to begin the database with

@@ -45,7 +45,7 @@ public sealed record PostgresHost(
 /// <param name="Libraries"><c>shared_preload_libraries</c>.</param>
 public sealed record PostgresNeeds(string Node, string Cluster, int Version, int Port, long Bytes, string System, ImmutableArray<string> Libraries)
 {
-    /// <summary>Settings for which a standby needs at least the value of the primary: <c>NAME=VALUE</c>.</summary>
+    /// <summary>Settings for which a replica needs at least the value of the primary: <c>NAME=VALUE</c>.</summary>
     public ImmutableArray<string> Minimums { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>The locales of the databases.</summary>

@@ -48,8 +48,8 @@ public static class DatabaseFindings
 
     /// <summary>A sentence without its full stop; null: commits wait for as many copies as cm.cfg demands.</summary>
     public static string? ShortList(DatabaseLine line) => line.IsListTooShort
-        ? $"{line.Database} has sync=always, but acknowledges commits with {line.Needed} standbys instead of "
-            + $"{line.SyncCopies}; that ends when enough standbys run, or with the next drcm config apply"
+        ? $"{line.Database} has sync=always, but acknowledges commits with {line.Needed} replicas instead of "
+            + $"{line.SyncCopies}; that ends when enough replicas run, or with the next drcm config apply"
         : null;
 
     /// <summary>The command that restarts all servers of the database.</summary>
@@ -72,7 +72,7 @@ public static class DatabaseFindings
                 Because = line.Copies.Select(copy => copy.Node).Where(node => node != line.Primary),
                 Incidents = lines.Select(slot => new Incident(
                     IncidentKind.NoStandby, slot.Slot, null,
-                    $"no standby can take over {line.Database} from {line.Primary}", why)),
+                    $"no replica can take over {line.Database} from {line.Primary}", why)),
             },
             _ => null,
         };

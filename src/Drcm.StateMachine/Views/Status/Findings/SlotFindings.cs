@@ -129,7 +129,7 @@ internal static class SlotFindings
         if (Grouped(status, s => s is { Phase: SlotPhase.Started, ApartFrom: not null }) is { IsEmpty: false } apart)
             yield return Several(Good, "apart", apart, "on a backup node, apart from what runs at home (apart = …)");
         if (Grouped(status, IsOffPrimary) is { IsEmpty: false } reading)
-            yield return Several(Good, "apart", reading, "on a backup node, to read from a standby");
+            yield return Several(Good, "apart", reading, "on a backup node, to read from a replica");
     }
 
     private static Finding Several(HealthLevel level, string code, ImmutableArray<string> slots, string what, string remedy = "") =>

@@ -24,10 +24,10 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
     public DatabaseState State { get; private set; } = new("shop");
 
-    /// <summary>Commits wait for more than one standby.</summary>
+    /// <summary>Commits wait for more than one replica.</summary>
     public bool HasSlots { get; set; }
 
-    /// <summary>Time after which a server counts as hung, and a standby as stalled.</summary>
+    /// <summary>Time after which a server counts as hung, and a replica as stalled.</summary>
     public TimeSpan HungAfter { get; set; } = TimeSpan.MaxValue;
 
     public TestNode this[NodeId name] => _nodes[name];
@@ -113,7 +113,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
     public void ChangeList(SyncList list) => State = State with { List = list, ListAt = Next() };
 
-    /// <summary>Puts all standbys on the list when they stream, and then into S.</summary>
+    /// <summary>Puts all replicas on the list when they stream, and then into S.</summary>
     public async Task SecureAsync(int needed = 1)
     {
         var replicas = new List<string>();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 
-/// <summary>A daemon restarts while the WAL receiver of b hangs. That standby still takes itself for streaming.
+/// <summary>A daemon restarts while the WAL receiver of b hangs. That replica still takes itself for streaming.
 /// </summary>
 [Calm]
 public sealed class HungReceiverTests
@@ -14,7 +14,7 @@ public sealed class HungReceiverTests
 
     private static readonly NodeId A = DatabaseTrio.Names[0], B = DatabaseTrio.Names[1], C = DatabaseTrio.Names[2];
 
-    /// <summary>Otherwise the standby would join the list again, and commits would wait for it once more.</summary>
+    /// <summary>Otherwise the replica would join the list again, and commits would wait for it once more.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -53,7 +53,7 @@ public sealed class HungReceiverTests
         await trio.UntilAsync(B, r => r.DelayMs is not null);
     }
 
-    /// <returns>The receiver. Its standby has left the list, and lacks WAL that the primary has reported.</returns>
+    /// <returns>The receiver. Its replica has left the list, and lacks WAL that the primary has reported.</returns>
     private static async Task<int> HangAsync(DatabaseTrio trio)
     {
         var receiver = int.Parse((await trio[B].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);

@@ -19,7 +19,7 @@ public sealed class LocalReplicaTests
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>With <c>wal_level = minimal</c>, a server works, but does not start as a standby.</summary>
+    /// <summary>With <c>wal_level = minimal</c>, a server works, but does not start as a replica.</summary>
     /// <param name="isRestarted">The daemon ends before it reads of the withdrawal.</param>
     [Theory]
     [InlineData(false)]

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 
-/// <summary>What a standby reports for people and for clients that read from it.</summary>
+/// <summary>What a replica reports for people and for clients that read from it.</summary>
 [Calm]
 public sealed class ReplayTests
 {

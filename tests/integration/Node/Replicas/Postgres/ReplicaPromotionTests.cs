@@ -22,7 +22,7 @@ public sealed class ReplicaPromotionTests
         await reader.AskAsync("select count(*) from t", CancellationToken.None);
         await primary.AskAsync("truncate t");
         await replica.UntilAsync("select wait_event_type from pg_stat_activity where backend_type = 'startup'", "Lock");
-        // The standby waits at the lock of the table. The commit comes later in the WAL.
+        // The replica waits at the lock of the table. The commit comes later in the WAL.
         var committed = await primary.AskAsync("select pg_current_wal_flush_lsn()");
         await replica.UntilAsync($"select pg_last_wal_receive_lsn() >= '{committed}'", "t");
         primary.Kill();

@@ -68,7 +68,7 @@ public sealed class SetBackTests
         Assert.Empty(trio[C].SetAside);
     }
 
-    /// <summary>The standbys mostly have the first pages of a record that the primary drops.</summary>
+    /// <summary>The replicas mostly have the first pages of a record that the primary drops.</summary>
     [Fact]
     public async Task Takeover_PrimaryCrashesWithinALargeRecord_LooksLikeNoSetBack()
     {

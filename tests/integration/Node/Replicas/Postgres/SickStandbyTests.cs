@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 
-/// <summary>A takeover needs the answer of each standby that may have confirmed a row, also of one that looks well and is not.</summary>
+/// <summary>A takeover needs the answer of each replica that may have confirmed a row, also of one that looks well and is not.</summary>
 [Calm]
 public sealed class SickStandbyTests
 {
@@ -29,7 +29,7 @@ public sealed class SickStandbyTests
         trio.HungAfter = TimeSpan.FromSeconds(2);
         await FreezeReplayAsync(trio[Sick].Database);
 
-        await Wait.UntilAsync("the standby says so", async _ =>
+        await Wait.UntilAsync("the replica says so", async _ =>
         {
             await trio[Primary].Database.AskAsync("select pg_logical_emit_message(true, 'test', '')");
             return trio[Sick].SettingsProblem.Contains("replay stands still", StringComparison.Ordinal);
@@ -200,7 +200,7 @@ public sealed class SickStandbyTests
     private static async Task FreezeReplayAsync(TestDatabase replica) =>
         _ = Posix.Kill(int.Parse((await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
 
-    /// <summary>The sick standby has a new row when the primary fails, and then serves it.</summary>
+    /// <summary>The sick replica has a new row when the primary fails, and then serves it.</summary>
     private static async Task TakeOverAsync(DatabaseTrio trio)
     {
         await trio[Primary].Database.AskAsync("create table t as select 1 as i");

@@ -127,7 +127,7 @@ public sealed class SiteHabitsTests
         Assert.DoesNotContain(kept, name => name.StartsWith(".s.", StringComparison.Ordinal));
     }
 
-    /// <summary>A standby with a recovery target has more WAL than it replays.</summary>
+    /// <summary>A replica with a recovery target has more WAL than it replays.</summary>
     [Fact]
     public async Task Promote_TimelineBeginsBeforeTheReportedEnd_CopyIsSetAside()
     {

@@ -45,7 +45,7 @@ public sealed class SwitchoverTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var replica = await primary.MakeStandbyAsync();
-        // No handover begins while the primary believes that the standby is far behind.
+        // No handover begins while the primary believes that the replica is far behind.
         await primary.UntilAsync("select replay_lsn >= pg_current_wal_flush_lsn() from pg_stat_replication", "t");
         var receiver = int.Parse((await replica.AskAsync("select pid from pg_stat_wal_receiver"))!);
         await using var session = await primary.OpenAsync();

@@ -8,7 +8,7 @@ public sealed class SyncCopiesTests
 {
     private const string Insert = "insert into t values (1)";
 
-    /// <summary>The number is raised while the database runs, so both standbys first get a slot.</summary>
+    /// <summary>The number is raised while the database runs, so both replicas first get a slot.</summary>
     [Fact]
     public async Task Commit_TwoStandbysAreNeeded_WaitsForTheSecond()
     {
@@ -31,7 +31,7 @@ public sealed class SyncCopiesTests
         Assert.Equal("2", await trio[a].Database.AskAsync("select count(*) from pg_replication_slots where active"));
     }
 
-    /// <summary>The standby opens no session, as if waiting commits had taken all of them.</summary>
+    /// <summary>The replica opens no session, as if waiting commits had taken all of them.</summary>
     [Fact]
     public async Task Serve_ListIsClosed_MakesTheSlotOfAStandby()
     {

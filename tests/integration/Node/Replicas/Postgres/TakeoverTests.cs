@@ -10,7 +10,7 @@ public sealed class TakeoverTests
 {
     private const int Rounds = 3;
 
-    /// <summary>The primary loses its power under a writing client, and returns as a standby, several times.</summary>
+    /// <summary>The primary loses its power under a writing client, and returns as a replica, several times.</summary>
     [Fact]
     public async Task Takeover_PowerCutUnderWrites_KeepsEveryAcknowledgedRow()
     {

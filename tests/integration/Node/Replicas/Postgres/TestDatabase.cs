@@ -98,7 +98,7 @@ internal sealed class TestDatabase : IAsyncDisposable
         return primary;
     }
 
-    /// <summary>A standby that has caught up and streams.</summary>
+    /// <summary>A replica that has caught up and streams.</summary>
     public async Task<TestDatabase> MakeStandbyAsync(string name = "copy")
     {
         var replica = await CopyAsync();
@@ -120,7 +120,7 @@ internal sealed class TestDatabase : IAsyncDisposable
         return await OfAsync(directory);
     }
 
-    /// <summary>Starts the server as a standby.</summary>
+    /// <summary>Starts the server as a replica.</summary>
     /// <param name="primary">Null: it receives no WAL.</param>
     /// <param name="name">Name of the copy.</param>
     public async Task StartAsync(TestDatabase? primary = null, string name = "copy")

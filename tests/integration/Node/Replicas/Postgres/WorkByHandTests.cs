@@ -235,7 +235,7 @@ public sealed class WorkByHandTests
         await trio.UntilAsync(A, r => r.IsSilent);
     }
 
-    /// <summary>The standby still takes itself for streaming.</summary>
+    /// <summary>The replica still takes itself for streaming.</summary>
     [Fact]
     public async Task Report_ReceiverOfAStandbyHangs_PrimarySaysSoUntilItConfirms()
     {

@@ -4,7 +4,7 @@ using Drcm.StateMachine.Configuration.Syntax;
 namespace Drcm.StateMachine.Configuration.Model;
 
 /// <summary>Settings and lines of <c>pg_hba.conf</c> for all servers of a database. Only PostgreSQL knows its names and
-/// values, so a standby tries them. What is refused here would pass that trial, and do harm.</summary>
+/// values, so a replica tries them. What is refused here would pass that trial, and do harm.</summary>
 public static partial class PostgresSections
 {
     private const string OfHost = "differs between hosts, or cannot change under drcm";
@@ -19,7 +19,7 @@ public static partial class PostgresSections
     private static readonly ImmutableArray<string> Connections =
         ["local", "host", "hostssl", "hostnossl", "hostgssenc", "hostnogssenc"];
 
-    /// <summary>Left by a restore, and ignored by a primary. But drcm starts each server as a standby, which would
+    /// <summary>Left by a restore, and ignored by a primary. But drcm starts each server as a replica, which would
     /// stop at the target, or take WAL from an archive in the middle of a takeover (rule 4), or clean up an archive
     /// that backups need.</summary>
     public static ImmutableArray<string> OfRestores { get; } =
@@ -92,8 +92,8 @@ public static partial class PostgresSections
     {
         "synchronous_commit" when IsOff(value) || value is "local" or "remote_write" => "a takeover loses rows",
         "fsync" or "full_page_writes" when IsOff(value) => "a power cut destroys the data",
-        "wal_level" when value == "minimal" => "no standby connects",
-        "max_wal_senders" or "max_replication_slots" when value is "0" or "1" or "2" => "no standby gets a new copy",
+        "wal_level" when value == "minimal" => "no replica connects",
+        "max_wal_senders" or "max_replication_slots" when value is "0" or "1" or "2" => "no replica gets a new copy",
         "max_connections" when value.Length == 1 => "the reserved connections leave hardly any",
         _ => null,
     };

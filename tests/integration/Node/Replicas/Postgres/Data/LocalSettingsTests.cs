@@ -7,7 +7,7 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Data;
 
 public sealed class LocalSettingsTests
 {
-    /// <summary>A tuned primary has standbys with the same settings, although nobody has written them there.</summary>
+    /// <summary>A tuned primary has replicas with the same settings, although nobody has written them there.</summary>
     [Theory]
     [InlineData(false, "of this node")]
     [InlineData(true, "of the primary")]

@@ -99,7 +99,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
     public async Task Follow_StandbyOfAnotherManager_IsNotCopiedAgain()
     {
         var first = await MakeAsync(First);
-        // This standby receives nothing, and is compared by its last segment.
+        // This replica receives nothing, and is compared by its last segment.
         await File.AppendAllTextAsync(first.Files.Settings, "wal_keep_size = '128MB'\n", Test);
         await first.StartPlainAsync();
         await first.AskAsync("create table t (i int)");

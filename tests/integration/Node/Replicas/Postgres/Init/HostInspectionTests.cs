@@ -23,7 +23,7 @@ public sealed class HostInspectionTests
         var host = await new HostInspection(new NodeId("n2"), needs).RunAsync(None);
 
         Assert.Equal(
-            $"a standby needs at least the values of n1; set max_connections = 300, max_worker_processes = 16 in {database.Files.Settings}", host.Problem);
+            $"a replica needs at least the values of n1; set max_connections = 300, max_worker_processes = 16 in {database.Files.Settings}", host.Problem);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class HostInspectionTests
         Assert.Null(differences.OfAccess(own with { Access = Path.Combine(own.Data, "pg_hba.conf") }, isReplica: false));
     }
 
-    /// <summary>After a major upgrade, a standby still has the cluster of the former version.</summary>
+    /// <summary>After a major upgrade, a replica still has the cluster of the former version.</summary>
     [Theory]
     [InlineData(5432, "its cluster 12/main has port 5432, so a new one would get another port; remove it with pg_dropcluster 12 main, or give it another port")]
     [InlineData(5433, "")]

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Init;
 
-/// <summary>An administrator starts a former standby as a primary, which keeps its timeline, and begins the database with it.</summary>
+/// <summary>An administrator starts a former replica as a primary, which keeps its timeline, and begins the database with it.</summary>
 [Calm]
 public sealed class SecondBeginningTests
 {
@@ -13,7 +13,7 @@ public sealed class SecondBeginningTests
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <param name="isAhead">The other standby has a table that the chosen one has missed.</param>
+    /// <param name="isAhead">The other replica has a table that the chosen one has missed.</param>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -36,7 +36,7 @@ public sealed class DatabaseSettingsTests
         await database.UntilAsync("select setting from pg_settings where name = 'primary_conninfo'", login);
     }
 
-    /// <summary>Another manager of standbys has left the setting. PostgreSQL 16 no longer has it.</summary>
+    /// <summary>Another manager of replicas has left the setting. PostgreSQL 16 no longer has it.</summary>
     [Theory]
     [InlineData("postgresql.conf")]
     [InlineData("postgresql.auto.conf")]

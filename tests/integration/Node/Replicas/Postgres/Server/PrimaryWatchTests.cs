@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
 
-/// <summary>Rule 10 with real servers. Standbys whose WAL receivers hang look like those that are cut off.</summary>
+/// <summary>Rule 10 with real servers. Replicas whose WAL receivers hang look like those that are cut off.</summary>
 [Calm]
 public sealed class PrimaryWatchTests
 {

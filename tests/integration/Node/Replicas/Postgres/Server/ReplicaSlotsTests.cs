@@ -18,7 +18,7 @@ public sealed class ReplicaSlotsTests
     public void Of_Copy_IsItsIdOrNothing() =>
         Assert.Equal(("drcm_0123abcd", ""), (ReplicaSlots.Of(Copy), ReplicaSlots.Of("n2_0123abcd")));
 
-    /// <summary>Otherwise the standby would wait until PostgreSQL notices that the connection is dead.</summary>
+    /// <summary>Otherwise the replica would wait until PostgreSQL notices that the connection is dead.</summary>
     [Fact]
     public async Task PrepareAsync_FormerConnectionStillCounts_EndsIt()
     {

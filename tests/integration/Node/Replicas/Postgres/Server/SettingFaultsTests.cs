@@ -35,9 +35,9 @@ public sealed class SettingFaultsTests
 
     [Theory]
     [InlineData("work_mem = '5MB' oops", "postgresql.conf:", "ignores all changes")]
-    [InlineData("max_wal_senders = 2", "set max_wal_senders = 4 in ", "or no standby connects")]
+    [InlineData("max_wal_senders = 2", "set max_wal_senders = 4 in ", "or no replica connects")]
     [InlineData("fsync = off", "set fsync = on in ", "a power cut destroys the data")]
-    [InlineData("listen_addresses = 'localhost, 127.0.0.1'", "add 192.0.2.1 to listen_addresses in ", "or no standby connects")]
+    [InlineData("listen_addresses = 'localhost, 127.0.0.1'", "add 192.0.2.1 to listen_addresses in ", "or no replica connects")]
     public async Task FindAsync_LineOfTheAdministrator_NamesItWithARemedy(string line, string place, string remedy)
     {
         await using var database = await TestDatabase.MakeAsync();
@@ -179,7 +179,7 @@ public sealed class SettingFaultsTests
         Assert.Contains("drcm resource stop postgres:shop", fault);
     }
 
-    /// <summary>drcm starts each server as a standby, and a standby needs at least the values of its WAL.</summary>
+    /// <summary>drcm starts each server as a replica, and a replica needs at least the values of its WAL.</summary>
     [Fact]
     public async Task FindAsync_FewerConnectionsAfterTheNextStart_SaysThatItWouldFail()
     {

@@ -27,7 +27,7 @@ public sealed class SettingsTrialTests
         {
             WantedSettings = () => Of(wanted),
         };
-        // After the clean stop of a standby, pg_ctl 18 reports success for a start that fails.
+        // After the clean stop of a replica, pg_ctl 18 reports success for a start that fails.
         new DatabaseSettings(context.Files).Write("", SyncList.Closed);
         await new DatabaseServer(context.Files).StartAsync(TestContext.Current.CancellationToken);
         await new DatabaseServer(context.Files).StopAsync(TestContext.Current.CancellationToken);

@@ -44,7 +44,7 @@ public sealed class WalArchiveTests : IDisposable
         await ArchiveAllAsync(trio);
         Assert.All(left.Append("00000003.history"), name => Assert.True(File.Exists(_archive[name]), $"{name} is not archived"));
         var archived = await File.ReadAllBytesAsync(_archive[left[1]], Test);
-        Assert.True(bytes.AsSpan().SequenceEqual(archived), "the standby's segment differs");
+        Assert.True(bytes.AsSpan().SequenceEqual(archived), "the replica's segment differs");
         Assert.Equal((0, ""), (trio[B].Report!.Archive!.GapBefore, trio[B].ArchiveProblem));
     }
 
@@ -131,7 +131,7 @@ public sealed class WalArchiveTests : IDisposable
         await trio[A].Database.AskAsync("checkpoint");
         await FillAsync(trio);
         await trio[B].Database.AskAsync("checkpoint");
-        Assert.False(File.Exists(Path.Combine(trio[B].Database.Files.Wal, lost)), "the standby still has the segment");
+        Assert.False(File.Exists(Path.Combine(trio[B].Database.Files.Wal, lost)), "the replica still has the segment");
         await trio.CutAsync(A);
         File.Delete(_archive["down"]);
 
@@ -190,7 +190,7 @@ public sealed class WalArchiveTests : IDisposable
         await trio.UntilAsync(A, r => r is { Role: ReplicaRole.Primary, IsArchiveBehind: false });
     }
 
-    /// <summary>Completes a segment, and waits until the standbys that run have replayed it.</summary>
+    /// <summary>Completes a segment, and waits until the replicas that run have replayed it.</summary>
     /// <returns>Its name.</returns>
     private static async Task<string> FillAsync(DatabaseTrio trio)
     {
@@ -221,7 +221,7 @@ public sealed class WalArchiveTests : IDisposable
         await trio.UntilAsync(next, r => r.IsInForce);
     }
 
-    /// <summary>Returns when the standbys know that all is archived.</summary>
+    /// <summary>Returns when the replicas know that all is archived.</summary>
     private async Task<DatabaseTrio> StartAsync(string settings = "")
     {
         var isUp = $"test ! -e {_archive["down"]} && case %f in *.history) ;; *) test ! -e {_archive["only-history"]} ;; esac";
